@@ -15,7 +15,7 @@ struct SkippedNamespaces {
 
   mutating func add(locked path: String) { skipped.append((path, "locked")) }
 
-  /// - Throws: the error, unless the server has refused or held a request to a descendant.
+  /// - Throws: the error, unless the server has refused a request to a descendant, or left it pending for approval.
   mutating func add(_ path: String, after error: APIError) throws(APIError) {
     let isPending: Bool = if case .needsApproval = error { true } else { false }
     guard !path.isEmpty, error.isFromServer || isPending else { throw error }

@@ -5,16 +5,18 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// The copies and the sources of leaked fields. A mark counts only if the other secret has its counterpart.
+/// Finds the copies and the sources of a leaked secret's fields, and destroys the copies' leaked versions. Metadata
+/// marks record the copies. They can be forged, so a mark is ignored if the other secret lacks the matching one.
 struct LeakedCopies {
   private(set) var copies: [(link: FieldCopy, path: KVPath, leaked: LeakedVersions)] = []
   private(set) var sources: [FieldCopy] = []
-  /// What is left for a person to do.
+  /// Messages about copies and sources that a person still has to deal with.
   private(set) var failures: [String] = []
   private let call: Invocation
   private let client: APIClient
 
-  /// - Parameter field: empty for all.
+  /// Looks up the copies and the sources of the leaked fields.
+  /// - Parameter field: the name of the leaked field, or empty if all fields have leaked.
   init(of target: KVPath, _ leaked: LeakedVersions, field: String, _ call: Invocation, _ client: APIClient) {
     self.call = call
     self.client = client.withUntrustedPaths
@@ -50,7 +52,7 @@ struct LeakedCopies {
       "The copy \(link.target) is behind. Run \"coffer config apply\". If an older value has leaked, leave out -field")
   }
 
-  /// Call it when the source has its new value.
+  /// Destroys the leaked versions of each copy that has received the new value. The source must already have it.
   mutating func destroy(source: KVPath) {
     if copies.isEmpty { return }
     let new = (try? CopiedSecret(source.address, client))?.fields
@@ -58,7 +60,7 @@ struct LeakedCopies {
       $1.fields?[$0.target.field]?.sortedByName != new?[$0.source.field]?.sortedByName
     }
     for (link, path, leaked) in copies {
-      // The newest version has the application's other fields, too.
+      // Never destroy a copy's newest version, because it also has the application's other fields.
       let isReplaced =
         (try? CopiedSecret(path.address, client)).map { !leaked.numbers.contains($0.version) } ?? false
       guard isReplaced, !lagging.contains(link) else {

@@ -13,7 +13,7 @@ struct LeakedVersions {
   let newest: Int64
   /// When the value was first written.
   private(set) var since: Timestamp
-  /// Versions whose value nobody can read, so they may have held the leaked one.
+  /// Versions whose value nobody can read, so they may have contained the leaked one.
   private(set) var unknown: [String] = []
   /// The requests that compared the versions. They are reads in the audit log, too.
   private(set) var requestIDs: StringSet = []

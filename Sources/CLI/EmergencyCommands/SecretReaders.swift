@@ -19,7 +19,7 @@ struct SecretReaders {
   let since: Timestamp
   /// The versions with the leaked value. Nil for all.
   let versions: [Int64]?
-  /// Requests of this command, which are no reads by others.
+  /// Requests of this command, which do not count as reads by others.
   let ignoredRequests: StringSet
   /// By accessor. Batch tokens have none, and differ by entity and name.
   private var readers: [[ByteKey]: Reader] = [:]
@@ -42,7 +42,7 @@ struct SecretReaders {
     guard time >= since, entry.type == "response", entry.operation == "read", entry.error.isEmpty,
       paths.contains(entry.path), !ignoredRequests.contains(entry.requestID)
     else { return }
-    // It was held. If it has run after an approval, that has an entry of its own.
+    // The request was pending. If it has run after an approval, that run has an entry of its own.
     if entry.json["request"]?["approval_id"] == .string(entry.requestID), entry.json["response"]?["wrap_info"] != nil {
       return
     }

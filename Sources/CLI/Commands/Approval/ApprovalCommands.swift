@@ -75,7 +75,7 @@ struct ApprovalDenyCommand: Command {
 }
 
 extension Invocation {
-  /// Prints the `key_info` of a list. An empty list is no error.
+  /// Prints the `key_info` of a list. An empty list is not an error.
   /// - Parameter row: the cells after the key.
   func printDetails(
     of path: String, _ subject: String, columns: [String], row: (JSONObject) -> [String]

@@ -3,7 +3,8 @@ internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 
-/// What only Kubernetes knows: where the server's pods run, and which Secrets the operator holds.
+/// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, and which
+/// Secrets the operator has frozen (users see those as `Held`).
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 

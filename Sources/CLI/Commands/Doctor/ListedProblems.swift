@@ -4,11 +4,12 @@ internal import JSONText
 internal import Primitives
 internal import ServerProblems
 
-/// The server's own list of problems, as findings.
+/// Converts the problems that the server reports about itself into findings of `coffer doctor`.
 enum ListedProblems {
   static let path: String = "sys/problems"
 
-  /// Those of the node that `client` reaches, without their causes. This works without a token and without a leader.
+  /// Returns the problems of the node that `client` reaches, without their causes. They come from `sys/health`, which
+  /// works without a token and without a leader.
   static func ofNode(_ client: APIClient) -> [DoctorFinding] {
     let query = ["standbycode", "haunhealthycode", "sealedcode", "uninitcode", "removedcode", "stoppedcode"]
       .map { (name: $0, value: "200") }
@@ -21,7 +22,8 @@ enum ListedProblems {
     }
   }
 
-  /// - Parameter list: the response of `path`.
+  /// Converts the server's problems and advice into findings.
+  /// - Parameter list: the response of `sys/problems`.
   static func findings(in list: JSONObject) -> [DoctorFinding] {
     let problems = (list["problems"]?.arrayValue ?? []).map { problem in
       let kind = ProblemKind(rawValue: problem["kind"].cell)
@@ -52,7 +54,7 @@ enum ListedProblems {
     return finding
   }
 
-  /// Scripts select findings by these names.
+  /// Names the doctor's check under which a kind of problem appears. Scripts select findings by these names.
   private static func check(of kind: ProblemKind) -> String {
     switch kind {
     case .auditBlocked, .auditFailing, .auditVolumeLow: "audit"

@@ -3,7 +3,8 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// Whether a lost cluster could come back, and what a restore has left behind.
+/// The doctor's checks for disaster recovery: whether a copy of the seal key was verified, and whether a restore has
+/// left database users without a lease.
 struct RecoveryChecks {
   let client: APIClient
 
@@ -24,7 +25,8 @@ struct RecoveryChecks {
     ]
   }
 
-  /// Several mounts can use one database, so a user counts only if none of them has its lease.
+  /// Finds database users that have no lease. Several mounts can use one database, so a user is reported only if none
+  /// of the mounts has a lease for it.
   func databaseUsers(in mounts: [String]) -> [DoctorFinding] {
     var findings: [DoctorFinding] = []
     var leased: StringSet = []

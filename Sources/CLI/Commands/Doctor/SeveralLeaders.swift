@@ -18,7 +18,7 @@ enum SeveralLeaders {
       guard let leader = response["leader_cluster_address"]?.stringValue, !leader.isEmpty else { continue }
       if leaders.last != leader { leaders.append(leader) }
     }
-    // After an election, the answer changes once, and does not change back.
+    // After an election, the reported leader changes once, and does not change back.
     let names = StringSet(leaders).sorted()
     guard leaders.count > names.count else { return [] }
     return [

@@ -3,19 +3,21 @@ package import FieldCopies
 package import JSONText
 package import Primitives
 
-/// The newest version of a secret at either end of a copy.
+/// The newest version of a KV secret that is the source or the target of a field copy.
 package struct CopiedSecret {
-  /// A watch needs at most five seconds, and a new login if its token was revoked.
+  /// How long to wait for `config apply -watch` to update copies. The watch needs at most five seconds, plus a new
+  /// login if its token was revoked.
   private static let secondsToWait: Int = 15
 
   package let path: KVPath
-  /// Nil if there is no version, or if it is deleted.
+  /// The secret's data. Nil if the secret has no version, or if its newest version is deleted.
   package let fields: JSONObject?
   package let version: Int64
   package let incoming: [FieldCopy]
   package let outgoing: [FieldCopy]
 
-  /// - Parameter area: `subkeys` reads no values, and `metadata` only the marks.
+  /// Reads the newest version of a secret, with the marks in its custom metadata that record field copies.
+  /// - Parameter area: the KV endpoint to read. `subkeys` returns no values, and `metadata` only the marks.
   package init(_ address: String, area: String = "data", _ client: APIClient) throws(APIError) {
     path = try Self.locate(address, client)
     let data: JSONValue? = try client.withUntrustedPaths.stored(path.api(area))?.data.map { .object($0) }
@@ -37,8 +39,8 @@ package struct CopiedSecret {
     return path
   }
 
-  /// Gives a watch time to update copies.
-  /// - Returns: those that are still outdated, or cannot be read.
+  /// Polls copied fields for a short time, so that a running `config apply -watch` can update them.
+  /// - Returns: the copies that are still outdated, or cannot be read.
   package static func lagging(
     _ copies: [FieldCopy], _ client: APIClient, sleep: (TimeSpan) -> Void, isOutdated: (FieldCopy, CopiedSecret) -> Bool
   ) -> [FieldCopy] {

@@ -140,7 +140,8 @@ package struct KVCopier {
     }
   }
 
-  /// Version 1 of the engine answers a write without content, as a proxy can. A token that may only write cannot tell.
+  /// Reads a write back, because KV version 1 responds to it without content, as a proxy can. A token that may only
+  /// write cannot tell the two apart.
   private func confirm(_ data: JSONObject, at path: String) throws(CommandFailure) {
     try call.attempt("Error writing data to \(path)") { () throws(APIError) in
       let stored: JSONObject?

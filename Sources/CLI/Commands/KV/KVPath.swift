@@ -95,7 +95,7 @@ package struct KVPath {
     return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false, mount?.scan)
   }
 
-  /// The server answers for a path without an engine as for a forbidden one, even to root.
+  /// The server responds to a path without an engine as to a forbidden one, even to root.
   private static func missingMount(_ call: Invocation, _ client: APIClient, _ path: String) -> String? {
     // Unlike sys/mounts, this needs no right.
     var request = APIRequest("GET", "sys/internal/ui/mounts")

@@ -3,11 +3,11 @@ package import CommandFramework
 package import JSONText
 internal import Primitives
 
-/// Finds values in the newest versions of all KV secrets of a namespace and of those below it.
+/// Searches for given values in the newest versions of all KV secrets of a namespace and its descendants.
 package struct ValueSearch {
-  /// As `PATH#FIELD`.
+  /// The fields in which a value was found, each as `PATH#FIELD`.
   package private(set) var places: [String] = []
-  /// The number of secrets and namespaces that the token may list, but not read.
+  /// The number of secrets and namespaces that were not searched, because the token could list but not read them.
   package private(set) var unread: Int = 0
 
   package init(for values: [JSONValue], except known: [String], _ call: Invocation, _ client: APIClient) {

@@ -41,7 +41,7 @@ struct AuditedRequest {
       let auth = entry["auth"]
     else { return .other }
     let policies = policies(auth)
-    // Groups decide about these routes, and about the later steps of a held request, which carry its ID.
+    // Groups decide about these routes, and about the later steps of a pending request, which carry its ID.
     let approval = request["approval_id"]
     let isForGroups = path.hasPrefix("sys/control-group/") || path.hasPrefix("sys/access/request/")
     if policies.isEmpty || isForGroups || approval != nil && approval != request["id"] { return .other }

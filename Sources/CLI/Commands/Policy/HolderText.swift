@@ -2,9 +2,9 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// Formats the server's answers about the holders of policies as paragraphs.
+/// Formats the server's responses about the holders of policies as paragraphs.
 enum HolderText {
-  /// - Throws: after printing, if the answer is incomplete. A script must not take it for the whole truth.
+  /// - Throws: after printing, if the response is incomplete. A script must not take it for the whole truth.
   static func print(
     _ response: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
   ) throws(CommandFailure) {

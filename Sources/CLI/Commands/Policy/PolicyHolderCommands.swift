@@ -86,7 +86,7 @@ struct PolicyWhoCanCommand: Command {
       }?.data ?? [:]
     }
     var response = try ask(call.path(0))
-    // The paths of an answer are relative to the secret's namespace.
+    // The paths of a response are relative to the secret's namespace.
     let own = response["path"]?.stringValue ?? ""
     let namespace = call.path(0).hasSuffix(own) ? String(call.path(0).dropLast(own.count)) : ""
     var copies = response["copies"]?.arrayValue?.compactMap(\.objectValue) ?? []

@@ -6,7 +6,7 @@ extension Application {
   /// A reason to refuse the declaration.
   var validationError: String? { valueError ?? roleError ?? bindingError }
 
-  /// What may be meant, and mistakes with which the application's other parts work.
+  /// Warnings about settings that may be intended, and about errors that leave the application's other parts working.
   var warnings: [String] { [grantsWarning, kubernetesWarning, namespaceRisk, pipelineWarning].compactMap { $0 } }
 
   private var namespaceRisk: String? {

@@ -2,10 +2,10 @@ internal import FieldCopies
 internal import Primitives
 
 extension DeclaredConfiguration {
-  /// Of all namespaces.
+  /// The declared secrets, in all namespaces, that have fields copied from other secrets.
   package var secretsWithCopies: [ApplicationSecret] { tree.flatMap(\.secrets).filter { !$0.copies.isEmpty } }
 
-  /// Those that get a field of the secret which the rotation replaces.
+  /// Returns the declared secrets that copy a field from the rotation's secret, each with only those copies.
   package func secrets(copying rotation: DeclaredRotation) -> [ApplicationSecret] {
     secretsWithCopies.filter { $0.namespace == rotation.namespace }.compactMap { secret in
       var secret = secret
@@ -14,7 +14,7 @@ extension DeclaredConfiguration {
     }
   }
 
-  /// Who can read the secret with its application's policies, as far as these files say.
+  /// Returns who can read the secret through its application's policies, according to the configuration files.
   package func readers(of secret: ApplicationSecret) -> [String] {
     guard let part = tree.first(where: { $0.namespace == secret.namespace }) else { return [] }
     let holders = PolicyHolders(part.objects)

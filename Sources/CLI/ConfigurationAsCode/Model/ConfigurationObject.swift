@@ -90,7 +90,7 @@ package struct ConfigurationObject: Sendable {
   }
 
   package func canonical(_ field: Field) -> JSONValue {
-    // A quota without a path always applies to all namespaces, so this is no setting of it.
+    // A quota without a path always applies to all namespaces, so `inheritable` is not one of its settings.
     if field.name == "inheritable", canonical("path") == "" { return field.defaultValue }
     return StoredForm.of(field.canonical(fields[field.name]), field, kind)
   }

@@ -7,7 +7,7 @@ package struct OpenTofuState: Sendable {
   /// A resource's type and id, with a space between them. Files know groups only by name, so they have that instead.
   private var resources: StringMap<StringSet> = [:]
 
-  /// Nil if the text is no state file.
+  /// Nil if the text is not a state file.
   package init?(_ text: String) {
     guard let json = try? JSONParser.parse(Array(text.utf8), limits: .unlimited),
       let list = json["resources"]?.arrayValue

@@ -1,31 +1,31 @@
 internal import JSONText
 package import Primitives
 
-/// A `rotation` block: the requests that replace a vendor's key in a KV secret.
+/// A `rotation` block of a configuration file: the HTTP requests that replace a vendor's key in a KV secret.
 package struct DeclaredRotation: Sendable {
   package enum Step: String, Sendable, CaseIterable { case login, create, apply, check, revoke }
 
   package let name: String
   let position: FilePosition
-  /// Empty outside of an `app`.
+  /// The name of the `app` block that contains the rotation. Empty for a rotation outside of one.
   var app: String = ""
-  /// As for `ConfigurationObject`.
+  /// The rotation's namespace, relative to that of the command, such as `a/b/`. Empty for the command's own.
   package internal(set) var namespace: String = ""
-  /// Paths are relative to the namespace, as `coffer kv` takes them.
+  /// The path of the rotated secret. Like the paths of inputs, it is relative to the namespace, as for `coffer kv`.
   package internal(set) var secret: String = ""
   package internal(set) var inputs: [(name: String, path: String, key: String)] = []
   package internal(set) var host: String = ""
   package internal(set) var authorities: String = ""
   package internal(set) var interval: String = ""
   package internal(set) var grace: TimeSpan = .minutes(10)
-  /// The fields that get a random value, for `apply`.
+  /// The fields for which Coffer generates a random value, which the `apply` step then sets at the vendor.
   package internal(set) var generated: [String] = []
   package internal(set) var steps: [Step: RequestTemplate] = [:]
 
   package var title: String { namespace + (app.isEmpty ? "" : app + "/") + name }
   package var fields: [String] { generated + (steps[.create]?.taken.map(\.name) ?? []) }
 
-  /// Why it cannot work.
+  /// Why the `rotation` block is invalid, or nil if it is valid.
   var validationError: String? {
     if host.isEmpty || interval.isEmpty || secret.isEmpty && app.isEmpty {
       return "a rotation needs \"secret\", \"host\" and \"interval\""

@@ -2,7 +2,8 @@ package import HTTPClientAPI
 package import JSONText
 internal import Primitives
 
-/// One step of a rotation. No value can change the host, or the structure of the request.
+/// The template of the HTTP request for one step of a declared rotation. Values of placeholders are escaped or refused
+/// according to their position, so none can change the host or the structure of the request.
 package struct RequestTemplate: Sendable {
   private typealias Named = [(name: String, value: TextPattern)]
 
@@ -16,9 +17,9 @@ package struct RequestTemplate: Sendable {
   private let basicAuth: Named
   private let json: JSONValue?
   private let patterns: [TextPattern]
-  /// Values of the response, by their JSON pointers.
+  /// The values to extract from the response, each with its name and its JSON pointer.
   package let taken: [(name: String, pointer: String)]
-  /// What a successful response has at these pointers.
+  /// The values that a response must contain to count as a success, keyed by JSON pointer.
   package let expected: JSONObject
 
   init(_ fields: JSONObject) throws(ConfigurationFileError) {
@@ -81,7 +82,7 @@ package struct RequestTemplate: Sendable {
 
   package func request(to host: String, _ lookup: TextPattern.Lookup) throws(ConfigurationFileError) -> OutboundRequest
   {
-    // Such a segment would lead to the folder, or out of it.
+    // Refuse an empty value, `.` and `..` in the URL path: the request would go to the containing path or above it.
     let target = try path.filled(lookup) { ["", ".", ".."].contains($0) ? nil : PercentEncoding.encode($0) }
     var request = OutboundRequest(method, "https://" + host + target)
     for (name, value) in headers {

@@ -2,7 +2,7 @@ internal import HCL
 internal import JSONText
 internal import Primitives
 
-/// Reads `rotation` blocks.
+/// Parses the `rotation` blocks of configuration files.
 extension ApplicationReader {
   func rotation(_ item: HCLItem, app: String = "", at position: FilePosition) throws(ConfigurationFileError)
     -> DeclaredRotation
@@ -53,7 +53,7 @@ extension ApplicationReader {
     switch item.content {
     case .block([], let body), .attribute(.object(let body)):
       for input in body.items {
-        // Files and variables of the process belong to no application or namespace.
+        // An input must be a KV secret: local files and environment variables belong to no application or namespace.
         guard case .secret(let path, let key) = try blocks.reference(input) else { throw validationError }
         rotation.inputs.append((input.key, try secretPath(path), key))
       }
@@ -69,7 +69,7 @@ extension ApplicationReader {
   }
 
   private func span(_ value: JSONValue, from minimum: TimeSpan) throws(ConfigurationFileError) -> TimeSpan {
-    // A bare 30 would be seconds.
+    // A duration needs a unit, because a bare 30 would silently mean seconds.
     guard let text = value.stringValue, text.utf8.last?.isASCIIDigit == false, let span = TimeSpan(api: text),
       (minimum ... .hours(87_600)).contains(span)
     else { throw ConfigurationFileError("expected a time such as \"10m\" or \"30d\"") }

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// A text with placeholders such as `{{value.key}}`. There are no functions, so that no value can miss its escaping.
+/// A text with placeholders such as `{{value.key}}`. The syntax has no functions, so no value can bypass escaping.
 package struct TextPattern: Sendable {
   package enum Source: String, Sendable { case value, secret, input, login, run }
 
@@ -25,7 +25,8 @@ package struct TextPattern: Sendable {
     }
   }
 
-  /// - Parameter escape: nil if the value cannot stand in this place.
+  /// Returns the text with its placeholders replaced by their escaped values.
+  /// - Parameter escape: escapes a value, or returns nil if the value is not allowed in this part of a request.
   func filled(_ lookup: Lookup, escape: (String) -> String? = { $0 }) throws(ConfigurationFileError) -> String {
     var text = beginning
     for (source, name, following) in placeholders {

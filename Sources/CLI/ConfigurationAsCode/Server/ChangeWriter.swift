@@ -2,7 +2,7 @@ package import Client
 internal import JSONText
 internal import Primitives
 
-/// Makes changes on a server, one at a time. Most writes get no answer that proves them, so the caller reads again.
+/// Makes changes on a server, one at a time. Most responses do not confirm the write, so the caller reads again.
 package struct ChangeWriter {
   private let client: APIClient
   private let store: VersionStore?

@@ -24,7 +24,7 @@ struct GroupReader {
       guard let data = try client.stored("identity/group/name/\(name)")?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
       fields["member_groups"] = try members("group", of: data, groupNames)
-      // Logins decide who is in an external group, so its members are no difference from the files.
+      // Logins decide who is in an external group, so its members do not count as a difference from the files.
       fields["member_entities"] = data["type"] == "external" ? .array([]) : try members("entity", of: data, entityNames)
       let alias = data["alias"]
       fields["alias"] = .string(alias?["name"]?.stringValue ?? "")

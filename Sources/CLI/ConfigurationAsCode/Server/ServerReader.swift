@@ -70,7 +70,7 @@ package struct ServerReader {
     return StringSet(children.members.filter { $0.value["locked"] == .bool(true) }.map { $0.name.trimming("/") })
   }
 
-  /// The direct children. Their names end with a slash, but are no folders.
+  /// The direct children. Their names end with a slash, but they are not folders.
   private func namespaces(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
     let list = try client.listed(kind.listPath(mount: ""), unknownPath: unknownPath)?.data
     return (list?["keys"]?.arrayValue ?? []).compactMap(\.stringValue).sorted().map { key in

@@ -70,7 +70,7 @@ struct ChangeRun {
     }
   }
 
-  /// The server answers most writes without content, and so can a proxy that has not passed them on.
+  /// The server responds to most writes without content, and so can a proxy that has not passed them on.
   private mutating func confirm() {
     let next: ServerComparison
     do throws(APIError) {
@@ -111,7 +111,7 @@ struct ChangeRun {
     }
   }
 
-  /// A mark that stays only makes rotations careful. It is no failure, because an application could forge one.
+  /// A mark that stays only makes rotations careful. It is not a failure, because an application could forge one.
   private func releaseCopies() {
     for part in comparison.namespaces {
       for secret in part.declared.secrets {

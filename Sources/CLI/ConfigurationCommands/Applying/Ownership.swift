@@ -11,7 +11,7 @@ struct Ownership {
     "Name of these files. The web interface then warns before changes that the next run would undo. -watch always has one."
   )
 
-  /// Also that of a watch.
+  /// The name under which the server records this set of files. A configuration watch reports under the same name.
   let name: String
   private let prunes: Bool
 
@@ -24,7 +24,7 @@ struct Ownership {
     prunes = call[ChangeFlags.prune]
   }
 
-  /// A failure must not keep the files from being applied.
+  /// Sends the list of declared objects to the server. A failure only warns, so that the files are still applied.
   func announce(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) {
     var objects: JSONObject = [:]
     var applications: JSONObject = [:]

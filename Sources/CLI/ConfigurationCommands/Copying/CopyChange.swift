@@ -5,13 +5,13 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// A copy that differs from its declaration, for a plan.
+/// An entry in a configuration plan for a copied field that is missing or differs from its declaration.
 struct CopyChange {
   let secret: ApplicationSecret
   let copy: FieldCopy
-  /// Who gains the value. Nil if the copy exists already.
+  /// Who can read the value once the copy is made. Nil if the copy exists already.
   var readers: [String]?
-  /// Why it cannot be made at present. The other changes of the plan may create its source.
+  /// Why the copy cannot be made at present. Other changes of the plan may still create its source.
   var obstacle: String?
   var replacesOwnValue: Bool = false
 
@@ -31,7 +31,7 @@ struct CopyChange {
     do throws(APIError) { return try isDone(in: "data", client) } catch {
       guard error.status == 403 else { throw error }
     }
-    // Plans of pull requests should not need the right to read values.
+    // Fall back to comparing field names, so that a plan for a pull request needs no permission to read values.
     guard try isDone(in: "subkeys", client) else { return false }
     warn("Unknown: whether \(copy.target) equals its source, because the token may not read both.")
     return true

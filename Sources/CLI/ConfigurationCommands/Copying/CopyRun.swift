@@ -5,14 +5,18 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// Makes copies equal to their sources. Each secret gets at most one version, so that its pods restart once.
+/// One pass that makes the declared copies of KV fields equal to their sources.
+///
+/// Each target secret gets at most one new version, so that its pods restart once. A mark in the custom metadata of
+/// both secrets records each copy: the source is marked before the value is written, and the target after it is read
+/// back. Writes use check-and-set, so concurrent runs are safe.
 struct CopyRun {
-  /// Others can write between the read and the write.
+  /// How often a check-and-set write is tried, because other clients can change the secret after it was read.
   private static let attempts: Int = 3
 
-  /// The titles of the secrets with a new version.
+  /// The titles of the secrets of which this run has written a new version.
   private(set) var written: [String] = []
-  /// These copies keep their last value.
+  /// The error messages for copies that could not be updated. Those copies keep their last value.
   private(set) var failures: [String] = []
 
   init(_ secrets: [ApplicationSecret], _ client: APIClient) {
@@ -25,7 +29,7 @@ struct CopyRun {
     }
   }
 
-  /// Removes the marks of a copy that is not declared any more. Its value stays.
+  /// Removes the metadata marks of a copy that is no longer declared, from source and target. The copied value stays.
   static func release(_ copy: FieldCopy, _ client: APIClient) throws(APIError) {
     for (end, mark) in [(copy.source, copy.markOfSource), (copy.target, copy.markOfTarget)] {
       do throws(APIError) { try set([mark.name: .null], at: CopiedSecret.locate(end.secret, client), client) } catch {
@@ -37,7 +41,7 @@ struct CopyRun {
   private mutating func update(_ secret: ApplicationSecret, _ client: APIClient) throws(APIError) {
     var failure: APIError = .malformed("the secret does not keep what is written")
     for attempt in 0...Self.attempts {
-      // Before the sources: then check-and-set keeps a slow run from undoing a faster one.
+      // Read the target before the sources, so that check-and-set keeps a slow run from undoing a faster one.
       let target = try CopiedSecret(secret.address, client)
       if target.fields == nil, target.version > 0 { throw .malformed("its newest version is deleted") }
       let (values, refusals) = Self.values(of: secret, client)
@@ -62,11 +66,12 @@ struct CopyRun {
     throw failure
   }
 
-  /// Marks the sources, so that no value is anywhere that they do not name.
+  /// Reads the source values of a secret's copies. Each source is first marked with its copy, so that a source's
+  /// metadata names every place that has its value.
   private static func values(of secret: ApplicationSecret, _ client: APIClient) -> (JSONObject, refusals: [String]) {
     var values: JSONObject = [:]
     var refusals: [String] = []
-    // One read for each, so that a name and its password belong together.
+    // Read each source secret once, so that related fields, such as a user name and its password, are of one version.
     var sources: StringMap<CopiedSecret> = [:]
     for copy in secret.copies {
       do throws(APIError) {
@@ -101,7 +106,8 @@ extension CopiedSecret {
 }
 
 extension APIClient {
-  /// It stays in the namespace, and uses no approval: the copy's readers would need none.
+  /// Returns a client for copying fields. It cannot leave the namespace, and never uses approvals, because readers of
+  /// the copy would get the value without one.
   func forCopies(in namespace: String) -> APIClient {
     var client = entering(namespace).withUntrustedPaths
     client.pendingRequests = nil

@@ -6,29 +6,33 @@ internal import FieldCopies
 internal import Primitives
 internal import WorkloadAccess
 
-/// Updates copies when the server reports a change. It has its own thread, because comparisons and vendors can be slow.
+/// Keeps copied KV fields up to date during `config apply -watch`.
+///
+/// It has its own thread, because comparing the configuration and calling vendors can be slow. The thread works in
+/// sessions: it logs in, subscribes to all sources and targets, and updates the copies at each reported change. If it
+/// cannot subscribe, it polls. A session ends after a time limit, or when the declarations change or a stream breaks.
 final class CopyWatch: Sendable {
   private struct State {
     var secrets: [ApplicationSecret] = []
-    /// A session is one login with its streams. Counting up ends it.
+    /// The number of the current session, which is one login with its event streams. Incrementing it ends the session.
     var session: Int = 0
     var isDue: Bool = false
-    /// Whether a stream could not be opened.
+    /// Whether this session polls for changes, because an event stream could not be opened.
     var polls: Bool = false
     var isRunning: Bool = false
-    /// Whether a run has had the present declarations.
+    /// Whether an update of the copies has been attempted since the declarations last changed.
     var hasTried: Bool = true
     var written: [String] = []
     var failures: [String] = []
   }
 
-  /// Its token can change everything.
+  /// How long one login is used. The time is short, because the watch's token can change everything on the server.
   private static let sessionLength: TimeSpan = .minutes(10)
   private static let pollingInterval: TimeSpan = .seconds(3)
   private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: sessionLength)
   private static let longestOutage: TimeSpan = .seconds(10)
 
-  /// Only this object's thread uses this copy.
+  /// Unsynchronised access is safe, because only the `CopyWatch`'s own thread uses this copy of the login.
   private nonisolated(unsafe) let login: RoleLogin
   private let clock: WallClock
   private let state: ConditionLocked<State> = ConditionLocked(State())
@@ -38,7 +42,8 @@ final class CopyWatch: Sendable {
     self.clock = clock
   }
 
-  /// Waits a moment for new copies, so that they exist when the files count as applied.
+  /// Sets the secrets whose copies are kept up to date. Waits up to five seconds for the first update, so that new
+  /// copies exist by the time the files are reported as applied.
   func follow(_ secrets: [ApplicationSecret]) {
     let starts = state.update { state in
       if !state.secrets.elementsEqual(secrets, by: { $0.title == $1.title && $0.copies == $1.copies }) {
@@ -64,7 +69,7 @@ final class CopyWatch: Sendable {
     _ = state.wait(atMost: .seconds(5)) { $0.isRunning ? nil : true }
   }
 
-  /// The secrets that were written since the last call, and what fails now.
+  /// Returns the secrets whose copies were written since the last call, and the current error messages.
   func news() -> (written: [String], failures: [String]) {
     state.update { state in
       defer { state.written = [] }
@@ -103,13 +108,14 @@ final class CopyWatch: Sendable {
 
   private func pause(until end: Deadline) { _ = state.wait(atMost: end.remaining) { $0.secrets.isEmpty ? true : nil } }
 
-  /// - Parameter timeout: how long the session lasts after a failure, which a new login may mend.
+  /// Runs one session: subscribes to changes, and updates the copies until the session ends.
+  /// - Parameter timeout: how long the session continues after a failure, which a new login may fix.
   private func serve(_ start: State, _ client: APIClient, timeout: TimeSpan) {
     let streams = subscribe(start, client)
     defer { for stream in streams { stream.stop() } }
     var end = Deadline(after: Self.sessionLength)
     var next = Deadline(after: Self.pollingInterval)
-    // Also if a proxy ends each stream at once.
+    // Each session updates the copies at least once, even if a proxy ends the session by closing its streams at once.
     var isFirst = true
     while true {
       _ = state.wait(atMost: min(next, end).remaining) { $0.isDue || $0.session != start.session ? true : nil }
@@ -128,7 +134,7 @@ final class CopyWatch: Sendable {
       }
       if !run.failures.isEmpty { end = min(end, Deadline(after: polls ? min(timeout, Self.longestOutage) : timeout)) }
       next = polls ? Deadline(after: Self.pollingInterval) : end
-      // Two watches that disagree must not fill the storage.
+      // Pause after a write, so that two watches with conflicting declarations do not fill the storage with versions.
       if !run.written.isEmpty { pause(until: Deadline(after: .seconds(1))) }
     }
   }
@@ -154,7 +160,7 @@ final class CopyWatch: Sendable {
   private func open(_ paths: [String], _ client: APIClient, session: Int) -> OpenWatch {
     let watch = OpenWatch(
       paths: paths, namespace: NamespaceHeader.prefix(client.configuration.namespace), every: .seconds(5), clock: clock)
-    // The new thread gets its own copy, whose callbacks do nothing.
+    // Sharing is safe: the stream's thread gets its own copy of the client, whose callbacks do nothing.
     nonisolated(unsafe) let client = client
     let thread = BackgroundThread { [state] in
       var request = APIRequest("GET", OpenWatch.path, query: watch.query)

@@ -7,7 +7,7 @@ internal import JSONText
 internal import Primitives
 internal import Rotations
 
-/// Sends the requests of a declared rotation.
+/// Performs the steps of a declared rotation by sending its HTTPS requests to the vendor.
 struct HTTPVendor: Vendor {
   private struct VendorResponse {
     let result: ChangeResult
@@ -16,7 +16,7 @@ struct HTTPVendor: Vendor {
     var isDenial: Bool = false
   }
 
-  /// Vendors need a moment to know of a new or a revoked key everywhere.
+  /// The pauses between repeated checks of a key, because vendors need a moment to propagate a new or revoked one.
   private static let pausesOfCheck: [TimeSpan] = [.seconds(1), .seconds(2), .seconds(4)]
   private static let generatedLength: Int = 48
 
@@ -28,7 +28,7 @@ struct HTTPVendor: Vendor {
   init(_ rotation: DeclaredRotation, _ call: Invocation, _ client: APIClient) {
     self.rotation = rotation
     self.call = call
-    // So that no path leads a tenant's rotation to a secret from above.
+    // Treat the declared paths as untrusted, so that a tenant's rotation cannot reach a secret of a parent namespace.
     self.client = client.entering(rotation.namespace).withUntrustedPaths
   }
 
@@ -60,7 +60,8 @@ struct HTTPVendor: Vendor {
         "Nothing was changed, because \(rotation.secret) has no \(fields.joined(separator: ", ")). If consumers have no "
           + "value from another place, create the first one with: coffer config rotate -force \(rotation.title)")
     }
-    // The new value ends the old one at once, so a mistake in the check would keep it from the consumers.
+    // Without a revoke step, the new value invalidates the old one at once, and a faulty check would then keep the new
+    // one from consumers. So first try the check on the current value.
     guard checksFirst, hasValue, !revokes, case let verification = verify(secret, secret), verification != .works else {
       return
     }
@@ -124,7 +125,7 @@ struct HTTPVendor: Vendor {
     request.closesConnection = true
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try call.environment.http.send(request) } catch {
-      // Other errors can quote the URL, which may have a key in it.
+      // Only TLS and connection errors are shown in full. Others can quote the URL, which may contain a key.
       let text =
         "\(step): \(rotation.host): \([.tls, .unreachable].contains(error.kind) ? error.description : "\(error.kind)")"
       return VendorResponse(result: error.mayHaveArrived ? .unknown(text) : .unavailable(text))
@@ -153,7 +154,7 @@ struct HTTPVendor: Vendor {
       .value: data, .secret: secret,
       .run: ["id": .string(Hex.encode(call.environment.random.bytes(4))), "date": .string(date)],
     ]
-    // For each request, because a token may not outlast the grace period.
+    // Log in to the vendor for each request, because its token may expire during the grace period.
     if !template.names(in: .login).isEmpty { sources[.login] = try taken(.login, from: send(.login, [:], secret)) }
     return try template.request(to: rotation.host) { source, name throws(ConfigurationFileError) in
       if source == .input { return try input(name) }
@@ -179,7 +180,8 @@ struct HTTPVendor: Vendor {
     return values
   }
 
-  /// Only from KV: other paths show the token of this command, or create credentials with its rights.
+  /// Reads the value of one of the rotation's inputs. Only KV version 2 is allowed: other paths could reveal this
+  /// command's token, or create credentials with its permissions.
   private func input(_ name: String) throws(ConfigurationFileError) -> String {
     guard let (_, path, key) = rotation.inputs.first(where: { $0.name == name }) else { return "" }
     do throws(CommandFailure) { _ = try KVPath(rotating: path, call, client) } catch {

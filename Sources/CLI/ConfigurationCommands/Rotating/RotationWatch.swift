@@ -4,7 +4,7 @@ internal import Commands
 internal import ConfigurationAsCode
 internal import Primitives
 
-/// Runs the declared rotations when they are due.
+/// Runs the declared rotations when they are due, as part of `config apply -watch`.
 struct RotationWatch {
   private struct Visit {
     let rotation: DeclaredRotation
@@ -15,18 +15,19 @@ struct RotationWatch {
     var warnings: [String] = []
   }
 
-  /// Each attempt can create a key.
+  /// The pauses after failed rotations. They grow long, because each attempt can create a key at the vendor.
   private static let backoff: Backoff = Backoff(shortest: .seconds(10), longest: .hours(1))
-  /// A command that was killed can leave work.
+  /// The longest time between two looks at a rotation, because a killed command can leave it unfinished at any time.
   private static let longestPause: TimeSpan = .hours(1)
 
   private var files: [SourceFile] = []
   private var visits: [Visit] = []
 
-  /// Of a rotation that has not reached its secret, and so could not record the error there. Empty if there is none.
+  /// The error of a rotation that failed and could not record that in its secret's journal. Empty if there is none.
   var failure: String { visits.lazy.compactMap(\.unrecorded).first ?? "" }
 
-  /// Call it after each comparison: files or secrets have changed.
+  /// Takes the rotations from the files, and schedules an immediate look at those that are not failing. Call this
+  /// method after each comparison with the server, because files or secrets have then changed.
   mutating func follow(_ declared: DeclaredConfiguration, in files: [SourceFile]) {
     if files != self.files {
       self.files = files
@@ -35,7 +36,7 @@ struct RotationWatch {
     for index in visits.indices where visits[index].failures == 0 { visits[index].next = Deadline(after: .zero) }
   }
 
-  /// Attends to the rotation that has waited longest, so that slow vendors do not keep the watch from the files.
+  /// Runs only the rotation that has waited longest, so that slow vendors do not delay applying changed files.
   mutating func attend(_ call: Invocation, _ login: RoleLogin, _ reporter: WatchReporter) {
     guard let index = visits.indices.min(by: { visits[$0].next < visits[$1].next }), visits[index].next.hasPassed else {
       return

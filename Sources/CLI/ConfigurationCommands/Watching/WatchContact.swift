@@ -3,11 +3,13 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// Tells the server how the watch fares, and learns from it whether a comparison is needed.
+/// Reports the status of `config apply -watch` to the server. The response has the server's revision, which tells the
+/// watch whether it must compare the configuration again.
 struct WatchContact {
-  /// A login for each report would fill the audit log, but its token can change everything.
+  /// How long one login is reused for reports. A login for each report would fill the audit log, but the token should
+  /// be short-lived, because it can change everything.
   private static let sessionLength: TimeSpan = .minutes(10)
-  /// For a server of an earlier release, and for a token without the right.
+  /// How long to stop reporting after a refusal, as by an older server or for a token without the permission.
   private static let pauseAfterRefusal: TimeSpan = .minutes(10)
 
   private let login: RoleLogin
@@ -22,7 +24,8 @@ struct WatchContact {
     path = "sys/config/watchers/" + name
   }
 
-  /// - Returns: the server's revision. Nil if it does not tell, so that everything has to be compared.
+  /// Sends the watch's interval and its current error to the server.
+  /// - Returns: the server's revision, or nil if it is unknown, in which case the watch must compare everything.
   mutating func report(error: String, warn: (String) -> Void) -> String? {
     guard pause?.hasPassed ?? true else { return nil }
     if session?.end.hasPassed == true { endSession() }
@@ -35,7 +38,7 @@ struct WatchContact {
     } catch let failure {
       guard failure.isFromServer, [400, 403, 404].contains(failure.status) else { return nil }
       endSession()
-      // The token may have ended.
+      // The reused token may have expired or been revoked, so try once more with a new login.
       if !isNew { return report(error: error, warn: warn) }
       pause = Deadline(after: Self.pauseAfterRefusal)
       warn("The watch cannot write \(path), so it compares everything at each interval: \(failure.summary)")
@@ -43,7 +46,8 @@ struct WatchContact {
     }
   }
 
-  /// - Parameter isForgotten: the server does not miss the watch afterwards.
+  /// Stops reporting, and releases the login.
+  /// - Parameter isForgotten: also deletes the server's record of the watch, so that it is not reported as silent.
   mutating func close(isForgotten: Bool) {
     if isForgotten { _ = try? session?.client.delete(path) }
     endSession()

@@ -6,7 +6,7 @@ internal import ServerMetrics
 /// Tells people what a watch does: in the log, in metrics, and in Events of Kubernetes.
 /// `Deploy/Helm/coffer/monitoring/configuration-alerts.yaml` has rules for the metrics.
 struct WatchReporter {
-  /// A mistake in a shared file can make all objects fail.
+  /// An error in a shared file can make all objects fail.
   private static let maxEventsPerRun = 8
 
   let metrics = MetricsRegistry()

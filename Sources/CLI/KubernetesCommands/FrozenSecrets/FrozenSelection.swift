@@ -3,7 +3,7 @@ internal import KubernetesClient
 internal import Primitives
 internal import WorkloadStatus
 
-/// What the commands for held Secrets have in common.
+/// Selects, confirms and releases the frozen Secrets (shown as `Held`) for `import-secrets` and `release-secrets`.
 struct FrozenSelection {
   static let usage: String = "[NAMESPACE[/SECRET] ...]"
   static let force: Flag<Bool> = Flag("force", "Do not ask.")
@@ -41,7 +41,7 @@ struct FrozenSelection {
     }
   }
 
-  /// Waits until the operator has looked at each.
+  /// Lets the operator overwrite the frozen Secrets, and waits up to a minute until it has reconciled all of them.
   func release(_ released: [FrozenSecret]) throws(CommandFailure) {
     var problems: [String] = []
     do throws(KubernetesError) {

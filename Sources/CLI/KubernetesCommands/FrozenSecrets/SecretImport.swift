@@ -3,17 +3,18 @@ internal import JSONText
 internal import Primitives
 internal import Reconciliation
 
-/// The writes that bring the values of held Secrets back into the server. Fields that only the server has stay.
+/// Plans and performs the KV writes that bring the values of frozen Kubernetes Secrets back to the server. Fields that
+/// only the server has are kept.
 struct SecretImport {
   struct Write {
     let path: String
     let isVersioned: Bool
-    /// The one that was read, for check-and-set; 0 if the secret does not exist.
+    /// The KV version that was read, for check-and-set. It is 0 if the secret does not exist.
     let version: Int64
     let before: JSONObject
-    /// When the server's version was written. Empty if it does not tell.
+    /// When the server's version of the secret was written. Empty if the server does not report that.
     var time: String = ""
-    /// All that the held Secrets have, also if the server agrees.
+    /// All fields that the frozen Secrets have for this path, including those that are equal on the server.
     var frozen: JSONObject = [:]
 
     var changes: [JSONObject.Member] { frozen.members.filter { !SecretImport.isSame(before[$0.name], $0.value) } }
@@ -24,8 +25,8 @@ struct SecretImport {
 
   init(_ client: APIClient) { self.client = client }
 
-  /// Adds all fields of one Secret, or none.
-  /// - Returns: the paths that it needs.
+  /// Adds all fields of one Kubernetes Secret to the planned writes, or none of them if it throws.
+  /// - Returns: the KV paths that the Secret's fields belong to.
   /// - Throws: `StoredFields.Refusal`, and errors of the server.
   mutating func add(_ parts: [StoredFields]) throws -> [String] {
     var next = writes
@@ -39,7 +40,7 @@ struct SecretImport {
           throw StoredFields.Refusal(
             "another Secret has another value for \(field.name) of \(found.path): name one of them")
         }
-        // Only `_raw` knows the type, so a text does not replace it.
+        // Only a Secret's `_raw` key keeps JSON types, so an equal string never replaces an already planned value.
         if next[index].frozen[field.name] == nil || field.value.stringValue == nil {
           next[index].frozen[field.name] = field.value
         }
@@ -53,7 +54,7 @@ struct SecretImport {
     return paths
   }
 
-  /// Writes, and reads the result back.
+  /// Writes the changed fields to one KV secret, and reads it back to verify them.
   func perform(_ write: Write) throws {
     var fields = write.before
     for change in write.changes { fields[change.name] = change.value }
@@ -86,7 +87,7 @@ struct SecretImport {
       time: isVersioned ? data["metadata"]?["created_time"]?.stringValue ?? "" : "")
   }
 
-  /// A Secret has numbers and objects as text.
+  /// Compares two field values as text, because a Kubernetes Secret stores numbers and objects as text.
   private static func isSame(_ one: JSONValue?, _ other: JSONValue) -> Bool {
     func text(_ value: JSONValue) -> String { value.stringValue ?? JSONText(sorting: value).string }
     return one.map { text($0) == text(other) } ?? false

@@ -3,7 +3,8 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 
-/// `coffer kubernetes check-upgrade`. The chart's `_upgrade.tpl` has the same rules for tools that can look up objects.
+/// `coffer kubernetes check-upgrade`, which fails if an upgrade would cost the Raft cluster its majority. The Helm
+/// chart's `_upgrade.tpl` has the same rules, for deployment tools that let templates look up objects.
 struct CheckUpgradeCommand: Command {
   private static let namespace: Flag<String> = Flag("namespace", default: "coffer", "The namespace of the server.")
   private static let nodes: Flag<Int64> = Flag(
@@ -48,7 +49,7 @@ struct CheckUpgradeCommand: Command {
         "Fewer pods would drop members of the cluster. Remove these first, as an administrator:\n\n"
           + members.reversed().map { "    coffer operator raft remove-peer \($0)\n" }.joined() + Self.override)
     }
-    // Kubernetes begins with the highest number, and looks only at that pod.
+    // A rolling update of a StatefulSet begins with the highest ordinal, and ignores whether lower pods are ready.
     let ready = pods.prefix(kept).map { $0?.isBeingDeleted == false && Self.isReady($0) }
     if restarts, let down = ready.firstIndex(of: false), let healthy = ready.lastIndex(of: true), healthy > down {
       throw .remote(

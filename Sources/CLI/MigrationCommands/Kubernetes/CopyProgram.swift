@@ -43,7 +43,7 @@ struct CopyProgram: Sendable {
   }
 }
 
-/// The proof that a program copied a Secret.
+/// The evidence that a program copied a Secret.
 struct CopyEvidence: Equatable {
   /// The program's name in `managedFields`.
   let manager: String
@@ -52,8 +52,9 @@ struct CopyEvidence: Equatable {
   /// Of the program's labels and annotations, which the source can have, too. Empty for jobs that a person named.
   let prefix: String
 
-  /// Equal contents prove nothing: two teams can have the same standard password. So the API server's records must say
-  /// that one program wrote all values, and also the mark of a copy. Otherwise a person must know that it copies.
+  /// Equal contents do not verify a copy: two teams can have the same default password. So the API server's records
+  /// must say that one program wrote all values, and also the mark of a copy. Otherwise a person must know that it
+  /// copies.
   /// - Parameter jobs: names in `managedFields` of which a person says so.
   init?(_ secret: ClusterSecret, jobs: [String]) {
     let records = ManagedFields(secret.object)

@@ -30,7 +30,7 @@ struct SecretMigration: Sendable {
 
   private(set) var items: [Item] = []
   private(set) var omissions: [Omission] = []
-  /// Equal Secrets that nothing proves to be copies.
+  /// Equal Secrets that are not verified to be copies.
   private(set) var candidates: [ConfirmedCopies] = []
 
   init(_ objects: [KubernetesObject], _ choices: Choices) throws(ClusterSecret.Invalid) {

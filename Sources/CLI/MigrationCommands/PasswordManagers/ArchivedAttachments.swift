@@ -14,7 +14,7 @@ struct ArchivedAttachments {
   /// For exports without an archive.
   init() { archive = nil }
 
-  /// - Parameter identify: separates the ID in the path of a file from its name. Nil if the file is no attachment.
+  /// - Parameter identify: separates the ID in the path of a file from its name. Nil if the file is not an attachment.
   init(_ archive: ZipArchive, identify: (String) -> (id: String, name: String)?) {
     self.archive = archive
     for entry in archive.entries where !entry.name.hasSuffix("/") {

@@ -27,7 +27,7 @@ enum PasswordTable {
     return export
   }
 
-  /// Nil if the row is no header.
+  /// Nil if the row is not a header.
   private static func columns(_ header: CSVReader.Row) -> [Column]? {
     var columns: [Column] = []
     var hasName = false

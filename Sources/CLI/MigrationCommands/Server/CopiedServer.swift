@@ -47,10 +47,10 @@ struct CopiedServer {
     _ = try send("delete", path) { () throws(APIError) in try client.delete(path) }
   }
 
-  /// - Throws: `Refusal`, or `CommandFailure` if the server cannot answer.
+  /// - Throws: `Refusal`, or `CommandFailure` if the server cannot respond.
   private func send(_ verb: String, _ path: String, _ request: () throws(APIError) -> Secret?) throws -> JSONObject? {
     do throws(APIError) { return try request()?.data } catch {
-      // Vault also answers with 500 to data that it does not accept.
+      // Vault also responds with 500 to data that it does not accept.
       guard case .refused(let response) = error, (400...500).contains(response.status) else {
         let failure = error
         return try call.attempt("Cannot \(verb) \(path) on \(name)") { () throws(APIError) -> JSONObject? in

@@ -83,7 +83,7 @@ extension ServerCopy {
     }
   }
 
-  /// A write enables CORS, and adds the server's standard headers even if the request has them.
+  /// A write enables CORS, and adds the server's default headers even if the request has them.
   private func copyCORS() throws {
     let path = "sys/config/cors"
     guard let record = try source.read(path), record["enabled"] == true else { return }

@@ -15,7 +15,7 @@ struct NamespaceSurvey {
   }
 
   private static let route: String = "sys/namespaces"
-  /// Ends the search on a server that ignores the header, and so answers the same in every namespace.
+  /// Ends the search on a server that ignores the header, and so gives the same response in every namespace.
   private static let maximumDepth: Int = 64
 
   private let source: CopiedServer

@@ -27,7 +27,7 @@ extension SecretHistory {
     return nil
   }
 
-  /// Whether clients get the same answers as from `original`.
+  /// Whether clients get the same responses as from `original`.
   func isCopy(of original: SecretHistory) -> Bool {
     current == original.current && settings == original.settings
       && original.versions.allSatisfy { number, version in
@@ -35,6 +35,6 @@ extension SecretHistory {
       }
   }
 
-  /// Whether the version can be read and is no placeholder.
+  /// Whether the version can be read and is not a placeholder.
   func hasValue(_ number: Int64) -> Bool { isReadable(number) && versions[number] != .readable(Self.placeholder) }
 }

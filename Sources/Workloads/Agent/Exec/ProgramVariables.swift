@@ -2,11 +2,11 @@ internal import EnvironmentText
 internal import JSONText
 internal import Primitives
 
-/// Where a program's variables come from. Later entries win.
+/// The sources of the environment variables for a program that `coffer exec` runs. Later entries override earlier ones.
 package struct ProgramVariables: Sendable {
   private enum Entry {
     case secret(SecretQuery)
-    /// `place` begins the messages about it.
+    /// One field of a secret. `place` is the prefix of its error messages, such as the file and line that name it.
     case field(VariableSource, place: String)
     case text(name: String, value: String)
   }
@@ -26,7 +26,8 @@ package struct ProgramVariables: Sendable {
     entries.append(.secret(query))
   }
 
-  /// - Returns: warnings about values that other programs read differently.
+  /// Adds the variables of an environment file. A value of the form `vault:PATH#FIELD` refers to a secret.
+  /// - Returns: warnings about values that other programs would parse differently.
   package mutating func add(file path: String, text: String) throws(ExecError) -> [String] {
     let file: EnvironmentFile
     do { file = try EnvironmentFile(text) } catch { throw ExecError("\(path), \(error)") }
@@ -49,7 +50,8 @@ package struct ProgramVariables: Sendable {
     return file.notes.filter { $0.kind != .expanded }.map { "\(path): \($0)" }
   }
 
-  /// The port of a host with this name, or a ciphertext of the transit engine.
+  /// Whether the text after `vault:` is not a secret reference, but the port of a host named `vault` (`vault:8200`) or
+  /// a transit ciphertext (`vault:v1:…`).
   private static func isOtherText(_ rest: Substring) -> Bool {
     !rest.contains("#") && rest.utf8.drop { $0 == UInt8(ascii: "v") }.first?.isASCIIDigit == true
   }
@@ -60,7 +62,8 @@ package struct ProgramVariables: Sendable {
     }
   }
 
-  /// - Returns: also the values that come from secrets.
+  /// Reads the secrets, and computes the program's environment variables.
+  /// - Returns: the variables by name, and a list of those values that come from secrets.
   func resolve(_ read: (SecretQuery) throws(ExecError) -> JSONObject) throws(ExecError)
     -> (values: StringMap<String>, secrets: [String])
   {
@@ -87,7 +90,7 @@ package struct ProgramVariables: Sendable {
     var fields = SecretVariables.fields(in: data)
     if fields.isEmpty { throw ExecError("\(query.path) has no fields") }
     for case .field(let source, _) in entries where source.query == query {
-      // The command has named it, so it need not fit as it is.
+      // The user has given this field a variable name, so drop it here if its own name cannot be used as one.
       if (try? SecretVariables([source.field: ""])) == nil { fields[source.field] = nil }
     }
     do { return try SecretVariables(fields).all } catch {

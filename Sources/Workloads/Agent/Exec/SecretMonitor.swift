@@ -8,13 +8,13 @@ internal import WorkloadAccess
 /// Warns when a secret of a running program is revoked or replaced on the server.
 final class SecretMonitor: Sendable {
   private struct State {
-    /// Those without a warning.
+    /// The monitored secrets. A secret is removed once its change has been logged.
     var secrets: [(query: SecretQuery, fetched: FetchedSecret)] = []
     var watch: OpenWatch?
     var isEnding: Bool = false
   }
 
-  /// Most programs end sooner, and need no watch.
+  /// How long to wait before subscribing to changes. Most programs exit sooner, and need no subscription.
   private static let delay: TimeSpan = .seconds(2)
 
   private let environment: AgentEnvironment

@@ -80,7 +80,7 @@ final class FilePlace {
     return fstatat(folder, name, &status, AT_SYMLINK_NOFOLLOW) == 0 ? status : nil
   }
 
-  /// Whether anybody could have created this file in order to get its later content: it is a stranger's file in a
+  /// Whether anybody could have created this file in order to get its later content: it is another user's file in a
   /// folder such as `/tmp`. Linux has the same rule with `fs.protected_regular`.
   func mayBePlanted(_ file: stat) -> Bool {
     var parent = stat()

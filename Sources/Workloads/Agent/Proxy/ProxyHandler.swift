@@ -44,7 +44,7 @@ package struct ProxyHandler: HTTPHandler {
     let settings = listener.listener
     if request.path == ownPrefix + "metrics" { return own("metrics", request, listener) }
     if listener.isMetricsOnly || request.path == ownPrefix + "quit" && !listener.canQuit { return .errors(404) }
-    // Web pages cannot send this header to other origins, and mistaken proxies do not add it.
+    // Web pages cannot send this header to other origins, and proxies that are tricked into a request do not add it.
     if settings.requireRequestHeader, request.headers["x-vault-request"] != "true" {
       return .errors(412, "missing \"X-Vault-Request\" header")
     }
@@ -62,7 +62,7 @@ package struct ProxyHandler: HTTPHandler {
     for (name, value) in request.headers.all where name == "x-vault-token" || name == "authorization" {
       if value.utf8.count > settings.maxTokenHeaderSize { return .errors(400, "the token is too long") }
     }
-    // The server applies the standard limits itself. Other bodies, such as snapshots, are no JSON.
+    // The server applies the default limits itself. Other bodies, such as snapshots, are not JSON.
     let first = request.body.first { $0 > 32 }
     guard settings.jsonLimits != .default, first == UInt8(ascii: "{") || first == UInt8(ascii: "[") else { return nil }
     do throws(JSONError) { _ = try JSONParser.parse(request.body, limits: settings.jsonLimits) } catch {

@@ -60,7 +60,7 @@ extension AgentLoop {
     requests.run {
       if searches, let kept = CertificateFile.secret(in: query.destination, for: query, at: calendar.now()) {
         let found = FetchedSecret(kept, path: query.path)
-        // Without an answer it stays, and the first report of the server leads to another check.
+        // Without a response the certificate stays, and the server's first report leads to another check.
         let credential = IssuedCredential(certificatePath: found.certificatePath)
         if !findsCause || (try? reader.hasEnded(credential, token: token)) != true {
           return events.post(.foundCertificate(query, found))
@@ -81,7 +81,7 @@ extension AgentLoop {
     case .success(let fetched):
       store(fetched, for: query, isFromFile: false)
       problems.set(.secret(query), nil)
-      // The answer came for the old token.
+      // The response came for the old token.
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }
     case .failure(let error):
       if error.needsApproval {

@@ -24,9 +24,9 @@ final class AgentLoop {
   var subscription: ChangeSubscription
   /// The last stream of changes.
   var watch: OpenWatch?
-  /// The certificates that were looked for in their destinations. Only the first answer can come from there.
+  /// The certificates that were looked for in their destinations. Only the first response can come from there.
   var searchedCertificates: Set<SecretQuery> = []
-  /// Counts the logins, so that answers to requests with an old token are recognised.
+  /// Counts the logins, so that responses to requests with an old token are recognised.
   var login = 0
   var previousEnd: Timestamp?
   /// The files that each template reads.

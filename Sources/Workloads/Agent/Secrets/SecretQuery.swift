@@ -1,6 +1,6 @@
 package import Primitives
 
-/// What a template or a variable needs from the server. Equal queries share one answer.
+/// What a template or a variable needs from the server. Equal queries share one response.
 package struct SecretQuery: Sendable, Hashable {
   package enum Kind: String, Sendable {
     case read, write, list

@@ -19,7 +19,7 @@ package struct SecretError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 }
 
-/// The answer to a query.
+/// The response to a query.
 struct FetchedSecret: Sendable {
   let secret: Secret
   /// The path that a watch names when the secret changes or ends; nil if there is none.
@@ -127,7 +127,7 @@ package struct SecretReader: Sendable {
     guard TokenView.explains(path) else { return nil }
     func ask(_ path: String) -> JSONObject? { (try? client.read(path))?.data }
     if case .malformed = error { return TokenView(mounts: ask(TokenView.mountsPath), rules: nil).causeOfAbsence(path) }
-    // Without an answer about its rules, the token itself may be the cause.
+    // Without a response about its rules, the token itself may be the cause.
     guard error.isFromServer, error.status == 403, let rules = ask(TokenView.rulesPath) else { return nil }
     let capability = kind == .read || kind == .list ? kind.rawValue : "update"
     return TokenView(mounts: ask(TokenView.mountsPath), rules: rules).causeOfDenial(capability, path)

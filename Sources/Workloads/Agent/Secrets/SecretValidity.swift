@@ -4,7 +4,7 @@ internal import JSONText
 package import Primitives
 internal import X509
 
-/// How long the answer to a query can be used.
+/// How long the response to a query can be used.
 package enum SecretValidity: Sendable, Equatable {
   /// - id: nil if there is nothing to renew.
   case lease(id: String?, ttl: TimeSpan, isRenewable: Bool)

@@ -4,7 +4,7 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 
-/// The answer to a query, kept for later renderings.
+/// The response to a query, kept for later renderings.
 struct StoredSecret: Sendable, Equatable {
   /// The envelope in JSON. It is parsed for each rendering, because templates can change the values that they get.
   private let json: SecretBytes

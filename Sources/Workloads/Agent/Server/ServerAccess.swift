@@ -64,8 +64,8 @@ extension SecretBytes {
 }
 
 extension APIError {
-  /// Whether the server refused the request itself. Other errors can pass: it is sealed, busy or does not respond, or
-  /// a proxy has answered in its place.
+  /// Whether the server refused the request itself. Other errors are transient: the server is sealed, busy or does not
+  /// respond, or a proxy has responded in its place.
   package var isRefusal: Bool {
     isFromServer && status.map { (400..<500).contains($0) && $0 != 412 && $0 != 429 } ?? false
   }

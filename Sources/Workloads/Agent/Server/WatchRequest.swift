@@ -4,9 +4,10 @@ internal import SecretMemory
 internal import ServerLogging
 internal import WorkloadAccess
 
-/// The request for one watch of the agent or of `exec`.
+/// The streaming request with which the agent or `coffer exec` subscribes to changes of secrets.
 struct WatchRequest: Sendable {
-  /// Secrets are read at their own interval in any case, so the reports only show that the stream is alive.
+  /// How often the server sends a report on the stream. Secrets are reread at their own interval in any case, so these
+  /// reports only show that the stream is alive.
   private static let interval: TimeSpan = .seconds(10)
 
   let watch: OpenWatch
@@ -21,7 +22,7 @@ struct WatchRequest: Sendable {
       clock: environment.clock)
   }
 
-  /// Returns when the stream ends.
+  /// Opens the stream of changes, passes each notice to `report`, and blocks until the stream ends.
   func run(token: SecretBytes?, report: @escaping (OpenWatch.Notice) -> Void) -> WatchRetry.End {
     var request = APIRequest("GET", OpenWatch.path, query: watch.query)
     request.isObsolete = { [watch] in watch.isOver }

@@ -6,7 +6,7 @@ final class RenderContext: Sendable {
   struct Requests: Sendable {
     /// Each query once, in the order of the template.
     var queries: [SecretQuery] = []
-    /// Whether a query has no answer yet. The output is incomplete then.
+    /// Whether a query has no response yet. The output is incomplete then.
     var isIncomplete = false
     /// The files that the template reads.
     var files: StringMap<FileVersion?> = [:]
@@ -36,7 +36,7 @@ final class RenderContext: Sendable {
 
   var requests: Requests { state.withLock { $0 } }
 
-  /// The answer to a query. Nil if there is none yet.
+  /// The response to a query. Nil if there is none yet.
   func respond(_ query: SecretQuery) -> TemplateValue? {
     let secret = secrets[query]
     state.withLock { state in

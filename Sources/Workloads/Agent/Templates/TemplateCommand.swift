@@ -1,13 +1,14 @@
 internal import Primitives
 internal import ServerLogging
 
-/// The command that tells a program about its new file.
+/// The command that the agent runs after rendering a template, to tell a program about its new file.
 struct TemplateCommand: Sendable {
   let configuration: CommandLineConfiguration
   let variables: StringMap<String>
   let log: Logger
 
-  /// Returns false if it has failed, as far as the agent waits for it.
+  /// Runs a template's command. Returns false if the command cannot start, fails or times out. Without a timeout, the
+  /// agent does not wait, and a successful start counts as success.
   func run() -> Bool {
     let log = log
     let name = configuration.words[0]
@@ -22,7 +23,7 @@ struct TemplateCommand: Sendable {
       if status != 0 { log.error("a command failed", [("command", name), ("status", "\(status)")]) }
     }
     guard configuration.timeout > .zero else {
-      // It can be a service that never ends.
+      // Without a timeout, do not wait for the command: it can be a service that never exits.
       BackgroundThread { report(child.wait()) }?.detach()
       return true
     }

@@ -175,7 +175,7 @@ struct TemplateRunner: Sendable {
     sources[query]?.timer.checked(hasEnded: hasEnded, at: now)
   }
 
-  /// The answer is of no use, so another one is fetched at once.
+  /// Discards the unusable response to a query, so that another one is fetched at once.
   mutating func discard(_ query: SecretQuery, at now: Timestamp) {
     guard sources[query] != nil else { return }
     sources[query] = Source(query: query, timer: SecretTimer(settings.timer, random: random, start: now))
@@ -197,7 +197,7 @@ struct TemplateRunner: Sendable {
     } else if hasResponses(templates[index].queries) {
       templates[index].due = now
     } else {
-      // More answers follow, usually at once. This one alone can still matter: it may lead to other secrets.
+      // More responses follow, usually at once. This one alone can still matter: it may lead to other secrets.
       templates[index].due = templates[index].due ?? now + Self.collectionTime
     }
   }
@@ -215,7 +215,7 @@ struct TemplateRunner: Sendable {
   /// The template found out that it needs more secrets.
   mutating func incomplete(_ index: Int, _ queries: [SecretQuery], at now: Timestamp) {
     finishRendering(index, Self.union(templates[index].queries, queries), at: now)
-    // If the answers came in the meantime, nothing else would cause the next rendering.
+    // If the responses came in the meantime, nothing else would cause the next rendering.
     if hasResponses(queries) { templates[index].due = now }
   }
 

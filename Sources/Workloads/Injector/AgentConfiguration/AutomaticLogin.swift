@@ -31,7 +31,7 @@ struct AutomaticLogin {
 
   var usesAccount: Bool { !Self.methodsWithoutAccount.contains(type) }
 
-  /// The image can have Vault's agent, so another method is no reason to refuse the pod.
+  /// The image can have Vault's agent, so another method is not a reason to refuse the pod.
   var warnings: [String] {
     if (Self.methodsWithoutAccount + ["jwt", "kubernetes"]).contains(type.lowercased()) { return [] }
     return ["Coffer's agent has no login with \"\(type)\": choose another auth-type, or an agent-image that has it"]

@@ -29,7 +29,7 @@ package struct Injector: Sendable {
     }
   }
 
-  /// Warns about mistakes in workloads, because only a controller sees the warnings and errors for their pods. The
+  /// Warns about problems in workloads, because only a controller sees the warnings and errors for their pods. The
   /// workload is always allowed.
   package func reviewWorkload(_ review: AdmissionReview) -> ReviewResult {
     let warnings = WorkloadWarnings(settings).warnings(for: review.object)

@@ -1,7 +1,7 @@
 internal import JSONText
 internal import Primitives
 
-/// Finds mistakes in workloads whose pods get an agent.
+/// Finds problems in workloads whose pods get an agent.
 struct WorkloadWarnings {
   private let settings: InjectorSettings
 

@@ -30,7 +30,7 @@ struct WorkloadRestart {
     // A numbered version never changes.
     for call in calls where call.operation == .read && call.version == 0 {
       guard let path = try staticPath(call.path) else { continue }
-      // A secret that is gone is no reason to restart: the files keep the last data.
+      // A secret that is gone is not a reason to restart: the files keep the last data.
       current[path] = try digest(path).map { .string($0) } ?? stored[path]
     }
     if current.members.isEmpty { return Outcome(.never) }

@@ -72,7 +72,8 @@ package struct Controller: Sendable {
       let key = ObjectKey(type, object.name)
       let old = cache[key]
       guard cache.store(type, object), reconciled.contains(type.plural) else { return }
-      // The watch's report will be no news, so resources that the operator makes for others get their attempt here.
+      // The watch's report will not count as a change, so resources that the operator makes for others get their
+      // attempt here.
       let isNews = old.map { ObjectChange.isRelevant(from: $0, to: object, type) } ?? true
       if isNews { queue.add(key, at: Timestamp(nanoseconds: 0)) }
     }

@@ -6,7 +6,8 @@ package import Reconciliation
 internal import ResourceDefinitions
 internal import VaultSecrets
 
-/// A Secret that the operator does not overwrite, as a person with the rights of kubectl sees it.
+/// A Secret that the operator does not overwrite, because the server may have lost its values. Users see it as `Held`.
+/// The CLI inspects and releases it with the user's kubectl permissions.
 package struct FrozenSecret {
   package let name: ObjectName
   private let type: ResourceType
@@ -14,7 +15,8 @@ package struct FrozenSecret {
   private let secret: KubernetesObject
   private let api: any KubernetesAPI
 
-  /// - Parameter namespace: nil for the whole cluster.
+  /// Finds the frozen Secrets.
+  /// - Parameter namespace: the Kubernetes namespace to search, or nil for the whole cluster.
   package static func all(in namespace: String?, _ api: any KubernetesAPI) throws(KubernetesError) -> [FrozenSecret] {
     var found: [FrozenSecret] = []
     for type in ResourceKind.types(.freezesSecret) {
@@ -48,12 +50,13 @@ package struct FrozenSecret {
     ]
   }
 
-  /// Lets the operator overwrite it. Fails if its data is no longer what the person has decided about.
+  /// Lets the operator overwrite the frozen Secret, by removing its origin annotation. Fails if the Secret's data has
+  /// changed since it was read for the user's decision.
   package func release() throws(KubernetesError) {
     let annotation =
       type == .externalSecret
       ? ExternalSecret.originAnnotation(of: resource.name.name) : VaultResources.originAnnotation
-    // After an import, the operator can find by itself that the server has the values.
+    // The annotation may have changed already: after an import, the operator can unfreeze the Secret by itself.
     guard var live = try api.get(.secret, name), live.annotations[annotation] == secret.annotations[annotation] else {
       return
     }
@@ -67,7 +70,8 @@ package struct FrozenSecret {
     }
   }
 
-  /// Nil while the operator has not looked again. Otherwise why the resource is not ready, or an empty text.
+  /// Returns the result of releasing the Secret: nil while its resource still reports it as frozen, an empty string if
+  /// the resource is ready or gone, and otherwise why the resource is not ready.
   package func outcome() throws(KubernetesError) -> String? {
     guard let live = try api.get(type, resource.name) else { return "" }
     if Self.isFrozen(live) { return nil }

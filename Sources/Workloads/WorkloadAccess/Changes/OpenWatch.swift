@@ -1,15 +1,19 @@
 internal import JSONText
 package import Primitives
 
-/// One stream in which a server reports about paths and leases. A server that knows no watches sends plain events.
+/// The client's side of one event stream, in which a server reports changed paths and ended leases.
+///
+/// A server that supports watches also sends regular reports. They confirm which paths it covers, and their absence
+/// reveals a dead connection. A server without watches sends plain KV events, which confirm nothing.
 package final class OpenWatch: Sendable {
   package enum Notice: Sendable, Equatable {
-    /// Nothing is missed from now on. What was read before may be outdated.
+    /// The stream is open, so no later change is missed. Secrets that were read before may be outdated.
     case started
-    /// A read may have another result now.
+    /// Reading these paths may now give a different result.
     case changed(paths: [String])
     case leaseEnded(String)
-    /// The server has reported all changes of these paths until now, and perhaps the ends of all leases of the token.
+    /// The server has reported all changes of these paths so far, and if `leases` is true, all ended leases of the
+    /// token.
     case confirmed(paths: [String], leases: Bool)
   }
 
@@ -17,16 +21,17 @@ package final class OpenWatch: Sendable {
     var line: [UInt8] = []
     var isStarted: Bool = false
     var isStopped: Bool = false
-    /// Nil for plain events.
+    /// When the server's last watch report arrived. Nil if the server sends only plain events.
     var lastReport: Timestamp?
     var confirmation: Notice = .confirmed(paths: [], leases: false)
   }
 
-  /// Below `/v1/`. The type counts only for plain events.
+  /// The path of the subscription, below `/v1/`. The event type `kv*` matters only to servers that send plain events.
   package static let path: String = "sys/events/subscribe/kv*"
-  /// With plain events, the server sends an empty line every 20 seconds.
+  /// How long a stream may be silent before it counts as broken. With plain events, the server sends an empty line
+  /// every 20 seconds.
   package static let longestSilence: TimeSpan = .seconds(65)
-  /// They are in the URL.
+  /// The most paths that one stream watches, because they all have to fit in the request's URL.
   package static let maxPaths: Int = 50
   private static let longestLine: Int = 1 << 20
 
@@ -36,9 +41,10 @@ package final class OpenWatch: Sendable {
   private let clock: WallClock
   private let state: Locked<State> = Locked(State())
 
+  /// Prepares a subscription to changes of the paths.
   /// - Parameters:
-  ///   - namespace: of the subscription, such as `a/b/`. Paths are relative to it.
-  ///   - interval: of the server's reports.
+  ///   - namespace: the namespace of the subscription, such as `a/b/`. Paths are relative to it.
+  ///   - interval: how often the server is asked to send a report.
   package init(paths: [String], namespace: String, every interval: TimeSpan, clock: WallClock) {
     query = [("json", "true"), ("watch", interval.goDescription)] + paths.map { ("path", $0) }
     self.namespace = namespace
@@ -48,7 +54,7 @@ package final class OpenWatch: Sendable {
 
   package func stop() { state.withLock { $0.isStopped = true } }
 
-  /// Whether it was stopped, or has lost its connection without an error.
+  /// Whether the stream was stopped, or the server's reports are overdue, which means a silently lost connection.
   package var isOver: Bool {
     let since = clock.now() - interval - interval - .seconds(3)
     return state.withLock { $0.isStopped || $0.lastReport.map { $0 < since } == true }

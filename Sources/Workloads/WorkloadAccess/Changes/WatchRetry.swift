@@ -1,15 +1,19 @@
 package import Primitives
 
-/// Decides what follows the end of a watch: when to open the next one, and whether to check the token first.
+/// Decides, after a stream of change events has ended, when to open the next one and whether to verify the token first.
+///
+/// A stream that lasted is reopened at once. Interruptions are retried quickly at first, and slowly in a long outage.
+/// Refusals by the server cause much longer pauses.
 package struct WatchRetry: Sendable {
   package enum End: Sendable, Equatable {
-    /// Also if the server is sealed, or a proxy has answered in its place.
+    /// The stream broke or could not be opened, including when the server is sealed or a proxy responded in its place.
     case interrupted
     case forbidden
-    /// The server has no events, or no room for another stream.
+    /// The server refused the stream, because it does not support events or has no room for another stream.
     case declined
 
-    /// - Parameter status: of an error that the server itself has sent; nil for all other ends.
+    /// Classifies the end of a stream by its HTTP status.
+    /// - Parameter status: the status of an error that the server itself has sent, or nil for any other end.
     package init(refusal status: Int?) {
       switch status {
       case 403?: self = .forbidden
@@ -19,13 +23,14 @@ package struct WatchRetry: Sendable {
     }
   }
 
-  /// A restore or an election takes seconds, and must not delay what has changed by much more.
+  /// The pauses after an interrupted stream. They are short, because a restore or an election takes only seconds, and
+  /// changes should not be noticed much later than that.
   private static let afterInterruption: Backoff = Backoff(shortest: .milliseconds(250), longest: .seconds(3))
-  /// About two minutes of these.
+  /// The number of quick retries, about two minutes in total, before the slower pauses for an outage apply.
   private static let quickTries: Int = 50
   private static let inOutage: Backoff = Backoff(shortest: .seconds(30), longest: .seconds(30))
   private static let afterRefusal: Backoff = Backoff(shortest: .seconds(10), longest: .minutes(10), factor: 4)
-  /// Each start causes reads, so a stream that ends sooner counts as a failure.
+  /// A stream that ends sooner than this counts as a failure, because each new stream causes secrets to be read again.
   private static let shortestLife: TimeSpan = .seconds(5)
 
   private var start: Timestamp?
@@ -43,8 +48,9 @@ package struct WatchRetry: Sendable {
 
   package mutating func tokenChanged() { wasAccepted = false }
 
-  /// Whether the token may have ended, and a lookup can tell.
-  /// - Parameter mayLookUp: see `TokenValidity`. A login in vain would replace all secrets with a lease.
+  /// Whether a refused stream suggests that the token has ended, so that the token should be looked up.
+  /// - Parameter mayLookUp: false if even a valid token may be refused its own lookup (see `TokenValidity`). That would
+  ///   cause a needless login, which replaces all secrets that have a lease.
   package func shouldVerifyToken(after end: End, mayLookUp: Bool) -> Bool {
     end == .forbidden && (mayLookUp || wasAccepted)
   }

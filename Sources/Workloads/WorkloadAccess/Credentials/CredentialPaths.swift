@@ -2,12 +2,13 @@ internal import Primitives
 
 /// What the path of a request tells about the credential that it returns.
 package enum CredentialPaths {
-  /// Whether each read returns the same credential until the server rotates it.
+  /// Whether the path names a static role, where each read returns the same credential until the server rotates it.
   package static func isStaticRole(_ path: String) -> Bool {
     path.split(separator: "/").dropFirst().dropLast().contains { $0 == "static-creds" || $0 == "static-cred" }
   }
 
-  /// Where everybody can read whether a certificate is revoked; nil if the path is not one that issues certificates.
+  /// Returns the PKI path at which anyone can read whether a certificate is revoked, or nil if `path` is not one that
+  /// issues certificates.
   package static func certificate(serial: String, issuedAt path: String) -> String? {
     var segments: [Substring] = path.split(separator: "/").dropLast()
     guard !serial.isEmpty, let action = segments.popLast(), action == "issue" || action == "sign" else { return nil }

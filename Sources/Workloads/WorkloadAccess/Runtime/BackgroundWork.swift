@@ -1,11 +1,11 @@
 internal import Primitives
 
-/// Starts threads. A simulation has its own, so that it decides when each of them runs.
+/// Starts background threads. A simulation supplies its own implementation, to decide when each piece of work runs.
 package struct BackgroundWork: Sendable {
-  /// Returns false if the work was not started.
+  /// A function that starts work in the background, and returns false if it could not.
   package typealias Start = @Sendable (_ work: @escaping @Sendable () -> Void) -> Bool
 
-  /// For work that ends by itself. If it does not start, the caller does it.
+  /// Starts work that ends by itself, unlike a stream. If the work cannot be started, the caller runs it itself.
   package let startTask: Start
   package let startStream: Start
 

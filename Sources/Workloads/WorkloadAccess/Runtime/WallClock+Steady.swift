@@ -2,7 +2,8 @@ internal import Glibc
 package import Primitives
 
 extension WallClock {
-  /// The time since the machine has started, with the time for which it slept: tokens and leases end meanwhile.
+  /// A monotonic clock that counts from the machine's boot. It includes time in suspend, because tokens and leases
+  /// expire during that time, too.
   package static let steady = WallClock {
     var time = timespec()
     clock_gettime(CLOCK_BOOTTIME, &time)

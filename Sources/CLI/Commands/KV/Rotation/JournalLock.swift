@@ -3,7 +3,11 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// Exclusive access to the journal of a secret. The server ends it ten seconds after the last sign of life.
+/// A lock on the server that gives one run exclusive access to the rotation journal of a KV secret.
+///
+/// A background thread sends heartbeats, and the server ends the lock ten seconds after the last one. A run that finds
+/// the lock taken waits for it to expire, in case its owner was killed, but gives up if the owner renews or releases
+/// it. Each write of the journal fails if another run has taken the lock over.
 final class JournalLock {
   private static let pauseBetweenSigns: TimeSpan = .seconds(2)
   private static let longestWait: Int = 30
@@ -17,8 +21,9 @@ final class JournalLock {
 
   static let busy: CommandFailure = .remote("Another run is rotating this secret, so this one has changed nothing")
 
-  /// Nil if the server keeps no journals, as Vault, or not for this token.
-  /// - Parameter force: stops another run at its next step.
+  /// Takes the lock on a secret's rotation journal. Returns nil if the server keeps no journals (Vault does not), or if
+  /// the token may not use the journal.
+  /// - Parameter force: takes the lock from another run, which then stops at its next step.
   init?(_ call: Invocation, _ client: APIClient, _ target: KVPath, force: Bool) throws(CommandFailure) {
     self.call = call
     self.client = client
@@ -39,7 +44,7 @@ final class JournalLock {
         release()
         break
       }
-      // The lock of a run that was killed does not move.
+      // If the lock's expiry has moved, its owner is alive, so stop waiting. A killed run would not renew the lock.
       if let seen, seen != response["held_until"] { break }
       seen = response["held_until"]
       call.environment.sleep(.seconds(1))
@@ -54,7 +59,8 @@ final class JournalLock {
       })
   }
 
-  /// Outlasts an election or a restart, because the fields may have the only copy of a key.
+  /// Writes to the rotation journal. Transient failures, as during an election or a restart, are retried, because the
+  /// fields may contain the only copy of a new key.
   func write(_ fields: JSONObject) throws(CommandFailure) {
     for attempt in 0...Self.longestWait {
       let response: JSONObject
@@ -83,7 +89,7 @@ final class JournalLock {
   }
 
   private func keepAlive() {
-    // The thread only reads constants, and ends before the lock does.
+    // Sharing the lock object is safe: the heartbeat thread only reads its constants, and `release` joins the thread.
     nonisolated(unsafe) let lock = self
     heartbeat = BackgroundThread {
       while lock.isOver.wait(atMost: Self.pauseBetweenSigns, until: { $0 ? true : nil }) == nil {

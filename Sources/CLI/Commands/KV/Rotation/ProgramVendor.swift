@@ -3,7 +3,7 @@ package import JSONText
 internal import Primitives
 package import Rotations
 
-/// The steps of a rotation as programs from the command line.
+/// Performs the steps of a secret's rotation by running the programs that the user names on the command line.
 package struct ProgramVendor: Vendor {
   private static let field: Flag<String> = Flag(
     "field", "Store the output in this field and keep the others. Without it, the output is a JSON object.")
@@ -28,7 +28,8 @@ package struct ProgramVendor: Vendor {
   package var fields: [String] { call[Self.field].isEmpty ? [] : [call[Self.field]] }
 
   package func prepare(secret: JSONObject) throws(CommandFailure) {
-    // After a typing mistake, the consumers would keep a dead password.
+    // `-apply` needs an existing value. After a typo in the path or field, the new password would be stored in the
+    // wrong place, and consumers would keep one that no longer works.
     guard kind == .password, secret.isEmpty || fields.contains(where: { secret[$0] == nil }) else { return }
     throw .remote("Nothing was changed: -apply replaces a value, but there is none. Check the path and -field")
   }
@@ -55,7 +56,7 @@ package struct ProgramVendor: Vendor {
   }
 
   package func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
-    // Without -apply, a check may set the value that it gets.
+    // Without `-apply`, the `-check` command may itself set the value that it gets, so it must not get an old one.
     guard isCandidate || kind == .password else { return .impossible }
     return !checks || succeeds(Self.check, data) ? .works : .wrong("the check of the new value failed")
   }

@@ -5,23 +5,27 @@ internal import JSONText
 internal import Primitives
 internal import Rotations
 
-/// The steps of a rotation for a KV secret.
+/// Performs the steps of the `Rotation` state machine on a KV secret.
+///
+/// A new value is saved in the journal before it is applied or published, so the next run can resume after a crash.
+/// Publishing uses check-and-set and keeps the secret's other fields. Before each revocation the secret is read again,
+/// so that the value that consumers get is not revoked.
 struct RotatingSecret: RotationTarget {
   private static let attemptsToPublish: Int = 5
 
   let settings: SecretRotation
-  /// Nil keeps the journal in memory.
+  /// The lock through which the journal is stored on the server. If nil, the journal exists only in memory.
   let lock: JournalLock?
   var vendor: any Vendor
   var journal: RotationJournal
-  /// The newest version, when it was last read.
+  /// The data of the secret's newest version, as last read from the server.
   private(set) var data: JSONObject = [:]
   private(set) var version: Int64 = 0
   private(set) var metadata: JSONValue?
-  /// The value before the publication.
+  /// The values that the rotated fields had before the new value was published.
   private(set) var replaced: JSONObject = [:]
   private(set) var published: SecretRotation.Versions?
-  /// Whether the run has failed to get a new value at all.
+  /// Whether this run tried to create a new value and got no usable one.
   private(set) var hasNoValue: Bool = false
   private(set) var hasLostResponse: Bool = false
   private var hasRevoked: Bool = false
@@ -92,10 +96,11 @@ struct RotatingSecret: RotationTarget {
     }
   }
 
-  /// Against the fields that a program has chosen.
+  /// Returns why a new value is refused, if the user's program chose its fields: the secret lacks one of them, or one
+  /// is a copy of another secret's field.
   private func objection(to value: JSONObject) -> String? {
     if settings.replacesAllFields || !vendor.fields.isEmpty { return nil }
-    // The check would try the old key, which is then revoked.
+    // With a misnamed field, the check would test the old key and pass, and the old key would then be revoked.
     if vendor.revokes || vendor.kind == .password, !data.isEmpty,
       let name = value.names.first(where: { data[$0] == nil })
     {
@@ -116,7 +121,7 @@ struct RotatingSecret: RotationTarget {
   }
 
   private mutating func noteLoss(_ details: JSONObject) {
-    // Otherwise no other system is known to have the value.
+    // Record a lost key only if there is a check or a revoke step. Otherwise no other system is known to have it.
     if journal.needsCheck || vendor.revokes { journal.lost.append(details.with(["time": .string(now.rfc3339)])) }
   }
 
@@ -133,14 +138,15 @@ struct RotatingSecret: RotationTarget {
     return vendor.check(data.with(fields), secret: data, isCandidate: value == .new && journal.stage == .recorded)
   }
 
-  /// Merges into the newest version, and reads it back. Then a write whose answer was lost counts, too.
+  /// Merges the new value into the secret's newest version with check-and-set. Reading the secret back decides on
+  /// success, so a write whose response was lost counts, too.
   mutating func publish(unverifiedReason: String?) throws {
     var failure = "it does not have the new value, although that was written"
     for _ in 0..<Self.attemptsToPublish {
       try refresh()
       if data.holds(journal.new) { return try notePublication(unverifiedReason: unverifiedReason) }
       if !data.holds(journal.old) { journal.keep(data.counterpart(of: journal.new)) }
-      // Also makes sure that no other run has taken over.
+      // Saving the journal also verifies that no other run has taken over the lock.
       try save()
       published = SecretRotation.Versions(old: version, new: version + 1)
       do throws(APIError) {
@@ -157,11 +163,11 @@ struct RotatingSecret: RotationTarget {
     published = published ?? SecretRotation.Versions(old: version - 1, new: version)
     replaced = journal.old
     if vendor.revokes, !journal.old.hasOnlyNulls {
-      // The grace period begins when the copies have the value, too.
+      // If the field has copies, the grace period begins only when they have the new value, too.
       journal.stage = .published
       journal.graceEnd = copies.isEmpty ? now + settings.grace : nil
     } else {
-      // Such a system has one value, so all others are dead.
+      // A system with passwords accepts only one at a time, so the unused ones in the journal are now invalid.
       if vendor.kind == .password, !vendor.revokes, unverifiedReason == nil { journal.kept.removeAll(where: isOwn) }
       journal.finish()
     }
@@ -199,7 +205,8 @@ struct RotatingSecret: RotationTarget {
     try save()
     try refresh()
     if data.holds(fields) { return .refused("the secret has this value again") }
-    // Time has passed since its check, and the old key may be the last one that works.
+    // Check the published key again before revoking the old one: time has passed since its first check, and the old key
+    // may be the last one that works.
     if journal.stage == .published, published == nil || settings.grace > .zero, !settings.isUrgent,
       let unverifiedReason = failureOfPublished()
     {
@@ -209,7 +216,7 @@ struct RotatingSecret: RotationTarget {
     return vendor.revoke(data.with(fields), secret: data)
   }
 
-  /// A mistaken revocation can hit the new key, too.
+  /// Checks that the published key still works after a revocation, because a faulty revoke step can hit it, too.
   mutating func verifyPublished() throws(CommandFailure) {
     guard hasRevoked else { return }
     hasRevoked = false
@@ -230,13 +237,14 @@ struct RotatingSecret: RotationTarget {
     try save()
   }
 
-  /// Several rotations can replace different fields of one secret.
+  /// Tests whether a value in the journal has exactly the fields of this rotation. Several rotations can replace
+  /// different fields of one secret, and they share its journal.
   var isOwn: (JSONObject) -> Bool {
     let names = vendor.fields
     return { value in names.isEmpty || value.names.sorted() == names.sorted() }
   }
 
-  /// Makes room for a new rotation.
+  /// Abandons the unfinished rotation so that a new one can begin. Its unused values stay in the journal's `kept` list.
   mutating func setAside() throws(CommandFailure) {
     for value in [journal.new, journal.old] where !data.holds(value) { journal.keep(value) }
     journal.finish()

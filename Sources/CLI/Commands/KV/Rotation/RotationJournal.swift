@@ -3,18 +3,19 @@ internal import JSONText
 internal import Primitives
 internal import Rotations
 
-/// What is unfinished about the rotation of a secret. A value has only the fields that rotate, and null for a field
-/// that the secret lacks with it.
+/// The record of an unfinished rotation of a KV secret, from which the next run resumes. Each recorded value has only
+/// the fields that rotate. A null field means that the secret lacks this field when it has that value.
 struct RotationJournal {
   var stage: Rotation.Stage?
   var new: JSONObject = [:]
   var old: JSONObject = [:]
-  /// Whether the run that began it had a check. Then a run without one does not publish it.
+  /// Whether the run that began the rotation had a check step. If so, a run without one does not publish the new value.
   var needsCheck: Bool = false
   var graceEnd: Timestamp?
-  /// Values that are not in use, and not proven dead.
+  /// Values that consumers do not use, but that may still be valid, because no revocation was verified.
   var kept: [JSONObject] = []
-  /// Keys that may exist, but whose value is not known: their `time`, and any `response` that could not be read.
+  /// Keys that the vendor may have created, but whose value is unknown. Each entry has the `time`, and under `answer`
+  /// any response that could not be used.
   var lost: [JSONObject] = []
 
   init() {}
@@ -44,7 +45,7 @@ struct RotationJournal {
     return object
   }
 
-  /// For the list of problems. Empty if there is none.
+  /// Describes the unrevoked and the lost keys for the server's list of problems. Empty if there are none.
   var leftover: String {
     let times = lost.compactMap { $0["time"]?.stringValue }.joined(separator: ", ")
     let parts: [String?] = [
@@ -69,7 +70,7 @@ struct RotationJournal {
 extension JSONObject {
   var hasOnlyNulls: Bool { members.allSatisfy(\.value.isNull) }
 
-  /// What the secret has in the fields of that value.
+  /// Returns what this secret has in the fields that `value` names, with null for each field that it lacks.
   func counterpart(of value: JSONObject) -> JSONObject { JSONObject(value.names.map { ($0, self[$0] ?? .null) }) }
 
   func holds(_ value: JSONObject) -> Bool {

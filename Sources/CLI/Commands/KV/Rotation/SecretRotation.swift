@@ -4,15 +4,19 @@ internal import JSONText
 package import Primitives
 internal import Rotations
 
-/// Replaces the value of a KV secret, after it has finished what an earlier run has left.
+/// Rotates the value of a KV secret, after finishing any rotation that an earlier run left unfinished.
+///
+/// A run locks the secret's journal on the server, drives the `Rotation` state machine, and records a failure in the
+/// journal. `rotate` is for commands, and waits for the grace period. `attend` is for the configuration watch: it does
+/// only what is due, and returns when to call it again.
 package struct SecretRotation {
   package struct Versions {
-    /// 0 if there was none.
+    /// The secret's version before the rotation, or 0 if the secret did not exist.
     package let old: Int64
     package let new: Int64
   }
 
-  /// With that many keys that nobody has dealt with, only a person starts another rotation.
+  /// With this many unrevoked or lost keys in the journal, scheduled rotations stop, and only a person can start one.
   private static let maxLeftovers: Int = 3
 
   let target: KVPath
@@ -20,16 +24,17 @@ package struct SecretRotation {
   let call: Invocation
   package var warn: (String) -> Void
   package var didRecordError: () -> Void = {}
-  /// Returns its failures. Without declarations, the copies are left to a watch.
+  /// Updates the declared copies of the rotated fields, and returns error messages. The default does nothing, which
+  /// leaves the copies to a configuration watch.
   package var updateCopies: () -> [String] = { [] }
-  /// For a caller that deals with copies itself.
+  /// Skips all checks of copied fields, for a caller that handles the copies itself.
   package var ignoresCopies: Bool = false
   package var grace: TimeSpan = .zero
-  /// For a leak: ends all grace periods, and takes over from another run.
+  /// Set when a secret has leaked: the rotation skips all grace periods, and takes the lock from any other run.
   package var isUrgent: Bool = false
-  /// Whether a JSON object of the program replaces fields that it lacks, too.
+  /// Whether the JSON object that the program prints replaces the whole secret, so that fields it lacks are removed.
   package var replacesAllFields: Bool = false
-  /// Of a declared rotation, as it is written.
+  /// The interval of a declared rotation as its file spells it, such as `30d`. Nil for other rotations.
   package var interval: String?
   private(set) var isUnattended: Bool = false
 
@@ -48,12 +53,12 @@ package struct SecretRotation {
         warn(outcome.failure.map { "An earlier rotation has failed: \($0)" } ?? "Finished an earlier rotation.")
         if outcome.isUnfinished { try secret.setAside() }
         if outcome == .rotated { try secret.lock?.write(["error": ""]) }
-        // Another value would leave the copies behind again.
+        // Stop after finishing the earlier rotation: another new value would make the copies outdated again.
         if outcome == .rotated, !secret.copies.isEmpty, !isUrgent {
           try conclude(outcome, &secret)
           return Versions(old: secret.version - 1, new: secret.version)
         }
-        // The interrupted request may still arrive, and would undo a further change.
+        // Do not change the password again: the interrupted run's request may still arrive, and would undo that.
         if outcome == .rotated, vendor.kind == .password, !isUrgent, let versions = secret.published {
           try conclude(outcome, &secret)
           return versions
@@ -64,8 +69,9 @@ package struct SecretRotation {
     }
   }
 
-  /// Does what is due, without waiting. It begins nothing while an earlier rotation is unfinished.
-  /// - Returns: when to come back, and what was published.
+  /// Performs the rotation steps that are due, without waiting for a grace period. No new rotation begins while an
+  /// earlier one is unfinished.
+  /// - Returns: when to call this method again, and the secret's versions if a new value was published.
   package func attend(with vendor: any Vendor) throws(CommandFailure) -> (next: Timestamp, published: Versions?) {
     var unattended = self
     unattended.isUnattended = true
@@ -95,7 +101,7 @@ package struct SecretRotation {
     }
   }
 
-  /// Nil if the secret has no value.
+  /// Asks the server when the next rotation is due. Returns nil if the secret has no value.
   private func due() throws(CommandFailure) -> Timestamp? {
     let status = try KVRotationStatusCommand.status(of: target, call, client)
     if status["due"]?.isNull == true { throw .remote("The rotation_interval of \(title) is not a time such as 90d") }
@@ -121,7 +127,7 @@ package struct SecretRotation {
     }
     do throws(CommandFailure) { return try body(&secret) } catch {
       guard let lock else { throw error }
-      // Without a check, no other system is known to be concerned.
+      // A local failure of a rotation without a check is not recorded: no other system is known to be affected.
       if error.status != 1 || vendor.checks, (try? lock.write(["error": .string(error.message)])) != nil {
         didRecordError()
       }
@@ -132,7 +138,7 @@ package struct SecretRotation {
     }
   }
 
-  /// Nil if nothing is unfinished.
+  /// Resumes the rotation that the journal records as unfinished. Returns nil if there is none.
   private func resume(_ secret: inout RotatingSecret) throws(CommandFailure) -> Rotation.Outcome? {
     guard let stage = secret.journal.stage else { return nil }
     if stage != .creating, !secret.isOwn(secret.journal.new) {
@@ -142,7 +148,7 @@ package struct SecretRotation {
       try secret.setAside()
       return .undone("the secret has its old value again")
     }
-    // The write of the secret and that of the journal are two requests.
+    // An earlier run may have published the value without recording that: secret and journal are separate writes.
     if stage != .creating, stage != .published, secret.data.holds(secret.journal.new) { try secret.notePublication() }
     return secret.journal.stage == nil ? .rotated : try run(&secret)
   }
@@ -153,9 +159,10 @@ package struct SecretRotation {
       return .undone(result.reason)
     }
     let outcome = try run(&secret)
-    // Reports a lost answer at once.
+    // If the response with the new key was lost, run again, so that the loss is recorded and reported at once.
     if secret.journal.stage == .creating { _ = try run(&secret) }
-    // The old value may be dead, so consumers cannot wait for the next run.
+    // If the response to a password change was lost, resume at once: the old password may no longer work, so consumers
+    // cannot wait for the next run.
     return secret.hasLostResponse && secret.journal.stage == .recorded ? try run(&secret) : outcome
   }
 

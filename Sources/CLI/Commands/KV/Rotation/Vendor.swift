@@ -3,22 +3,25 @@ package import JSONText
 internal import Primitives
 package import Rotations
 
-/// The other system of a secret's rotation. It comes from the command line or from files, never from the server.
-/// Reasons in its answers are stored, so they quote neither responses nor programs.
+/// The external system whose credential a rotation replaces. Its definition comes from the command line or from files,
+/// never from the server. The failure reasons that it returns are stored on the server, so they must not quote HTTP
+/// responses or the output of programs.
 package protocol Vendor {
   var kind: Rotation.Kind { get }
   var checks: Bool { get }
   var revokes: Bool { get }
-  /// Those that it replaces. Empty if only the new value tells.
+  /// The fields of the secret that the rotation replaces. Empty if they are known only from the new value.
   var fields: [String] { get }
 
-  /// Fails before anything changes if the rotation could not end well.
+  /// Checks the preconditions of a rotation, and throws before anything changes if the rotation could not succeed.
   mutating func prepare(secret: JSONObject) throws(CommandFailure)
   mutating func makeValue(secret: JSONObject) -> NewValue
 
-  // `data` is the whole secret, with the value that the step is about. `secret` is what consumers get.
+  // In `apply`, `check` and `revoke`, `data` is the whole secret with the value to act on merged in, and `secret` is
+  // the secret as consumers currently get it.
   mutating func apply(_ data: JSONObject, secret: JSONObject) -> ChangeResult
-  /// - Parameter isCandidate: false for a value that must not become valid again.
+  /// Tests whether the external system accepts a value.
+  /// - Parameter isCandidate: false for an old or revoked value, which the check must not make valid again.
   mutating func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification
   mutating func revoke(_ data: JSONObject, secret: JSONObject) -> ChangeResult
 }
@@ -26,6 +29,6 @@ package protocol Vendor {
 package enum NewValue {
   case made(JSONObject)
   case failed(ChangeResult)
-  /// The answer may have a valid key, but not in the expected form.
+  /// The vendor's response may contain a valid new key, but is not in the expected form.
   case unreadable(reason: String, response: String)
 }

@@ -30,7 +30,7 @@ extension HealthCheck {
     return findings
   }
 
-  /// After a change of the default issuer, only addresses with the issuer's ID still lead to its own list.
+  /// After a change of the default issuer, only addresses with the issuer's ID still lead to its own CRL.
   private static func addresses(_ mount: MountSurvey, _ limits: Limits) throws(MountSurvey.Denied) -> [HealthFinding] {
     let urls = try mount.read("config/urls")
     let lists = (urls["crl_distribution_points"]?.arrayValue ?? []).compactMap(\.stringValue)

@@ -2,14 +2,15 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// Decides when an ExternalSecret calls its generators on servers before its interval is over.
+/// Decides whether an ExternalSecret must call its VaultDynamicSecret generators before its refresh interval ends.
 struct GeneratedCredentials {
   let resource: ExternalSecret
   let attempt: Attempt
   let resolver: StoreResolver
 
-  /// Whether a credential has ended or ends soon, or the Secret lacks what it should have.
-  /// - Parameter isIntact: nobody has changed the Secret.
+  /// Whether the generated credentials must be replaced: one has ended or ends soon, or the Secret's data is damaged or
+  /// outdated.
+  /// - Parameter isIntact: true if nobody else has changed the Secret.
   func needReplacement(isIntact: Bool) throws(Interruption) -> Bool {
     let generators = GeneratorReader(attempt: attempt, resolver: resolver)
     let references = resource.generators.filter(\.isForVault)
@@ -19,7 +20,7 @@ struct GeneratedCredentials {
     guard let secret, let record = GenerationRecord(in: secret, of: resource),
       record.credentials.count == references.count
     else {
-      // Another operator or Coffer 0.2 has written it.
+      // The Secret has no usable record of its credentials, as when another operator or Coffer 0.2 wrote it.
       guard isIntact, resource.refreshPolicy == .periodic else { return !isIntact }
       return try generators.hasOtherTokens(references, namespace: namespace)
     }
@@ -27,7 +28,7 @@ struct GeneratedCredentials {
     for (reference, credential) in zip(references, record.credentials) where !credential.isIrreplaceable {
       let request = try generators.request(reference, namespace: namespace)
       guard case .valid(let remaining) = try attempt.inspect(credential, of: request) else { return true }
-      // The time in the record is wrong after a restore, or a step of the clock.
+      // Follow the lease's TTL on the server, because a restore or a clock jump makes the recorded time wrong.
       if let remaining { attempt.lookAgain(after: remaining) }
       if remaining == .zero { return true }
     }

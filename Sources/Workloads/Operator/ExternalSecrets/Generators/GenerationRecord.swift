@@ -3,21 +3,22 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// What generators have made for a Secret. It is an annotation of the Secret, so it changes together with
-/// the data, and the next leader knows it.
+/// The record of what an ExternalSecret's generators have made for a Secret. It is stored in an annotation of the
+/// Secret, so it changes atomically with the data, and the operator's next leader can read it.
 struct GenerationRecord {
   let credentials: [CurrentCredential]
-  /// When to replace them, because the first one ends soon.
+  /// When to replace the generated credentials, ahead of the earliest expiry. Nil if none of them expires.
   let renewal: Timestamp?
-  /// The keys that the resource has written, and their hash.
+  /// The keys that the ExternalSecret has written to the Secret. `hash` is the hash of these keys and their values.
   private let keys: [String]
   private let hash: String
-  /// The hash of what it has read from stores.
+  /// The hash of the data that the ExternalSecret has read from secret stores, as opposed to generators.
   let stored: String
-  /// See `KeptValues.inputs`.
+  /// For each templated key that contains a generated value, a digest of its other inputs. See `KeptValues.inputs`.
   var inputs: StringMap<String> = [:]
 
-  /// Several resources can merge into one Secret.
+  /// Returns the name of the annotation with an ExternalSecret's record. Each resource has its own, because several can
+  /// merge into one Secret.
   static func annotation(of resource: ExternalSecret) -> String {
     "generated.coffer.dev/" + DataHash.digest(resource.name.name).prefix(16)
   }
@@ -42,7 +43,7 @@ struct GenerationRecord {
     inputs = json.textMap("inputs")
   }
 
-  /// After two thirds of the shortest life.
+  /// Returns when to replace new credentials: after two thirds of the shortest lifetime among them.
   static func renewal(of credentials: [CurrentCredential], now: Timestamp) -> Timestamp? {
     credentials.compactMap(\.end).min().map { now + TimeSpan(nanoseconds: ($0 - now).nanoseconds / 3 * 2) }
   }
@@ -56,7 +57,7 @@ struct GenerationRecord {
     return JSONText(json).string
   }
 
-  /// Whether the keys of the resource are as it wrote them. Those of others do not count.
+  /// Whether the keys that the ExternalSecret wrote to the Secret are unchanged. Keys of other writers are ignored.
   func isIntact(in secret: KubernetesObject) -> Bool {
     DataHash.ofData(secret.secretData.filter { keys.contains($0.key) }) == hash
   }

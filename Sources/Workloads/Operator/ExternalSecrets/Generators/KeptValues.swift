@@ -2,28 +2,31 @@ internal import Primitives
 internal import Reconciliation
 internal import SecretMemory
 
-/// Makes the contents of a Secret with the generated values that it has already. They exist nowhere else, so only a
-/// refresh that the resource asks for may replace them.
+/// Renders the contents of a Secret while keeping the generated values, such as passwords, that it already has.
+///
+/// These values exist nowhere else, so only a refresh that the ExternalSecret asks for may replace them. If the Secret
+/// has them as keys of their own, the template is rendered with them again. Otherwise each key that depends on them
+/// keeps its current value, and the sync fails if such a key is missing or its other inputs have changed.
 struct KeptValues {
   let sources: SourceReader.Result
-  /// The data of the Secret.
+  /// The data that the Kubernetes Secret has now.
   let live: SecretData
-  /// `inputs` of the last write.
+  /// The digests that `KeptValues.inputs` computed at the last write of the Secret.
   let lastInputs: StringMap<String>
   let render: (SecretData) throws(Interruption) -> SecretContents
 
-  /// Nil if the Secret has no generated value.
+  /// Returns the Secret's new contents with its existing generated values, or nil if it has no generated value to keep.
   func contents(hasTemplate: Bool) throws(Interruption) -> SecretContents? {
     let generated = sources.irreplaceable.sorted(by: <)
     let present = generated.filter { live[$0] != nil }
     var values = sources.data
     for key in present { values[key] = live[key] }
     var contents = try render(values)
-    // The Secret has the values themselves, so all that depends on them can be made again.
+    // If the Secret has each generated value as a key of its own, all keys derived from them can be rendered again.
     let isRecovered = present.count == generated.count && present.allSatisfy { contents.data[$0] == live[$0] }
     if isRecovered || !hasTemplate { return present.isEmpty ? nil : contents }
 
-    // Other values show which keys of the template depend on them.
+    // Render again with altered generated values, to find out which keys of the template depend on them.
     for key in generated { values[key] = SecretBytes(copying: (values[key]?.bytes ?? []) + [UInt8(ascii: "x")]) }
     let other = try render(values).data
     let dependent = contents.data.keys.filter { contents.data[$0] != other[$0] }.sorted(by: <)
@@ -47,8 +50,8 @@ struct KeptValues {
     return contents
   }
 
-  /// For each key that has a generated value in it, a digest of everything else that it is made of. Templates with a
-  /// random result, such as a salted hash, have none.
+  /// Returns, for each templated key that contains a generated value, a digest of everything else that the key is made
+  /// of. Keys with a random result, such as a salted hash, get no digest.
   static func inputs(
     _ sources: SourceReader.Result, _ render: (SecretData) throws(Interruption) -> SecretContents
   ) throws(Interruption) -> StringMap<String> {

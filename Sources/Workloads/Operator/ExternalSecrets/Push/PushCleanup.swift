@@ -4,8 +4,8 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 
-/// Deletes what a PushSecret has written and no longer declares. It compares the places in the servers, because other
-/// stores and keys can name the same place.
+/// Deletes the remote secrets that a PushSecret has written and no longer declares. It compares their actual locations
+/// on the servers, because different stores and keys can name the same location.
 struct PushCleanup {
   struct Declared {
     let entry: PushEntry
@@ -22,9 +22,10 @@ struct PushCleanup {
     resolver = StoreResolver(attempt: attempt, selection: selection)
   }
 
+  /// Deletes the removed entries from their stores, unless this or another PushSecret still pushes to the same place.
   /// - Parameters:
-  ///   - removed: in the form of `status.syncedPushSecrets`.
-  ///   - declared: what this sync has written.
+  ///   - removed: the entries that are no longer declared, in the form of `status.syncedPushSecrets`.
+  ///   - declared: the entries that this sync has written.
   func delete(_ removed: JSONObject, declared: [Declared]) throws(Interruption) {
     for store in removed.members where store.value != .object([:]) {
       do throws(Interruption) {
@@ -32,8 +33,8 @@ struct PushCleanup {
           if try !isPushedByOthers(old) { try old.writer.delete(old.entry) }
         }
       } catch {
-        // Without its store, or the account or Secret for the login, nobody can delete anything there. In a namespace
-        // that is being deleted, these can go first, and the resource would keep the namespace forever.
+        // Only warn: without the store, or the ServiceAccount or Secret for its login, nothing can be deleted. When a
+        // namespace is deleted, those can go first, and the PushSecret would then block the deletion forever.
         guard case .failed(_, let text) = error else { throw error }
         try attempt.report(
           ObjectEvent(isWarning: true, reason: "Errored", message: "the pushed secrets stay in the store: \(text)"))
@@ -49,7 +50,7 @@ struct PushCleanup {
     }
   }
 
-  /// A whole secret includes its properties.
+  /// Whether an old entry overlaps with a declared one. An entry for a whole secret overlaps with all its properties.
   private func isDeclared(_ old: Declared, in declared: [Declared]) throws(Interruption) -> Bool {
     for new in declared {
       let overlaps =
@@ -59,7 +60,8 @@ struct PushCleanup {
     return false
   }
 
-  /// A renamed resource finds the values of its predecessor, and writes nothing.
+  /// Whether another PushSecret of the namespace pushes the same entry. A renamed PushSecret finds its predecessor's
+  /// values and writes nothing, so deleting them would lose them.
   private func isPushedByOthers(_ old: Declared) throws(Interruption) -> Bool {
     for other in attempt.objects(.pushSecret, namespace: object.name.namespace)
     where other.uid != object.uid && !other.isBeingDeleted {
@@ -75,7 +77,7 @@ struct PushCleanup {
 }
 
 extension StoreReference {
-  /// The store's name in `status.syncedPushSecrets`.
+  /// The key under which a PushSecret's `status.syncedPushSecrets` lists this store.
   var statusKey: String { "\(kind.rawValue)/\(name)" }
 
   init?(statusKey: String) {

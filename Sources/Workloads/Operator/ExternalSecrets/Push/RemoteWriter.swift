@@ -89,7 +89,8 @@ struct RemoteWriter {
     ServerRequest.completePath(try place(of: key).data, in: store.provider.namespace)
   }
 
-  /// Whether both keys lead to one secret. A server can have several addresses, so in doubt the secrets decide.
+  /// Whether both keys lead to one secret. A server can have several addresses, so if the addresses differ, the secrets
+  /// themselves are compared.
   func isSame(_ key: String, as otherKey: String, of other: RemoteWriter) throws(Interruption) -> Bool {
     guard try completePath(of: key) == other.completePath(of: otherKey) else { return false }
     if store.login.connection.address == other.store.login.connection.address { return true }

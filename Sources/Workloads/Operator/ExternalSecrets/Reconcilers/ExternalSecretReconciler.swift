@@ -79,7 +79,7 @@ package struct ExternalSecretReconciler: Reconciler {
     return ResourceStatus.outcome(error)
   }
 
-  /// Before the first sync, a store that is not there yet is no failure: tools would otherwise abort a release that
+  /// Before the first sync, a store that is not there yet is not a failure: tools would otherwise abort a release that
   /// creates both.
   private static func condition(_ error: Interruption, isFirst: Bool, storeIsReady: Bool) -> Condition {
     let reason = "SecretSyncedError"

@@ -4,8 +4,8 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 
-/// Restarts the workloads that an ExternalSecret names. The state is in an annotation, because the schema of the status
-/// belongs to another project.
+/// Restarts the workloads that an ExternalSecret names when its Secret changes. The restart's state is in an
+/// annotation, because the schema of the status belongs to the External Secrets Operator.
 final class ExternalSecretRestart: RestartRecord {
   static let targetsAnnotation: String = "coffer.dev/rollout-restart-targets"
 
@@ -16,7 +16,7 @@ final class ExternalSecretRestart: RestartRecord {
   private let hashBeforeSync: String?
   private var state: JSONObject
 
-  /// Call it before the sync.
+  /// Notes the Secret's current hash. Create this object before the sync, so that it can tell whether the data changed.
   init(_ resource: ExternalSecret, _ object: KubernetesObject, key: ContentDigestKey, _ attempt: Attempt) {
     self.resource = resource
     self.key = key
@@ -50,7 +50,8 @@ final class ExternalSecretRestart: RestartRecord {
     try write(.string(JSONText(state).string))
   }
 
-  /// Call it after the sync, also after one that has failed: a restart can still be owed.
+  /// Schedules a restart of the workloads if the Secret has changed, or performs one that is due. Call this method
+  /// after every sync, even a failed one, because an earlier restart can still be pending.
   func follow() throws(Interruption) {
     if resource.restartTargets.isEmpty { return state.isEmpty ? () : try write(.null) }
     guard let hash = try attempt.get(.secret, secret)?.annotations[SecretNames.hashAnnotation] else { return }
@@ -63,7 +64,7 @@ final class ExternalSecretRestart: RestartRecord {
     try store(restart: hasChanged ? restart.announce() : nil)
   }
 
-  /// With a key, because those who read the resource must not be able to try guesses.
+  /// Returns a keyed digest of the Secret's hash, so that readers of the ExternalSecret cannot test guessed values.
   private func digest(_ hash: String) -> String { key.markedDigest([resource.name.description: Array(hash.utf8)]) }
 
   private func write(_ value: JSONValue) throws(Interruption) {

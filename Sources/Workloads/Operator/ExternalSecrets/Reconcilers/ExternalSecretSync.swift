@@ -5,11 +5,15 @@ internal import Reconciliation
 internal import ResourceDefinitions
 internal import SecretMemory
 
-/// One sync of an ExternalSecret.
+/// One sync of an ExternalSecret: decides whether a refresh is due, reads the sources, and writes Secret and status.
+///
+/// A resource with generators takes a separate path, because each call of a generator makes a new value. Values such as
+/// passwords are kept until the refresh policy asks for new ones. `GeneratedCredentials` decides when credentials from
+/// a server are replaced earlier.
 struct ExternalSecretSync {
-  /// How long `status.refreshTime` can be outdated, if nothing changed. Each update is a request.
+  /// How outdated `status.refreshTime` may become while nothing changes. This saves requests to the API server.
   private static let statusInterval = TimeSpan.minutes(10)
-  /// How late a Secret is noticed that somebody else has to create.
+  /// The longest pause between checks for a target Secret that somebody else has to create (`creationPolicy: Merge`).
   private static let longestWait = TimeSpan.minutes(1)
   private static let missingReason: String = "SecretMissing"
 
@@ -19,7 +23,7 @@ struct ExternalSecretSync {
   private let resolver: StoreResolver
   private let writer: SecretWriter
   private let token: String
-  /// The Secret of the last sync; empty for none.
+  /// The name of the Secret that the last sync wrote, from `status.binding`. Empty if there is none.
   private let binding: String
   private let last: Timestamp?
 
@@ -49,7 +53,8 @@ struct ExternalSecretSync {
     if resource.followsStores { attempt.followReads(every: resource.refreshInterval) }
     let isIntact: Bool
     do throws(Interruption) { isIntact = try writer.isIntact(wasWritten: !binding.isEmpty) } catch {
-      // After a failure in the status, the next attempt would refresh, whatever the policy is.
+      // Retry without recording the Kubernetes error: a failure in the status would make the next attempt refresh the
+      // Secret, whatever the refresh policy is.
       guard case .kubernetes = error, isSynced else { throw error }
       return Outcome(.retry(error.description))
     }
@@ -59,12 +64,13 @@ struct ExternalSecretSync {
     }
     if try refresh(keepsGenerated: false, isIntact: isIntact).awaitsSecret { return awaitingSecret }
     guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return Outcome(.never) }
-    // The server cannot confirm that a search would find nothing new.
+    // A search is repeated at each interval, because the server cannot confirm that it would find nothing new.
     if resource.searchesStores || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
     return Outcome(.refresh(attempt.within(resource.refreshInterval)))
   }
 
-  /// Secrets without the label of this operator are not watched.
+  /// The outcome while the target Secret does not exist yet. It polls, because the operator only watches Secrets that
+  /// have its label.
   private var awaitingSecret: Outcome {
     Outcome(.after(min(max(resource.refreshInterval, .seconds(5)), Self.longestWait)))
   }
@@ -75,11 +81,11 @@ struct ExternalSecretSync {
     var last = last
     var changes: JSONObject = [:]
     if let time = last, time > attempt.now + .minutes(1) {
-      // The clock was set back. The interval begins anew.
+      // The last refresh is in the future, so the clock was set back. Start the refresh interval again.
       last = attempt.now
       changes["refreshTime"] = refreshTime
     }
-    // Another name deletes the former Secret, which has the only copy.
+    // Renaming the target must not generate new values: the former Secret has their only copy, and gets deleted.
     let isRenamed = !binding.isEmpty && binding != resource.target.name
     let isAsked = last != nil && decide(since: last, isUnchanged: isUnchanged || isRenamed) == .refresh
     let needsRefresh: Bool
@@ -130,7 +136,7 @@ struct ExternalSecretSync {
       do throws(Interruption) {
         return try deliver(try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated)
       } catch {
-        // A secret or field that the server lacks can be one that it has lost.
+        // A missing secret or field may be one that the server has lost, so check whether the Secret must be frozen.
         if case .failed(let reason, _) = error, reason != SecretOrigin.frozenReason {
           try writer.origin.checkAfterFailure(writer.name)
         }
@@ -144,7 +150,7 @@ struct ExternalSecretSync {
     status["binding"] = ["name": .string(result.binding)]
     status["syncedResourceVersion"] = .string(token)
     let isRecent = last.map { attempt.now - $0 < Self.statusInterval && $0 <= attempt.now } ?? false
-    // For generators it is the start of the interval.
+    // With generators, `refreshTime` is the start of the refresh interval, so it changes only with new values.
     let isNews =
       resource.generatesSecrets ? !result.hasKeptValues : !isRecent || !isUnchanged || result.hasChanged
     if isNews || last == nil { status["refreshTime"] = refreshTime }

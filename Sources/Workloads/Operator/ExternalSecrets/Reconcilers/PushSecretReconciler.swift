@@ -162,7 +162,7 @@ package struct PushSecretReconciler: Reconciler {
     }
     let generator = try reference.resolved(for: object.name.namespace, attempt)
     if generator.isForVault, !push.onlyIfAbsent, try hasEnded(generator, object, attempt, resolver) { return nil }
-    // A failure is no reason for another value.
+    // A failure is not a reason to generate another value.
     try ResourceStatus(type: type, object: object, attempt: attempt).write(
       Self.ready, ["refreshTime": .string(last.rfc3339)])
     return attempt.refreshed(every: Attempt.defaultInterval)

@@ -6,7 +6,7 @@ package struct StoreSelection: Sendable {
   /// The value of `spec.controller` that always means this operator.
   private static let name = "coffer"
 
-  /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller. The answer can
+  /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller. The result can
   /// change: all objects then need another attempt.
   private let onlyNamed: @Sendable () -> Bool
   let identity: OwnIdentity

@@ -2,7 +2,7 @@ package import JSONText
 package import KubernetesClient
 internal import Primitives
 
-/// The generator `VaultDynamicSecret`: any request to the server whose answer becomes the data.
+/// The generator `VaultDynamicSecret`: any request to the server whose response becomes the data.
 package struct DynamicSecretGenerator: Sendable, Equatable {
   package enum Result: String, Sendable, CaseIterable { case data = "Data", auth = "Auth", raw = "Raw" }
 

@@ -7,7 +7,7 @@ internal import ResourceDefinitions
 package struct GeneratorReference: Sendable, Equatable {
   package private(set) var kind: String
   package let name: String
-  /// What a ClusterGenerator contains, as if it were an object in the namespace of its user.
+  /// The generator inside a ClusterGenerator, as if it were an object in the namespace of the resource that uses it.
   private(set) var embedded: KubernetesObject?
 
   init(_ fields: JSONObject) {
@@ -16,12 +16,13 @@ package struct GeneratorReference: Sendable, Equatable {
   }
 
   package var isForVault: Bool { kind == ResourceType.dynamicSecretGenerator.kind }
-  /// Whether it needs no server. Generators that are neither belong to the External Secrets Operator.
+  /// Whether the generator (Password or UUID) needs no server. Generators that are neither local nor for Vault are left
+  /// to the External Secrets Operator.
   var isLocal: Bool { kind == ResourceType.passwordGenerator.kind || kind == ResourceType.uuidGenerator.kind }
-  /// For a generator that is neither.
+  /// The error message for a generator of an unsupported kind.
   var refusal: String { "the generator \(kind) is not supported; use Password, UUID or VaultDynamicSecret" }
 
-  /// Until it is resolved.
+  /// Whether the reference names a ClusterGenerator. Once resolved, it has the kind of the generator inside instead.
   var isOfCluster: Bool { kind == ResourceType.clusterGenerator.kind }
 
   func resolved(for namespace: String, _ attempt: Attempt) throws(Interruption) -> GeneratorReference {

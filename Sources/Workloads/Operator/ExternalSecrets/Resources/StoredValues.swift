@@ -5,13 +5,14 @@ package import Reconciliation
 internal import SecretMemory
 
 extension ExternalSecret {
-  /// See `SecretOrigin`. Several resources can merge into one Secret.
+  /// Returns the name of the `SecretOrigin` annotation for an ExternalSecret. Each resource has its own, because
+  /// several can merge into one Secret.
   package static func originAnnotation(of name: String) -> String {
     "origin.coffer.dev/" + DataHash.digest(name).prefix(16)
   }
 
-  /// What an ExternalSecret has delivered to this Secret.
-  /// - Parameter find: returns a store.
+  /// Maps the data that an ExternalSecret has delivered to a Secret back to the KV fields that it came from.
+  /// - Parameter find: looks up a SecretStore or ClusterSecretStore.
   package static func storedFields(
     of object: KubernetesObject, in secret: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
   ) throws(StoredFields.Refusal) -> [StoredFields] {

@@ -64,7 +64,7 @@ package final class Attempt {
 
   /// Runs the reconciler until it is finished. `perform` performs one action.
   /// - Parameter stop: is asked before each action, and ends the attempt by returning a reason.
-  /// - Parameter mostActions: most reconcilers need about ten, but a search reads each secret that it finds. More than
+  /// - Parameter maxActions: most reconcilers need about ten, but a search reads each secret that it finds. More than
   ///   this would be an endless loop.
   package func run(
     maxActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> Outcome,

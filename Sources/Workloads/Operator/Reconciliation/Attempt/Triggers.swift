@@ -1,26 +1,30 @@
 internal import JSONText
 package import Primitives
 
-/// What starts the next attempt of an object, apart from its outcome and changes in the cluster.
+/// The events on servers and the deadlines that start an object's next reconciliation attempt. They apply in addition
+/// to the attempt's outcome and to changes in the Kubernetes cluster.
 struct Triggers {
-  /// A search can read thousands of secrets, and a token has room for 32 streams.
+  /// The most paths and leases that one attempt subscribes to. A search can read thousands of secrets, but a token can
+  /// open only 32 event streams.
   private static let maxTopics: Int = 200
 
   private(set) var topics: [Topic] = []
-  /// False if there were too many topics.
+  /// Whether all of the attempt's subscriptions were recorded. False if there were more than `maxTopics`.
   private(set) var isComplete: Bool = true
-  /// The logins whose next token starts an attempt.
+  /// The logins for which a new token starts the object's next attempt.
   private(set) var followedLogins: [LoginSettings] = []
   private(set) var usedLogins: [LoginSettings] = []
   /// The latest time of the next attempt, counted from the end of this one.
   var deadline: TimeSpan?
-  /// Set if what is read becomes a topic. Failures are repeated at least this often.
+  /// If set, the attempt subscribes to the paths that it reads, and a failed attempt is retried at least this often.
   var readInterval: TimeSpan?
-  /// For `SecretOrigin`: one read of a stored value from each server.
+  /// One read of a stored secret for each server that the attempt used. `SecretOrigin` asks these servers for their
+  /// data state.
   var storedReads: [ServerRequest] = []
   var hasNotedOrigin: Bool = false
 
-  /// Their end is no news, and would start the next attempt without a pause.
+  /// Drops the subscriptions for credentials that were never delivered. Their revocation is expected, and would
+  /// otherwise start the next attempt without a pause.
   mutating func forget(_ undelivered: [Topic]) { topics.removeAll(where: undelivered.contains) }
 
   mutating func use(_ login: LoginSettings) { if !usedLogins.contains(login) { usedLogins.append(login) } }
@@ -41,31 +45,32 @@ struct Triggers {
 }
 
 extension Attempt {
-  /// How often to look at a secret if its resource names no interval.
+  /// How often the operator checks a secret whose resource names no interval.
   package static let defaultInterval: TimeSpan = .seconds(60)
 
-  /// From now on, a change of what this attempt reads starts the next one.
+  /// Subscribes to the paths that this attempt reads from now on, so that a change of one starts the next attempt.
   package func followReads(every interval: TimeSpan) { triggers.readInterval = within(interval) }
 
-  /// The next attempt begins by then, whatever the outcome of this one is.
+  /// Schedules the next attempt for this time at the latest, whatever the outcome of the current attempt is.
   package func lookAgain(at time: Timestamp) { lookAgain(after: time - now) }
 
   package func lookAgain(after span: TimeSpan) {
     triggers.deadline = max(min(triggers.deadline ?? span, span), .milliseconds(100))
   }
 
-  /// The outcome of a success: what the attempt follows on servers is looked at again within the interval.
+  /// Returns the outcome of a successful attempt: its subscribed paths and leases are rechecked within the interval.
   package func refreshed(every interval: TimeSpan) -> Outcome {
     Outcome(triggers.topics.isEmpty ? .never : .refresh(within(interval)))
   }
 
+  /// Records a read from a server, and subscribes to its path if the attempt follows its reads.
   /// - Parameter response: nil if nothing is at the path.
   func noteRead(_ request: ServerRequest, _ response: ServerResponse?) {
     triggers.noteStored(request, response)
-    // What the server says about itself causes no events.
+    // Paths below `sys/` are not subscribed to, because the server sends no events for them.
     guard triggers.readInterval != nil, request.method == "GET", !request.path.hasPrefix("sys/") else { return }
     triggers.follow(request, path: request.path)
-    // Nor does the deletion of a version by its age.
+    // The server sends no event when a KV version reaches its `deletion_time`, so schedule an attempt for then.
     if let text = response?.data?["metadata"]?["deletion_time"]?.stringValue, let end = Timestamp(rfc3339: text),
       end > now
     {

@@ -4,19 +4,22 @@ internal import Primitives
 internal import WorkloadAccess
 internal import X509
 
-/// The life of credentials, for all kinds of resources: how they are made, checked and revoked.
+/// Requests, checks and revokes dynamic credentials for all kinds of resources.
+///
+/// The attempt tracks each new credential as undelivered. If it cannot be written to its Secret, its lease is revoked,
+/// so that retries do not pile up credentials. If the result of that write is unknown, the credential is kept.
 extension Attempt {
   struct NewCredential {
     let request: ServerRequest
-    /// Empty for none.
+    /// The ID of the credential's lease. Empty if it has no lease.
     let lease: String
     let topics: [Topic]
   }
 
-  /// Clocks differ a little.
+  /// How far in the future a certificate's validity may begin, because the clocks of server and operator can differ.
   private static let longestSkew: TimeSpan = .minutes(5)
 
-  /// Sends a request that can create a credential. Its end, or that of its login, starts the next attempt.
+  /// Sends a request that can create a credential. The end of the credential or its login starts the next attempt.
   package func requestCredentials(
     _ request: ServerRequest
   ) throws(Interruption) -> (response: ServerResponse, credential: CurrentCredential) {
@@ -53,8 +56,8 @@ extension Attempt {
 
   // MARK: Checking
 
-  /// Asks the server whether a credential still works. Its end starts the next attempt.
-  /// - Parameter request: the one that has returned it.
+  /// Asks the server whether a credential still works. If so, the credential's end will start the next attempt.
+  /// - Parameter request: the request that returned the credential.
   package func inspect(
     _ credential: CurrentCredential, of request: ServerRequest
   ) throws(Interruption) -> CredentialState {
@@ -71,7 +74,7 @@ extension Attempt {
       lookAgain(after: Self.defaultInterval)
       state = .valid(remaining: nil)
     }
-    // The question itself can have led to a new login.
+    // Compare the token again, because checking the credential can itself have caused a new login.
     if !credential.token.isEmpty, try logIn(request.login) != credential.token { return replaced }
     if case .valid = state { follow(credential, of: request) }
     return state
@@ -91,7 +94,7 @@ extension Attempt {
         if response.data?["revocation_time"]?.int64Value ?? 0 > 0 { return .ended(reason: "CertificateRevoked") }
         if beginsLater(response) { return .ended(reason: "CertificateNotYetValid") }
       } catch {
-        // A role with `no_store` keeps only the certificates that were revoked.
+        // An unknown certificate counts as valid: a PKI role with `no_store` keeps only those that were revoked.
         guard case .server(.absent) = error else { throw error }
       }
     }
@@ -132,7 +135,8 @@ extension Attempt {
 
   // MARK: Revoking
 
-  /// Revokes a lease with a login that the operator still has. Only Coffer lets every token end its own leases.
+  /// Revokes a lease with a login that the operator still has. It tries `revoke-self` first, with which every token can
+  /// end its own leases, and falls back to `sys/leases/revoke`, because only Coffer has the former.
   package func revoke(lease: String, login id: String, namespace: String) throws(Interruption) {
     let body: JSONObject = ["lease_id": .string(lease)]
     do throws(Interruption) {
@@ -155,7 +159,7 @@ extension Attempt {
     }
   }
 
-  /// The new credentials may be in use, so no failure revokes them.
+  /// Exempts this attempt's new credentials from revocation after a failure, because they may already be in use.
   package func keepCredentials() { undelivered = [] }
 
   package func revokeUndelivered() throws(Interruption) {
@@ -178,7 +182,8 @@ extension Attempt {
 }
 
 extension ServerError {
-  /// A policy, a rate limit, a proxy or another kind of server has refused the question itself.
+  /// Whether the error says nothing about the credential or path in question, because a policy, a rate limit, a proxy
+  /// or another kind of server has refused the request itself.
   fileprivate var tellsNothing: Bool {
     switch self {
     case .absent, .unrecognized: true

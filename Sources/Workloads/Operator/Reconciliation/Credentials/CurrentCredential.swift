@@ -3,14 +3,15 @@ package import JSONText
 package import Primitives
 internal import WorkloadAccess
 
-/// What it takes to find out whether a delivered credential still works. Empty members do not apply to it.
+/// Identifies the credential that a workload has, so that the operator can check whether it still works. Properties
+/// that do not apply to the kind of credential are empty.
 package struct CurrentCredential: Sendable, Equatable {
-  /// The id of the token with which it ends.
+  /// The ID of the operator's token whose end also ends the credential.
   package var token: String
   package var lease: String
-  /// Of a certificate.
+  /// The serial number, if the credential is a certificate.
   package var serial: String
-  /// A digest of the value, if the same request returns it again.
+  /// A digest of the credential's value, if repeating the request returns the same value, as for a static role.
   var value: String = ""
   /// When a lease, token or certificate ends, unless it is renewed.
   package private(set) var end: Timestamp?
@@ -50,7 +51,7 @@ package struct CurrentCredential: Sendable, Equatable {
     return .object(JSONObject(texts.filter { !$0.1.isEmpty }.map { ($0.0, JSONValue.string($0.1)) }))
   }
 
-  /// Without `end`.
+  /// Decodes a stored credential. The JSON form does not include the expiry, so `end` is nil.
   package init(json: JSONValue) {
     func text(_ name: String) -> String { json[name]?.stringValue ?? "" }
     self.init(token: text("token"), lease: text("lease"), serial: text("serial"))
@@ -58,10 +59,10 @@ package struct CurrentCredential: Sendable, Equatable {
   }
 }
 
-/// The result of a look at a credential.
+/// The result of asking the server whether a credential still works.
 package enum CredentialState: Sendable, Equatable {
-  /// - remaining: the time of its lease, if the server has told it.
+  /// The credential works. `remaining` is the TTL of its lease, if the server has reported it.
   case valid(remaining: TimeSpan?)
-  /// - reason: for Events.
+  /// The credential has expired, or was revoked or replaced. `reason` is for Kubernetes Events.
   case ended(reason: String)
 }

@@ -2,7 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 
-/// A workload to restart.
+/// A workload, such as a Deployment, that the operator restarts when its Secret changes.
 package struct RestartTarget: Sendable, Equatable {
   private static let annotation = "vso.secrets.hashicorp.com/restartedAt"
 
@@ -16,7 +16,7 @@ package struct RestartTarget: Sendable, Equatable {
 
   var title: String { "\(kind) \(name.name)" }
 
-  /// Nil if this kind cannot be restarted.
+  /// The workload's Kubernetes resource type. Nil if the operator cannot restart workloads of this kind.
   package var type: ResourceType? {
     switch kind {
     case "Deployment": .deployment
@@ -44,7 +44,7 @@ package struct RestartTarget: Sendable, Equatable {
     return .strategicMerge(["spec": ["template": ["metadata": .object(metadata)]]])
   }
 
-  /// Whether all pods are those of the last restart, and available.
+  /// Whether the workload's rollout is complete: all its pods are from the last restart, and are available.
   func isRolledOut(_ workload: KubernetesObject) -> Bool {
     let status = workload.status
     if isArgo { return status["phase"] == "Healthy" && status["restartedAt"] == workload.spec["restartAt"] }

@@ -2,27 +2,27 @@ internal import JSONText
 internal import KubernetesClient
 package import Primitives
 
-/// Where a resource keeps the state of its restart.
+/// The place, such as a status condition or an annotation, where a resource stores the state of its rollout restart.
 package protocol RestartRecord: AnyObject {
-  /// Of the condition that was stored last. Empty if there is none.
+  /// The message of the restart condition that was stored last. Empty if there is none.
   var restartMessage: String { get }
 
-  /// Nil removes it.
+  /// Stores the restart condition, or removes it if `restart` is nil.
   func store(restart: Condition?) throws(Interruption)
 }
 
 /// Restarts workloads after a change of their Secret.
 ///
-/// One write records the new data and the time of the restart. If the operator stops before it, the next
-/// one finds the change by the digest. If it stops afterwards, the next one patches exactly that time. So a workload
-/// restarts once for each change, and never for a write that has failed. The delay collects the changes of several
-/// Secrets.
+/// One write to the resource records the digest of the new data and the time of the restart. If the operator stops
+/// before that write, its successor detects the change by the digest. If it stops afterwards, the successor patches the
+/// workloads with exactly that time. So a workload restarts once for each change, and never for a failed write. A short
+/// delay combines the changes of several Secrets into one restart.
 package struct RolloutRestart {
   package static let conditionType = "RolloutRestart"
   package static let retryInterval = TimeSpan.seconds(10)
-  /// A restart waits this long for further changes.
+  /// How long a restart waits for changes of further Secrets, so that a workload restarts only once.
   private static let delay: TimeSpan = .seconds(2)
-  /// Begins the message for as long as the restart is owed.
+  /// The prefix of the restart condition's message while the restart is pending. The time of the restart follows it.
   private static let announcement = "restart at "
 
   private let record: any RestartRecord
@@ -37,7 +37,7 @@ package struct RolloutRestart {
 
   package var hasTargets: Bool { !targets.isEmpty }
 
-  /// The condition to store after the Secret has changed; nil without targets.
+  /// Schedules a restart after the Secret has changed. Returns the condition to store, or nil if there are no targets.
   package func announce() throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
     let now = try attempt.currentTime()
@@ -46,7 +46,7 @@ package struct RolloutRestart {
     return Condition(Self.conditionType, .unknown, reason: "RolloutRestartTriggered", Self.announcement + time.rfc3339)
   }
 
-  /// The time of a restart that is not done yet.
+  /// The scheduled time of the pending restart. Nil if no restart is pending.
   private var owed: Timestamp? {
     guard let rest = record.restartMessage.after(prefix: Self.announcement) else {
       return nil
@@ -54,7 +54,7 @@ package struct RolloutRestart {
     return Timestamp(rfc3339: String(rest.prefix { $0 != "," }))
   }
 
-  /// All targets at the first try, and then those that the message lists.
+  /// The workloads that still need the restart: all at first, and after a failure those that the condition lists.
   private var owedTargets: [RestartTarget] {
     let message = record.restartMessage
     guard let start = message.firstIndex(of: "["), let end = message[start...].firstIndex(of: "]"),
@@ -66,7 +66,7 @@ package struct RolloutRestart {
   package func performIfDue() throws(Interruption) {
     guard var time = owed else { return }
     if time > attempt.now + Self.delay + .seconds(2) {
-      // The clock was set back.
+      // The restart is too far in the future, so the clock was set back. Schedule the restart again.
       try record.store(restart: announce())
       guard let next = owed else { return }
       time = next
@@ -106,19 +106,20 @@ package struct RolloutRestart {
       "\(start): \(failures.joined(separator: "; "))")
   }
 
-  /// Throws if the restart stays owed. Returns why it needs none: a workload that comes later starts with the new data.
+  /// Restarts one workload, and throws if that must be retried. Returns a reason if the workload is missing or of an
+  /// unsupported kind. That needs no retry: a workload that is created later starts with the new data.
   private func restart(_ target: RestartTarget, _ time: Timestamp) throws(Interruption) -> String? {
     guard let type = target.type else { return "this kind of workload cannot be restarted" }
     guard let workload = try attempt.get(type, target.name) else { return "not found" }
-    // A restart for another Secret can have come after the change. A much later time proves nothing: the clock can
-    // have been set back at the change.
+    // Skip the workload if it was restarted after this change already, as for another Secret. A much later restart time
+    // does not count, because the clock may have been set back before the change.
     if let last = target.lastRestart(of: workload), last > time - Self.delay, last <= time + Self.delay { return nil }
     if target.isPaused(workload) { throw .failed(reason: "RolloutRestartFailed", "the rollout is paused") }
     try attempt.patch(type, target.name, target.patch(restartingAt: time))
     return nil
   }
 
-  /// Whether no pod from before the last change is left.
+  /// Whether all workloads have finished restarting, so that no pod from before the Secret's last change is left.
   package func isFinished() throws(Interruption) -> Bool {
     guard owed == nil else { return false }
     for target in targets {

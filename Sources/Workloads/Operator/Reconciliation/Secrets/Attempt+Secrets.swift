@@ -3,10 +3,12 @@ package import KubernetesClient
 internal import Primitives
 
 extension Attempt {
-  /// Creates or replaces a Secret. A write can fail after it has taken effect, so the Secret itself decides then.
+  /// Creates or replaces a Secret. A write can report a failure although it took effect, so after an ambiguous error
+  /// the Secret is read back, and the write counts as a success if the Secret matches.
   package func writeSecret(_ secret: KubernetesObject, isNew: Bool) throws(Interruption) -> KubernetesObject {
     do throws(Interruption) { return try isNew ? create(.secret, secret) : replace(.secret, secret) } catch {
-      // The HTTP client repeats a request after a broken connection, and the repetition gets a conflict.
+      // A conflict is ambiguous, too: the HTTP client repeats a write after a broken connection, and the repetition
+      // conflicts with the first write.
       guard case .kubernetes(let failure) = error, !failure.wasNotSent,
         failure.status == 0 || failure.status == 409 || failure.status >= 500
       else { throw error }

@@ -3,13 +3,17 @@ package import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 
-/// Decides which resource may write a Secret, across both families. Two writers would erase each other's keys.
+/// Decides which resource may write a Secret, because two writers would erase each other's keys.
+///
+/// The rule covers the resources of both the Vault Secrets Operator and the External Secrets Operator. An owner
+/// reference on the Secret decides first. Without one, a resource that has written the Secret wins, and then the
+/// oldest.
 package enum SecretClaims {
   private struct Claim {
     let object: KubernetesObject
     let kind: String
     let secret: String
-    /// It has written this Secret before.
+    /// Whether the resource's status shows that it has written the Secret before.
     let isWriter: Bool
 
     init?(_ type: ResourceType, _ object: KubernetesObject) {
@@ -35,14 +39,15 @@ package enum SecretClaims {
 
   private static let writers: [ResourceType] = ResourceKind.types(.writesSecret)
 
-  /// The other resource that has the Secret, as kind and name; nil if this one may write it. ExternalSecrets have their
-  /// own rules among themselves, because they can merge.
+  /// Returns the kind and name of another resource that has the right to the Secret, or nil if `object` may write it.
+  /// ExternalSecrets are not rivals of each other here: they can merge into one Secret, and have their own rules.
   package static func rival(
     of object: KubernetesObject, _ type: ResourceType, for secret: KubernetesObject, _ attempt: Attempt
   ) -> String? {
     let types = writers.filter { $0 != .externalSecret || $0 != type }
     let owners = secret.owners.filter { owner in types.contains { owner["kind"] == .string($0.kind) } }
-    // An ExternalSecret also takes over Secrets whose owner is no controller, so its reference proves nothing.
+    // An ExternalSecret also takes over Secrets whose owner is not a controller, so its own owner reference does not
+    // settle the claim if a rival has one, too.
     let isOwn = secret.owners.contains { $0["uid"] == .string(object.uid) }
     if isOwn, type != .externalSecret || owners.isEmpty { return nil }
     if let owner = owners.first {

@@ -3,11 +3,14 @@ package import KubernetesClient
 internal import Primitives
 internal import WorkloadAccess
 
-/// An annotation that says which cluster, and which state of its data, a Secret's values came from. If the server does
-/// not include that state, the Secret may have the last copy of a value. It is held then, until a person decides.
+/// Keeps the operator from overwriting a Secret whose values the server has lost, as after a restore.
+///
+/// An annotation on the Secret records which cluster, and which state of its data, the values came from. If the
+/// server's history does not include that state, the Secret may have the last copy of a value. A write that would
+/// replace or remove a value is then refused: the Secret is frozen (users see `Held`) until a person decides.
 package struct SecretOrigin {
   package static let frozenReason: String = "SecretHeld"
-  /// Vault refuses the question, and writes that to its audit log.
+  /// How long not to ask a server again that lacks `sys/data-state`. Vault refuses and audits each such request.
   private static let pauseAfterRefusal: TimeSpan = .hours(6)
 
   private struct HistoryResponse {
@@ -23,17 +26,17 @@ package struct SecretOrigin {
     self.attempt = attempt
   }
 
-  /// The annotation for a Secret that gets the data that this attempt has read; nil for none.
+  /// Returns the origin annotation for a Secret that gets the data which this attempt has read, or nil for none.
   /// - Parameters:
-  ///   - live: the Secret as it is.
-  ///   - isChanged: the data is different.
-  ///   - losesValues: it replaces or removes a value.
-  /// - Throws: if the Secret is held.
+  ///   - live: the Secret as it is in Kubernetes, or nil if it does not exist.
+  ///   - isChanged: whether the new data differs from the Secret's.
+  ///   - losesValues: whether the new data replaces or removes a value.
+  /// - Throws: if the Secret is frozen.
   package func next(for live: KubernetesObject?, isChanged: Bool, losesValues: Bool) throws(Interruption) -> String? {
     let next = try next(after: live?.annotations[annotation], isChanged: isChanged) {
       () throws(Interruption) in
       guard losesValues, let live else { return }
-      // No watch shows the release of a Secret that others have created.
+      // Poll for the release of the frozen Secret, because the operator does not watch Secrets that others created.
       attempt.lookAgain(after: .seconds(15))
       throw .failed(
         reason: Self.frozenReason,
@@ -45,7 +48,8 @@ package struct SecretOrigin {
     return next
   }
 
-  /// For a sync that has failed, for example because the server lacks the secret. Throws if the Secret is held.
+  /// Throws if the Secret is frozen. This check follows a sync that has failed, for example because the server lacks
+  /// the secret.
   package func checkAfterFailure(_ name: ObjectName) throws(Interruption) {
     guard !attempt.triggers.storedReads.isEmpty, attempt.memory[annotation] != "",
       let live = try attempt.get(.secret, name), live.annotations[annotation] != nil
@@ -62,8 +66,8 @@ package struct SecretOrigin {
     return states.allSatisfy(response.included.contains)
   }
 
-  /// Call it when the Secret agrees with the server. After a restore, it then gets a state that the server includes.
-  /// Otherwise its next change would be held.
+  /// Updates the origin annotation of a Secret whose data agrees with the server. After a restore, the Secret thereby
+  /// gets a state that the server includes. Otherwise its next change would freeze it.
   package func confirm(_ name: ObjectName) throws(Interruption) {
     guard !attempt.triggers.hasNotedOrigin, !attempt.triggers.storedReads.isEmpty else { return }
     if let known = attempt.memory[annotation] {
@@ -95,7 +99,7 @@ package struct SecretOrigin {
 
   private static func states(_ note: String) -> [String] { note.split(separator: ",").prefix(32).map(String.init) }
 
-  /// Asks each server that this attempt has read from.
+  /// Asks each server that this attempt has read from for its data state, and which of the `old` states it includes.
   private func ask(_ old: [String]) throws(Interruption) -> HistoryResponse {
     var response = HistoryResponse()
     for read in attempt.triggers.storedReads {
@@ -126,7 +130,8 @@ package struct SecretOrigin {
 }
 
 extension Triggers {
-  /// Logins and certificates are not among them: the server makes new ones.
+  /// Records one read of a stored value for each server, for `SecretOrigin`. Credentials and certificates that the
+  /// server issues are left out, because it can make new ones.
   mutating func noteStored(_ request: ServerRequest, _ response: ServerResponse?) {
     guard request.method == "GET", !request.isCheck, !request.isOptional, !request.path.hasPrefix("sys/"),
       response?.endsWithToken != true, !CredentialPaths.isStaticRole(request.path),

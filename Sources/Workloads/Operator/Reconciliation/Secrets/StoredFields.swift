@@ -1,16 +1,16 @@
 package import JSONText
 internal import Primitives
 
-/// Values of a Secret, as the fields of the KV secret that they came from.
+/// The values of a Kubernetes Secret, mapped back to the fields of the KV secret that they came from.
 package struct StoredFields: Sendable {
-  /// Why the way from the server to a Secret cannot be reversed with certainty.
+  /// The reason why a Kubernetes Secret's data cannot be mapped back to KV fields with certainty.
   package struct Refusal: Error, Sendable {
     package let reason: String
 
     package init(_ reason: String) { self.reason = reason }
   }
 
-  /// With their namespace. The secret is at the first one that exists.
+  /// The candidate paths of the KV secret, each with its server namespace. The secret is at the first one that exists.
   package let paths: [String]
   package let isVersioned: Bool
   package let fields: JSONObject

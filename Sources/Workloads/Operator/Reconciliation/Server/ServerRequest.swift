@@ -80,9 +80,9 @@ package enum ServerError: Error, Sendable, Equatable, CustomStringConvertible {
   case login(status: Int, String)
   /// The server refused the request.
   case refused(status: Int, String)
-  /// The server itself says that nothing is at the path. No other error proves that.
+  /// The server itself says that nothing is at the path. No other error confirms that.
   case absent(String)
-  /// The response is not in the form of the server's. It can be that of a proxy, so it proves nothing.
+  /// The response is not in the form of the server's. It can be that of a proxy, so it confirms nothing.
   case unrecognized(status: Int, String)
   /// The server is sealed, or there is no response. The runtime watches for its return.
   case unavailable(address: String, status: Int, String)

@@ -64,7 +64,7 @@ final class LoginSession: Sendable {
     if let current { return current }
     return try mutex.withLock { _ throws(ServerError) -> Token in
       if let current { return current }
-      // The caller can have waited long, and its end is no failure of the login, which others share.
+      // The caller can have waited long, and its end is not a failure of the login, which others share.
       if let reason = limit?.reached { throw .configuration(reason) }
       advance(limit)
       if let current { return current }

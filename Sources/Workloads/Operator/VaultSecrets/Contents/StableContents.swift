@@ -2,9 +2,11 @@ internal import JSONText
 internal import Primitives
 internal import WorkloadAccess
 
-/// The data of a Secret without what changes although the secret does not. Only the rest is a reason for a restart.
+/// Filters out the parts of a Secret's data that change although the secret does not, such as version metadata and
+/// TTLs. Only a change of the remaining data restarts workloads.
 enum StableContents {
-  /// - Parameter isStaticRole: also leaves out the keys about the rotation.
+  /// Returns a Secret's data without its volatile parts.
+  /// - Parameter isStaticRole: also leaves out the keys that describe the role's rotation, such as `ttl`.
   static func of(_ contents: StringMap<[UInt8]>, isStaticRole: Bool = false) -> StringMap<[UInt8]> {
     var stable = contents.filter { !isStaticRole || !SecretValue.rotationFields.contains($0.key) }
     if let raw = contents["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue {

@@ -3,10 +3,13 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// What VaultDynamicSecret and VaultPKISecret have in common: each request makes another credential, so they ask for
-/// one only with a reason.
+/// The sync logic that VaultDynamicSecret and VaultPKISecret share.
+///
+/// Each request to the server makes another credential, so one is requested only for a reason: the first sync, an edit
+/// of the resource, a changed Secret, or the end of the credential. A `DeliveryDigest` in the status records what was
+/// requested and delivered, so that edits and changes are also detected after a restart of the operator.
 struct CredentialDelivery {
-  /// The reason if the Secret was edited or deleted.
+  /// The reason for a new credential when somebody has edited or deleted the Secret.
   static let drift: String = "SecretDataDrift"
 
   let resource: SyncedResource
@@ -20,10 +23,11 @@ struct CredentialDelivery {
   }
 
   var isFirst: Bool { (resource.status["lastGeneration"]?.int64Value ?? 0) == 0 }
-  /// Nil if the status has none of this operator.
+  /// The digest of the last delivery, from the resource's status. Nil if the status has none that this operator wrote.
   var stored: DeliveryDigest? { DeliveryDigest(of: resource.object, key) }
 
-  /// - Parameter isStaticRole: nil for what the status says.
+  /// Computes the digest of the resource's spec and of a Secret's data.
+  /// - Parameter isStaticRole: whether the data is from a static role. If nil, the resource's status decides.
   func digest(_ data: StringMap<[UInt8]>, isStaticRole: Bool? = nil) -> DeliveryDigest {
     DeliveryDigest(stable(data, isStaticRole), spec: resource.spec, key)
   }
@@ -32,7 +36,8 @@ struct CredentialDelivery {
     StableContents.of(data, isStaticRole: isStaticRole ?? (resource.status["staticCredsMetaData"]?.objectValue != nil))
   }
 
-  /// Keeps the data that another operator delivered. Its digest cannot be verified, so the Secret counts as intact.
+  /// Adopts the data that another operator delivered to the Secret. That operator's digest cannot be verified, so the
+  /// Secret counts as intact.
   func adopt(_ more: JSONObject = [:], if isRight: (StringMap<[UInt8]>) -> Bool = { _ in true }) throws(Interruption) {
     guard !isFirst, stored == nil, let data = try writer.liveData(), isRight(data) else { return }
     var status = more
@@ -40,7 +45,8 @@ struct CredentialDelivery {
     try resource.update(status)
   }
 
-  /// Why the Secret needs new data, whatever the state of its credential is. Otherwise an edit is applied.
+  /// Returns a reason for a new credential that follows from the resource or its Secret, without asking the server. If
+  /// there is none, applies any edit of the resource to the existing Secret, and returns nil.
   func reasonInCluster() throws(Interruption) -> String? {
     let isForced = hasNewLabels
     if isFirst { return "InitialSync" }
@@ -52,8 +58,9 @@ struct CredentialDelivery {
     return nil
   }
 
-  /// Looks at the credential also if it is to be replaced: the workload needs it until that has worked.
-  /// - Returns: the reason for a new one, if there is any.
+  /// Decides whether the resource needs a new credential. The current one is inspected even if it will be replaced,
+  /// because the workload needs it until the replacement has succeeded.
+  /// - Returns: the reason for a new credential, or nil if none is needed.
   func reason(inspect: () throws(Interruption) -> String?) throws(Interruption) -> String? {
     let reason = try reasonInCluster()
     do throws(Interruption) {
@@ -65,9 +72,10 @@ struct CredentialDelivery {
     }
   }
 
-  /// The watch can be late, and another leader can have made the credential already.
-  /// - Parameter member: of the status, which names the credential.
-  /// - Returns: nil if the resource is as this attempt knows it.
+  /// Reads the resource again before a new credential is requested, because the operator's cache can lag, and another
+  /// leader can have made the credential already.
+  /// - Parameter member: the field of the status that identifies the credential.
+  /// - Returns: the outcome with which to end the attempt, or nil if the cached resource is up to date.
   func outcomeIfOutdated(_ member: String) throws(Interruption) -> Outcome? {
     let object = resource.object
     guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return Outcome(.never) }
@@ -75,8 +83,8 @@ struct CredentialDelivery {
     return isSame && live.generation == object.generation ? nil : Outcome(.after(.seconds(1)))
   }
 
-  /// Records new data in the status, together with the restart that it needs.
-  /// - Parameter hasChanged: pods can have other data.
+  /// Records a delivery in the resource's status, in one write with the rollout restart that it needs.
+  /// - Parameter hasChanged: whether running pods may have older data, and so need a restart.
   func record(
     _ status: JSONObject, _ conditions: [Condition?], removing removed: String = "", hasChanged: Bool
   ) throws(Interruption) {
@@ -87,8 +95,8 @@ struct CredentialDelivery {
     if wasEdited { try writer.deleteFormer() }
   }
 
-  /// Runs a revocation with the login that has made the credential. The account may be gone, so it logs in only if the
-  /// operator has not done so since its start.
+  /// Runs a revocation with the login that made the credential. The ServiceAccount may be gone, so a new login is tried
+  /// only if the operator has not logged in since it started.
   func withCurrentLogin(_ revoke: (_ login: String) throws(Interruption) -> Void) throws(Interruption) {
     let login = resource.status.object("vaultClientMeta").text("cacheKey")
     do throws(Interruption) { try revoke(login) } catch {
@@ -101,7 +109,8 @@ struct CredentialDelivery {
 
   // MARK: Labels and annotations that people change to ask for a new credential
 
-  /// Stays true until `record`, so that a sync that fails is repeated.
+  /// Whether the resource's labels or annotations have changed, which forces a new credential. It stays true until
+  /// `record` is called, so that a failed sync is repeated.
   private var hasNewLabels: Bool {
     if attempt.memory["metadata"] == nil { attempt.memory["metadata"] = labels }
     return attempt.memory["metadata"] != labels

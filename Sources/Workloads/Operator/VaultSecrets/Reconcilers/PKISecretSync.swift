@@ -3,9 +3,9 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// One sync of a VaultPKISecret.
+/// One sync of a VaultPKISecret: issues a certificate if one is needed, and revokes replaced ones if the spec asks.
 struct PKISecretSync {
-  /// The status has no member for a lease.
+  /// The condition that marks a certificate with a lease, because a VaultPKISecret's status has no field for that.
   private static let leased: Condition = Condition(
     "Leased", true, reason: "GeneratedLease", "the certificate has a lease, and is replaced before its login ends")
   private static let revokedReason: String = "CertificateRevoked"
@@ -25,7 +25,7 @@ struct PKISecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = CertificateRequest.request(spec, try resource.login())
-    // The login is for the revocation.
+    // When adopting another operator's certificate, record the login, which is needed to revoke the certificate later.
     try delivery.adopt(["vaultClientMeta": ["cacheKey": .string(request.login.id)]]) { data in
       !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
     }
@@ -40,7 +40,7 @@ struct PKISecretSync {
     return attempt.refreshed(every: Attempt.defaultInterval)
   }
 
-  /// Returns why the certificate must be replaced.
+  /// Returns why the current certificate must be replaced, or nil if it is valid and not yet due for renewal.
   private func inspect(_ request: ServerRequest) throws(Interruption) -> String? {
     let hasLease = resource.object.condition(Self.leased.type) != nil
     let token = hasLease ? resource.status.object("vaultClientMeta").text("id") : ""
@@ -50,12 +50,12 @@ struct PKISecretSync {
     return due <= attempt.now ? "InRenewalWindow" : nil
   }
 
-  /// `expiryOffset` before the end. Without it, or if the certificate lives no longer than that, after nine tenths of
-  /// the time.
+  /// When the certificate is due for renewal: `expiryOffset` before it expires. Without that offset, or if the
+  /// certificate's lifetime is no longer than the offset, it is due after nine tenths of its lifetime.
   private var due: Timestamp {
     let end = Timestamp(seconds: resource.status["expiration"]?.int64Value ?? 0)
     let start = Timestamp(seconds: resource.status["lastRotation"]?.int64Value ?? 0)
-    // It was issued while the clocks were ahead.
+    // An issue time in the future means that the clocks were ahead then, so replace the certificate now.
     if start > attempt.now + .minutes(5) { return attempt.now }
     if let offset = spec.duration("expiryOffset"), offset > .zero, offset < end - start { return end - offset }
     return end - TimeSpan(nanoseconds: max(0, (end - start).nanoseconds) / 10)
@@ -102,7 +102,7 @@ struct PKISecretSync {
       try revoke(serial)
     }
     let destination = Destination(resource.object)
-    // A resource that has delivered nothing would clear the Secret of another one.
+    // Clear the Secret only if this resource has delivered a certificate. Otherwise the data is another resource's.
     guard spec.flag("clear"), !destination.isCreated, !serial.isEmpty else { return }
     do throws(Interruption) {
       guard var secret = try attempt.get(.secret, destination.name) else { return }
@@ -111,7 +111,7 @@ struct PKISecretSync {
     } catch { if case .suspended = error { throw error } }
   }
 
-  /// Errors don't stop anything: the certificate expires by itself.
+  /// Revokes a certificate. A failure only causes a warning Event, because the certificate expires by itself.
   private func revoke(_ serial: String) throws(Interruption) {
     do throws(Interruption) {
       try delivery.withCurrentLogin { (login) throws(Interruption) in

@@ -85,7 +85,7 @@ package struct StaticSecretReconciler: Reconciler {
     let path = request.path
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(request) } catch {
-      // Deleted secrets are no reason to empty the Secret: workloads go on with the last data.
+      // Deleted secrets are not a reason to empty the Secret: workloads go on with the last data.
       if case .server(.absent) = error { throw Self.missing(path, cause: try attempt.causeOfAbsence(request)) }
       throw error
     }

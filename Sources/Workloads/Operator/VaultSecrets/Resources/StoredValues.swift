@@ -5,11 +5,11 @@ package import Reconciliation
 internal import ResourceDefinitions
 
 extension VaultResources {
-  /// See `SecretOrigin`.
+  /// The annotation in which `SecretOrigin` records which state of the server's data a Secret's values came from.
   package static let originAnnotation: String = "origin.coffer.dev/secret"
 
-  /// What a VaultStaticSecret has delivered to this Secret.
-  /// - Parameter path: of the resource, with its namespace.
+  /// Maps the data that a VaultStaticSecret has delivered to a Secret back to the KV fields that it came from.
+  /// - Parameter path: the path that the resource reads on the server, including the server namespace.
   package static func storedFields(
     of object: KubernetesObject, in secret: KubernetesObject, path: String
   ) throws(StoredFields.Refusal) -> StoredFields {

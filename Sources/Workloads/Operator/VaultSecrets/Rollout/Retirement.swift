@@ -3,25 +3,27 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// Revokes the replaced credentials of a resource with `revoke`, when no pod uses them any more. Until then a condition
-/// lists them.
+/// Revokes the replaced credentials of a resource that sets `revoke`, once the rollout restart has finished and no pod
+/// uses them. Until then, a condition in the resource's status lists them, so they survive a restart of the operator.
 struct Retirement {
   static let conditionType: String = "Revocation"
   private static let start: String = "after the rollout: "
-  /// A message has limited room. Older ones expire.
+  /// The most credentials that can wait for revocation, because a condition's message has limited room. Older ones are
+  /// dropped from the list, and expire by themselves.
   private static let maxPending: Int = 16
 
   let resource: SyncedResource
   /// Revokes a lease or a certificate, and reports a failure.
   let revoke: (String) throws(Interruption) -> Void
 
-  /// IDs of leases, or serial numbers.
+  /// The lease IDs or certificate serial numbers that wait for revocation.
   private var pending: [String] {
     guard let list = resource.object.condition(Self.conditionType)?.message.after(prefix: Self.start) else { return [] }
     return (try? JSONParser.parse(String(list)))?.arrayValue?.compactMap(\.stringValue) ?? []
   }
 
-  /// The condition to store with the successor of a credential; nil if the credential expires.
+  /// Returns the condition that adds a replaced credential to those that wait for revocation, to be stored with its
+  /// successor. Returns nil if the credential is left to expire.
   func adding(_ id: String) -> Condition? {
     guard !id.isEmpty, resource.spec.flag("revoke") else { return nil }
     let list = JSONText(.strings(Array((pending + [id]).suffix(Self.maxPending)))).string

@@ -3,15 +3,15 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 
-/// `status.secretMAC` of a resource whose request makes a credential: what was asked for, and what was delivered. The
-/// definitions of the Vault Secrets Operator have no other place for the first.
+/// The value of `status.secretMAC` for a resource that requests credentials: a digest of the request, and one of the
+/// delivered data. They share the field, because the Vault Secrets Operator's CRDs have no other one for the request.
 struct DeliveryDigest {
   /// Fields of the resource whose change needs no new credential.
   private static let bookkeeping: [String] = [
     "allowStaticCreds", "clear", "expiryOffset", "refreshAfter", "renewalPercent", "revoke", "rolloutRestartTargets",
     "syncConfig",
   ]
-  /// Characters of Base64 without padding.
+  /// The lengths of the request's digest and the data's digest, in characters of Base64 without padding.
   private static let requestLength: Int = 8
   private static let dataLength: Int = 44
 
@@ -19,14 +19,16 @@ struct DeliveryDigest {
   let data: String
   private let mark: String
 
-  /// - Parameter spec: nil if the data is for an earlier one.
+  /// Computes the digests of a request and of the data that it has delivered.
+  /// - Parameter spec: the resource's spec, or nil if the data was delivered for an earlier spec.
   init(_ data: StringMap<[UInt8]>, spec: JSONObject?, _ key: ContentDigestKey) {
     request = Self.request(spec ?? [:], key)
     self.data = key.digest(data)
     mark = key.mark
   }
 
-  /// Nil before the first sync, and for the digests of other operators and of Coffer 0.2.
+  /// Parses a resource's `status.secretMAC`. Returns nil before the first sync, and for the digests of other operators
+  /// and of Coffer 0.2.
   init?(of object: KubernetesObject, _ key: ContentDigestKey) {
     guard let rest = object.status.text("secretMAC").after(prefix: key.mark),
       rest.utf8.count == Self.requestLength + Self.dataLength
@@ -38,7 +40,7 @@ struct DeliveryDigest {
 
   var text: JSONValue { .string(mark + request + data) }
 
-  /// Whether the resource still asks for the same.
+  /// Whether the spec still requests the same credential as when this digest was made.
   func isFor(_ spec: JSONObject, _ key: ContentDigestKey) -> Bool { request == Self.request(spec, key) }
 
   private static func request(_ spec: JSONObject, _ key: ContentDigestKey) -> String {

@@ -4,21 +4,22 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 
-/// A resource that delivers a Secret, in one run of its reconciler. Writes its status and its Events.
+/// A resource that delivers a Secret, such as a VaultStaticSecret, during one run of its reconciler. This class writes
+/// the resource's status and Events.
 final class SyncedResource {
   private static let loginReason = "VaultClientConfigError"
-  /// All conditions, in their order.
+  /// The types of all status conditions, in the order in which the status lists them.
   private static let conditionTypes: [String] = [
     "SecretSynced", "Leased", "LeaseRenewal", RolloutRestart.conditionType, Retirement.conditionType, "Healthy",
     "Ready",
   ]
 
   let type: ResourceType
-  /// With all writes of this run.
+  /// The Kubernetes object of the resource, including all status updates of this run.
   private(set) var object: KubernetesObject
   let attempt: Attempt
   let settings: VaultSecretsSettings
-  /// Members that the definition of the resource requires, with their first values.
+  /// The status fields that the resource's CRD requires, with their initial values.
   private let required: JSONObject
 
   init(
@@ -47,8 +48,9 @@ final class SyncedResource {
       attempt: attempt)
   }
 
-  /// Makes a restart that is owed, which depends on no server, and then syncs. Records an error of either.
-  /// - Parameter failed: further members of the status after an error.
+  /// Performs a pending rollout restart, which needs no server, and then runs the sync. An error of either is recorded
+  /// in the status.
+  /// - Parameter failed: returns further status fields to write after an error.
   func sync(
     failed: (Interruption) -> JSONObject = { _ in [:] }, _ body: () throws(Interruption) -> Outcome
   ) throws(Interruption) -> Outcome {
@@ -58,7 +60,8 @@ final class SyncedResource {
     } catch { return try fail(try frozenOr(error), status: failed(error)) }
   }
 
-  /// A secret or field that the server lacks can be one that it has lost.
+  /// Returns the error for a frozen Secret if the Secret is frozen, and otherwise the given error. A missing secret or
+  /// field may be one that the server has lost.
   private func frozenOr(_ error: Interruption) throws(Interruption) -> Interruption {
     switch error {
     case .failed(SecretOrigin.frozenReason, _), .suspended, .kubernetes: return error
@@ -75,9 +78,9 @@ final class SyncedResource {
 
   // MARK: Status
 
-  /// Writes the members and conditions that have changed.
-  /// - Parameter isDelivery: it records a write of the Secret, which must not be lost because of an edit in between.
-  ///   Other writes fail if the resource is outdated, because they would take back such a record.
+  /// Writes the changed fields and conditions of the resource's status.
+  /// - Parameter isDelivery: whether the update records a write of the Secret. Such a record must not be lost, so it is
+  ///   written even if the resource was edited meanwhile. Other updates then fail, because they could undo one.
   func update(
     _ status: JSONObject = [:], _ changed: [Condition?] = [], removing removed: String = "", isDelivery: Bool = false
   ) throws(Interruption) {
@@ -94,7 +97,7 @@ final class SyncedResource {
     object = try attempt.updateStatus(type, object, complete, ifUnchanged: !isDelivery)
   }
 
-  /// Records a sync after which the Secret is right.
+  /// Records a successful sync in the status: the Secret is up to date, and the resource is ready.
   func succeed(
     _ status: JSONObject = [:], _ changed: [Condition?] = [], removing removed: String = "", isDelivery: Bool = false
   ) throws(Interruption) {
@@ -108,10 +111,10 @@ final class SyncedResource {
     try update(status, ready + changed, removing: removed, isDelivery: isDelivery)
   }
 
-  /// Records the error and returns when to try again. Passes on a suspended attempt.
+  /// Records a failed sync in the status and as an Event, and returns when to retry. A suspension is rethrown.
   private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> Outcome {
     if case .suspended = error { throw error }
-    // The object changed since it was read. Its new version is already on its way.
+    // A conflict means that the object changed since it was read. The watch will deliver its new version shortly.
     if case .kubernetes(let failure) = error, failure.isConflict { return Outcome(.after(.seconds(1))) }
     // Nothing can be created in a namespace that is being deleted.
     if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return Outcome(.never) }
@@ -131,7 +134,8 @@ final class SyncedResource {
     return Outcome(.retry(message))
   }
 
-  /// A VaultAuth does not log in, so it is ready although no login works. One of another namespace has other readers.
+  /// Reports a failed login as an Event on the VaultAuth, which never logs in itself and so looks ready. A VaultAuth in
+  /// another namespace gets no Event, because other people can read Events there.
   private func reportAtAuth(_ message: String) throws(Interruption) {
     let name = ObjectName(reference: object.spec.text("vaultAuthRef"), namespace: object.name.namespace)
     guard name.namespace == object.name.namespace, let auth = attempt.object(.vaultAuth, name),

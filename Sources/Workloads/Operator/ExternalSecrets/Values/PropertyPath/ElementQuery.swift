@@ -21,7 +21,7 @@ struct ElementQuery: Sendable {
   let operand: String
   let pattern: NamePattern
 
-  /// The first matching elements; nil if the value is no list.
+  /// The first matching elements; nil if the value is not a list.
   func select(from list: JSONValue, limit: Int, _ budget: NameBudget) throws(SyncFailure) -> [JSONValue]? {
     guard let elements = list.arrayValue else { return nil }
     var found: [JSONValue] = []

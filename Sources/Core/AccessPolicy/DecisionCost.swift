@@ -1,10 +1,10 @@
 package import JSONText
 internal import Primitives
 
-/// An upper limit for what the rules for parameters look at in a value.
+/// An upper bound on how much of a JSON value a policy's parameter rules have to examine.
 struct ValueSize {
   private(set) var bytes: Int = 0
-  /// Elements, and the parts of texts between commas.
+  /// The number of JSON values, plus the extra parts of comma-separated strings, which rules compare one by one.
   private(set) var parts: Int = 0
 
   init(_ values: [JSONValue]) {
@@ -25,10 +25,11 @@ struct ValueSize {
 }
 
 extension ParameterRules {
-  /// In bytes that are compared.
+  /// The maximum number of bytes that checking one request against a policy's parameter rules may compare.
   private static let budget: Int = 50_000_000
 
-  /// The parameter with which a decision would take too long.
+  /// Returns the name of the request parameter at which checking the parameter rules would exceed the cost budget, or
+  /// nil if the request stays within it.
   func excess(in members: [JSONObject.Member], _ declarations: (any ParameterDeclarations)?) -> String? {
     var cost = 0
     return members.first { member in
@@ -53,7 +54,8 @@ extension ParameterRules {
 }
 
 extension CompiledACL {
-  /// Whether `decide` can take more than about a millisecond.
+  /// Whether the ACL's decision on a request with this path and these parameters can take more than about a
+  /// millisecond.
   package func takesLong(path: String, parameters: JSONObject) -> Bool {
     if scannedRules * path.utf8.count > 20_000 { return true }
     return parameterBytes > 0 && parameterBytes * ValueSize([.object(parameters), .string(path)]).bytes > 200_000

@@ -84,7 +84,7 @@ package struct DeclaredParameter: Sendable {
     }
   }
 
-  /// In doubt, a value is denied: handlers may ignore case and blanks, split at commas, or read a duration or base64.
+  /// An ambiguous value is denied: handlers may ignore case and blanks, split at commas, or read a duration or base64.
   func isDenied(_ raw: JSONValue, _ patterns: [JSONValue]) -> Bool {
     if ParameterRules.isDenied(raw, patterns) { return true }
     guard shape != .untyped, let value = convert(raw) else { return false }
@@ -98,7 +98,7 @@ package struct DeclaredParameter: Sendable {
     }
   }
 
-  /// A pattern such as `*h` is no duration, so it is compared with the text that the client wrote.
+  /// A pattern such as `*h` is not a duration, so it is compared with the text that the client wrote.
   private func matchesGlob(_ raw: JSONValue, _ patterns: [JSONValue]) -> Bool {
     patterns.contains { convert($0) == nil && ParameterRules.matches(raw, $0) }
   }

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// How an audit device fares.
+/// The health of one audit device: the result of its last write, and the space left on its volume.
 package struct AuditDeviceHealth: Sendable {
   package enum LastWrite: Sendable, Equatable {
     case none, succeeded
@@ -8,11 +8,12 @@ package struct AuditDeviceHealth: Sendable {
   }
 
   package let path: String
-  /// False for a device with a filter, and for the fallback.
+  /// Whether the audit device records every request. False for a device with a filter, and for the fallback device.
   package let takesAllRequests: Bool
   package var lastWrite: LastWrite = .none
-  /// Nil if the device has no files.
+  /// The free space on the audit device's volume. Nil if the device does not write files.
   package var freeBytes: Int64?
-  /// Nil if old files are deleted in time, or if nothing is known.
+  /// The estimated time until the audit device's volume is full. Nil if old log files are deleted before that, or if
+  /// there is no estimate.
   package var timeUntilFull: TimeSpan?
 }

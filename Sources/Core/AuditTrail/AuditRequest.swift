@@ -82,9 +82,9 @@ package struct AuditRequest: Sendable {
   package var clientCertificateSerialNumber = ""
   /// True if the caller has no valid token. `UnauthenticatedLimits` then applies to both entries.
   package var isUnauthenticated = false
-  /// True if a stranger's request is refused. Its data is then never recorded.
+  /// True if an unauthenticated client's request is refused. Its data is then never recorded.
   package var omitsData = false
-  /// For a stranger: the body as it was sent. Its size and hash replace data that is not recorded.
+  /// For an unauthenticated client: the body as it was sent. Its size and hash replace data that is not recorded.
   package var body: [UInt8] = []
 
   package init(id: String, operation: String, path: String) {

@@ -223,7 +223,7 @@ struct EntryWriter: ~Copyable {
     json.endObject()
   }
 
-  /// Returns false, and writes nothing, if the data is too large for a stranger.
+  /// Returns false, and writes nothing, if the data is too large for an unauthenticated client.
   private mutating func data(_ data: JSONText, _ rules: RedactedJSON.Rules) -> Bool {
     guard isLimited else {
       json.name("data")

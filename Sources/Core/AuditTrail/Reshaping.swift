@@ -2,7 +2,7 @@ internal import JSONText
 internal import Primitives
 
 extension AuditDeviceHandle {
-  /// Removes the excluded fields and converts the entry to the configured format. The standard format without
+  /// Removes the excluded fields and converts the entry to the configured format. The default format without
   /// exclusions needs no parsing, so it does not use this function.
   func reshaped(_ json: [UInt8], _ subject: AuditField.Subject) -> [UInt8] {
     guard var value = try? JSONText(trusted: json).parsed() else { return json }

@@ -136,7 +136,8 @@ package final class Barrier: LogicalStore {
     }
   }
 
-  /// The key that protects the keyring. Callers use it to prove that they have it, and to unseal the barrier again.
+  /// The key that protects the keyring. Callers use it to authenticate data, to verify unseal keys, and to unseal the
+  /// barrier again.
   package var currentRootKey: SecretBytes {
     get throws(StoreError) { try current().rootKey }
   }

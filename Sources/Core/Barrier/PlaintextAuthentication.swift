@@ -3,13 +3,17 @@ package import Primitives
 package import SecretMemory
 package import StorageAPI
 
-/// A sealed node reads some records, so they are not encrypted. Each write of one also changes its copy in the keyring,
-/// which only the root key opens.
+/// Protects the unencrypted (plaintext) records, which a node has to read while it is sealed, against tampering.
+///
+/// Each write of such a record also updates a copy in the keyring, which only the root key opens. After unsealing, the
+/// node compares the stored records with these copies, and undoes changes that were made without the root key.
 extension Barrier {
-  /// False for the data of earlier releases.
+  /// Whether the keyring has copies of the plaintext records. False for data from earlier releases, until it is
+  /// upgraded.
   package var authenticatesPlaintext: Bool { get throws(StoreError) { try current().keyring.plaintext != nil } }
 
-  /// Takes the records as they are after `batch`. Earlier releases cannot unseal afterwards.
+  /// Copies the plaintext records, as they are after `batch`, into the keyring, so that later tampering is noticed.
+  /// Earlier releases cannot unseal the data afterwards.
   package func beginAuthenticating(alongside batch: WriteBatch) throws(StoreError) {
     var batch = batch
     var records: StringMap<[UInt8]> = [:]
@@ -21,14 +25,16 @@ extension Barrier {
     try changeKeyring(alongside: batch) { $0.keyring.plaintext = $0.keyring.plaintext ?? records }
   }
 
-  /// The value that a holder of the root key has written, as far as that is known.
+  /// Returns a plaintext record as a holder of the root key wrote it, from its copy in the keyring. If the keyring has
+  /// no copies yet, returns the stored value unverified.
   package func authenticPlaintext(_ key: String) throws(StoreError) -> [UInt8]? {
     guard let records = try current().keyring.plaintext else { return try store.get(key)?.bytes }
     return records[key]
   }
 
-  /// Undoes what others have changed, added or removed.
-  /// - Returns: the keys of those records.
+  /// Resets the plaintext records to their copies in the keyring, which undoes every change, addition and removal made
+  /// without the root key.
+  /// - Returns: the storage keys of the repaired records.
   package func repairPlaintext() throws(StoreError) -> [String] {
     let open = try current()
     guard let records = open.keyring.plaintext else { return [] }
@@ -57,7 +63,8 @@ extension Barrier {
 extension SealedBarrier {
   package static func authenticatesPlaintext(keyring: [UInt8]) -> Bool { keyring.first == Keyring.version }
 
-  /// The keyring of a snapshot in which a plaintext record is replaced.
+  /// Returns a snapshot's encrypted keyring with its copy of one plaintext record updated, for a restore that replaces
+  /// that record.
   package static func keyring(
     _ sealed: [UInt8], noting write: WriteBatch.Write, rootKey: SecretBytes, random: RandomSource
   ) throws -> [UInt8] {

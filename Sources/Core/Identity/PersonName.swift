@@ -1,7 +1,8 @@
 internal import Primitives
 
 extension Alias {
-  /// The name by which people know this login. The alias of an AppRole is its role ID, a credential.
+  /// The name by which people know the login behind an alias. For AppRole this is the role's name, because the alias
+  /// name is the role ID, which is a credential.
   package var loginName: String? {
     if mountAccessor.hasPrefix("auth_approle_") { return metadata?["role_name"] }
     if mountAccessor.hasPrefix("auth_kubernetes_"), let namespace = metadata?["service_account_namespace"],
@@ -12,7 +13,8 @@ extension Alias {
     return name
   }
 
-  /// The subject at an OpenID provider is often a random ID. `claim_mappings` can add something readable.
+  /// The alias name to show to people. For OIDC and JWT logins the subject is often a random ID, so a username or email
+  /// address from `claim_mappings` is preferred.
   fileprivate var readableName: String? {
     guard mountAccessor.hasPrefix("auth_oidc_") || mountAccessor.hasPrefix("auth_jwt_") else { return loginName }
     return [metadata?["username"], metadata?["email"], name].compactMap { $0 }.first { !$0.isEmpty }
@@ -20,15 +22,17 @@ extension Alias {
 }
 
 extension Entity {
-  /// Such as `entity_d42b47bb`.
+  /// Whether the entity has a name of the form that the server generates, such as `entity_d42b47bb`.
   package var hasGeneratedName: Bool { name.after(prefix: "entity_").flatMap { Hex.decode(String($0)) }?.count == 4 }
 
-  /// Unlike `name`, it need not be unique.
+  /// The entity's name or, if that was generated, the readable name of one of its aliases. Unlike the entity's `name`,
+  /// the result need not be unique.
   var readableName: String {
     hasGeneratedName ? aliases.lazy.compactMap(\.readableName).first { $0.utf8.count <= 256 } ?? name : name
   }
 
-  /// People choose their names in other systems. One that could pass for another person's gets the entity's name, too.
+  /// Returns the name under which an entity is shown to other people. Users choose their alias names in other systems,
+  /// so a name that could pass for another person's is followed by the unique entity name in parentheses.
   func personName(hasNamesake: Bool) -> String {
     let readable = readableName
     let isPlain = !readable.containsByte { $0 <= 0x20 || $0 > 0x7E || $0 == UInt8(ascii: "(") }

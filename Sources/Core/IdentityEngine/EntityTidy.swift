@@ -6,14 +6,16 @@ internal import LoginMFA
 internal import Primitives
 internal import Tokens
 
-/// Deletes the entities that logins have made, and that nobody has used or given anything since.
+/// The endpoint `identity/entity/tidy`, which deletes entities that a login created automatically, that have not logged
+/// in for a long time, and that nobody has customised or referred to.
 enum EntityTidy {
   private static let unusedFor: Field<TimeSpan> = .duration(
     "unused_for", "How long ago the last login must be. At least 24h, and by default 2160h.")
   private static let mountAccessor: Field<String> = .string(
     "mount_accessor", "Only the entities of this auth method. Default: of all.")
   private static let dryRun: Field<Bool> = .bool("dry_run", "Only count, and change nothing.")
-  /// So that logins need not wait long, and no commit is too large.
+  /// The number of entities changed in one commit. It is small so that logins need not wait long, and no commit is too
+  /// large.
   private static let batchSize: Int = 200
 
   static let route: Route<IdentityEngine> = Route(
@@ -28,7 +30,8 @@ enum EntityTidy {
     [.update: { try tidy($0, $1) }])
 
   private static func tidy(_ engine: IdentityEngine, _ call: Call) throws -> Reply {
-    // Elsewhere that is a warning, but a mistyped `dry_run` would delete.
+    // Other endpoints only warn about unknown fields. Tidy refuses them, because a mistyped `dry_run` would delete
+    // entities.
     let known: [String] = [unusedFor.name, mountAccessor.name, dryRun.name]
     if let other = call.fields.names.first(where: { !known.contains($0) }) {
       throw EngineError.invalid("unknown field \"\(other)\": use \(known.joined(separator: ", "))")
@@ -61,10 +64,11 @@ enum EntityTidy {
     return .data(["deleted": .int(deleted), "unknown": .int(candidates.count { $0.lastLogin == nil })])
   }
 
-  /// - Returns: how many were deleted.
+  /// Deletes a batch of unused entities. An entity without a recorded last login is kept, and gets `now` as that time.
+  /// - Returns: the number of deleted entities.
   private static func change(_ entities: ArraySlice<Entity>, in store: IdentityStore, now: Timestamp) throws -> Int {
     try store.change { changes in
-      // A login or an administrator may have been faster.
+      // Skip entities that a login or an administrator has changed since they were selected for deletion.
       for var entity in entities
       where store.entity(id: entity.id) == entity && store.directGroupIDs(of: entity.id).isEmpty {
         if entity.lastLogin == nil {

@@ -1,8 +1,8 @@
 package import Primitives
 
-/// Estimates when a volume is full, from its free space during the last week.
+/// Estimates when a volume will be full, from hourly samples of its free space during the last week.
 package struct GrowthForecast: Sendable {
-  /// Time enough to notice the warning and to order a disk.
+  /// How long before a volume is full the server warns. It leaves time to notice the warning and to order a disk.
   package static let warningTime: TimeSpan = .hours(30 * 24)
   private static let step: Int64 = 3600
   private static let minSamples: Int = 7
@@ -18,7 +18,8 @@ package struct GrowthForecast: Sendable {
     samples = samples.suffix(Self.maxSamples - 1) + [(now.seconds, freeBytes)]
   }
 
-  /// Nil unless both halves of the time show growth. The slower one counts, because one large file is no trend.
+  /// Returns the estimated time until the volume is full, or nil unless usage grew in both halves of the sampled
+  /// period. The slower half sets the rate, because one large file is not a trend.
   package func timeUntilFull(freeBytes: Int64) -> TimeSpan? {
     guard samples.count >= Self.minSamples else { return nil }
     func rate(_ from: Int, _ to: Int) -> Double {

@@ -1,9 +1,9 @@
 internal import JSONText
 package import Primitives
 
-/// How the receiver of notifications wants them.
+/// The message format that the receiver of problem notifications expects.
 package enum NotificationFormat: String, Sendable, CaseIterable {
-  /// With the headers of ntfy.
+  /// A plain-text body, with the `Title` and `Priority` headers of the ntfy service.
   case text
   case discord, slack, json
 
@@ -40,7 +40,7 @@ package enum NotificationFormat: String, Sendable, CaseIterable {
         ("Content-Type", "text/plain; charset=utf-8"), ("Title", "Coffer"), ("Priority", isUrgent ? "high" : "default"),
       ]
       return (headers, Array(text.utf8))
-    // A name must not be able to mention everybody.
+    // Mentions are disabled or escaped, so that a name in a problem's text cannot notify everybody in the chat.
     case .discord: body = ["content": .string("Coffer " + text), "allowed_mentions": ["parse": []]]
     case .slack:
       body = ["text": .string("Coffer " + text.replacing("&", with: "&amp;").replacing("<", with: "&lt;"))]

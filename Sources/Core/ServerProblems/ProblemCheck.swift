@@ -1,12 +1,14 @@
 internal import Primitives
 
-/// Each problem is found by one of these. The raw values are stored.
+/// The checks that look for server problems. Each problem belongs to the check that found it. The raw values are
+/// stored, so they must not change.
 package enum ProblemCheck: String, Sendable, CaseIterable {
   case storage, clock, role, audit, volume, certificates, configuration, notifications, migration, progress
   case sealTokens = "seal_tokens"
   case members, keys, snapshots, leases, census, engines, watchers
 
-  /// Only the leader runs it, and the next leader takes its problems over.
+  /// Whether the check concerns the whole cluster. Only the leader runs such a check, and the next leader takes over
+  /// its problems.
   package var isOfCluster: Bool {
     switch self {
     case .members, .keys, .snapshots, .leases, .census, .engines, .watchers: true

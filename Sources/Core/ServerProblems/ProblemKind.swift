@@ -1,8 +1,9 @@
 internal import Primitives
 
-/// The raw values are in the API, in metrics, in heartbeats and in stored records.
+/// The kinds of server problems. The raw values appear in the API, in metrics, in heartbeats and in stored records, so
+/// they must not change.
 package enum ProblemKind: String, Sendable, CaseIterable {
-  // Of one node.
+  // The problems of a single node, which that node finds itself.
   case stopped, stalled, behind, damaged, clock, sealed
   case volumeLow = "volume_low"
   case volumeFull = "volume_full"
@@ -22,7 +23,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case notificationFailed = "notification_failed"
   case checkFailed = "check_failed"
 
-  // Of the cluster. The leader finds them.
+  // The problems of the whole cluster, which the leader finds.
   case nodeUnhealthy = "node_unhealthy"
   case sealFailing = "seal_failing"
   case keys
@@ -45,7 +46,8 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case filesNotApplied = "files_not_applied"
   case watcherSilent = "watcher_silent"
 
-  /// Such a leader gives way to a healthy node.
+  /// Whether a problem of this kind makes a node unhealthy. An unhealthy leader hands leadership over to a healthy
+  /// node.
   package var makesUnhealthy: Bool {
     switch self {
     case .stopped, .stalled, .behind, .damaged, .clock, .volumeFull, .volumeReadOnly, .auditBlocked,
@@ -55,7 +57,8 @@ package enum ProblemKind: String, Sendable, CaseIterable {
     }
   }
 
-  /// How many seconds it has to last before it counts. Each start and each election passes through these.
+  /// How many seconds a problem of this kind must last before it is listed. Each start and each election briefly leaves
+  /// nodes sealed, leaderless or unhealthy.
   var graceSeconds: Int64 {
     switch self {
     case .sealed, .noLeader: 5

@@ -1,12 +1,15 @@
 package import JSONText
 package import Primitives
 
-/// The problems of a server, and what its owner was told of them. A problem ends only when the check that found it runs
-/// completely and does not find it again.
+/// Tracks the problems of a server, and which of them its owner has been notified of.
+///
+/// A problem is listed once it has outlasted the grace period of its kind. It ends only when the check that found it
+/// runs completely and does not find it again. If the owner was notified of a problem, its entry stays after the end
+/// until the notification of that end is delivered too.
 package struct ProblemLedger: Sendable {
   package enum Finding: Sendable {
     case complete([ServerProblem])
-    /// The check cannot see everything now, as on a sealed node. Nothing ends.
+    /// The check could not see everything, as on a sealed node, so the problems that it found earlier do not end.
     case partial([ServerProblem])
     case failed(String)
   }
@@ -20,11 +23,12 @@ package struct ProblemLedger: Sendable {
   private struct Entry {
     let check: ProblemCheck
     var problem: ServerProblem
-    /// On the clock that nobody can set. Nil for one that was stored.
+    /// The uptime at which the problem began, which setting the system clock does not affect. Nil for a problem that
+    /// was loaded from storage.
     var began: TimeSpan?
     var isListed: Bool = false
     var isTold: Bool = false
-    /// It stays until the owner knows.
+    /// Whether the problem is over. Its entry is kept until the owner has been notified of the end.
     var hasEnded: Bool = false
 
     var change: Change { Change(problem: problem, hasEnded: hasEnded, check: check) }
@@ -34,17 +38,19 @@ package struct ProblemLedger: Sendable {
     }
   }
 
-  /// For each check. It bounds heartbeats, records and the flood of messages.
+  /// The maximum number of problems for each check. It limits the size of heartbeats and stored records, and the number
+  /// of notifications.
   private static let maxProblems: Int = 20
   private static let longestCause: Int = 1000
-  /// Shorter problems are not worth a write, except for one that only a request would find again.
+  /// How long a problem must last before it is worth storing. A blocked audit device is stored at once, because after a
+  /// restart only a request would reveal it again.
   private static let timeUntilStored: TimeSpan = .minutes(1)
 
   private var entries: [Entry] = []
 
   package init() {}
 
-  /// Oldest first.
+  /// Returns the current problems that the selected checks have found, oldest first.
   package func problems(of isWanted: (ProblemCheck) -> Bool = { _ in true }) -> [ServerProblem] {
     entries.filter { $0.isListed && !$0.hasEnded && isWanted($0.check) }.map(\.problem)
   }
@@ -70,7 +76,8 @@ package struct ProblemLedger: Sendable {
     }
     entries.removeAll { $0.hasEnded && !$0.isTold }
     return found.compactMap { problem in
-      // A problem that turns into a worse one must not look like a minute of calm.
+      // A problem that replaces another one of the same subject inherits its start time. Otherwise the notification
+      // delay would begin again, and a problem that gets worse would look like a minute of calm.
       let earlier = problem.kind.graceSeconds > 0 ? nil : ended.first { $0.problem.subject == problem.subject }
       return note(problem, of: check, began: earlier.map(\.began) ?? uptime, now: now, uptime: uptime)
     } + changes
@@ -85,7 +92,7 @@ package struct ProblemLedger: Sendable {
     var entry = entries[index]
     let wasShown = entry.isListed && !entry.hasEnded
     entry.problem.cause = problem.cause
-    // The clock may have been ahead.
+    // Never keep a problem's start time in the future: the clock may have been ahead when it was recorded.
     entry.problem.since = min(entry.problem.since ?? now, now)
     entry.hasEnded = false
     entry.isListed = entry.hasLasted(.seconds(problem.kind.graceSeconds), at: uptime)
@@ -93,7 +100,7 @@ package struct ProblemLedger: Sendable {
     return entry.isListed && !wasShown ? entry.change : nil
   }
 
-  /// One for each ID, the failures first.
+  /// Merges the problems that have the same ID by joining their causes, and puts failures before warnings.
   private static func merged(_ found: [ServerProblem]) -> [ServerProblem] {
     var merged: [ServerProblem] = []
     for problem in found.filter({ $0.kind.severity == .failure }) + found.filter({ $0.kind.severity != .failure }) {
@@ -111,7 +118,8 @@ package struct ProblemLedger: Sendable {
 
   // MARK: Messages
 
-  /// Each node tells of its own problems, so the leader is silent about those of the others.
+  /// Returns the next beginning or end of a problem that the owner should be notified of. Each node notifies about its
+  /// own problems, so the leader leaves out those of other nodes.
   package func nextMessage(delay: TimeSpan, uptime: TimeSpan) -> Change? {
     let due = entries.filter { entry in
       guard entry.isListed, entry.problem.node.isEmpty, entry.problem.kind != .notificationFailed else { return false }
@@ -120,7 +128,7 @@ package struct ProblemLedger: Sendable {
     return (due.first { !$0.hasEnded } ?? due.first)?.change
   }
 
-  /// The problem may have ended or returned while the message was on its way.
+  /// Records that a notification was delivered. Its problem may have ended or returned while it was being sent.
   package mutating func noteDelivery(of message: Change) {
     if let index = entries.firstIndex(where: { $0.check == message.check && $0.problem.isSame(as: message.problem) }) {
       entries[index].isTold = !message.hasEnded
@@ -137,7 +145,8 @@ package struct ProblemLedger: Sendable {
 
   // MARK: Restarts and changes of the leader
 
-  /// Without the causes, which change often, and which a file outside of the barrier must not have.
+  /// Returns the records to store for the node's or the cluster's problems. Causes are left out, because they change
+  /// often and must not appear in a file outside the barrier.
   package func stored(ofCluster: Bool, uptime: TimeSpan) -> [JSONValue] {
     entries.compactMap { entry in
       guard entry.check.isOfCluster == ofCluster, entry.isListed, entry.problem.node.isEmpty,
@@ -152,7 +161,8 @@ package struct ProblemLedger: Sendable {
     }
   }
 
-  /// Replaces the problems of the node, or those of the cluster. None of them begins or ends by that.
+  /// Replaces the node's or the cluster's problems with stored ones. Loading does not count as the beginning or end of
+  /// any problem.
   package mutating func load(_ stored: [JSONValue], ofCluster: Bool) {
     entries.removeAll { $0.check.isOfCluster == ofCluster }
     for record in stored {

@@ -1,13 +1,14 @@
 internal import Primitives
 
 package enum ProblemSeverity: String, Sendable {
-  /// Something does not work now.
+  /// The severity of a problem that keeps something from working now.
   case failure
-  /// Something will stop working, or somebody should look.
+  /// The severity of a problem that will cause a failure later, or that somebody should look at.
   case warning
 }
 
-/// What people read about each kind. These texts name nothing of a server, so everybody may see them.
+/// The severity, summary and remedy for each kind of problem. These texts contain no details of a particular server, so
+/// anybody may see them.
 extension ProblemKind {
   package var severity: ProblemSeverity { texts.severity }
   package var summary: String { texts.summary }

@@ -4,11 +4,12 @@ package import Primitives
 /// Something that keeps a server from doing its work, or soon will.
 package struct ServerProblem: Sendable, Equatable {
   package var kind: ProblemKind
-  /// Tells problems of one kind apart, such as the name of a schedule.
+  /// What the problem concerns, such as the name of a snapshot schedule. It tells problems of one kind apart.
   package var subject: String
-  /// For operators. It can name files, nodes and storage keys, so only callers with a token may see it.
+  /// The detailed cause of the problem, for operators. It can name files, nodes and storage keys, so only callers with
+  /// a token may see it.
   package var cause: String
-  /// Empty unless the leader tells of another node's problem.
+  /// The name of the node that has the problem. Empty unless the leader reports another node's problem.
   package var node: String = ""
   package var since: Timestamp?
 
@@ -18,14 +19,14 @@ package struct ServerProblem: Sendable, Equatable {
     self.subject = subject
   }
 
-  /// For people and their filters. It stays the same for as long as the problem lasts.
+  /// The problem's ID, by which people refer to it and filter it. It stays the same for as long as the problem lasts.
   package var id: String { subject.isEmpty ? kind.rawValue : kind.rawValue + ":" + subject }
 
   func isSame(as other: ServerProblem) -> Bool {
     kind == other.kind && subject == other.subject && node == other.node
   }
 
-  /// Nil for a kind that only a newer node knows.
+  /// Decodes a problem from JSON. Returns nil if its kind is one that only a newer release knows.
   package init?(_ json: JSONValue) {
     guard let kind = json["kind"]?.stringValue.flatMap(ProblemKind.init) else { return nil }
     self.init(kind, json["cause"]?.stringValue ?? "", of: json["subject"]?.stringValue ?? "")
@@ -39,7 +40,8 @@ package struct ServerProblem: Sendable, Equatable {
     return .object(json)
   }
 
-  /// For events and notifications, which leave the server. A cause can repeat whatever another system has said.
+  /// Returns the fields of a problem for events and notifications. These leave the server, so the cause is left out: it
+  /// can quote anything that another system has said.
   package func descriptionWithoutCause(node: String) -> [(name: String, value: String)] {
     [
       ("id", id), ("kind", kind.rawValue), ("severity", kind.severity.rawValue), ("node", node),

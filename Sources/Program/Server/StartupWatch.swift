@@ -2,8 +2,9 @@ internal import Glibc
 internal import Primitives
 internal import ServerLogging
 
-/// Accompanies a start that takes long, such as a restore or a repair. It shows the progress, keeps systemd waiting,
-/// and ends the process at a signal. All such work survives a crash, so it needs no clean end.
+/// Watches over a server start that takes long, such as one with a restore or a repair. It logs the progress, keeps
+/// systemd waiting, and ends the process at SIGTERM or SIGINT. All such work survives a crash, so it needs no clean
+/// shutdown.
 final class StartupWatch: Sendable {
   private struct State {
     var step: String = "opening the storage"
@@ -34,7 +35,7 @@ final class StartupWatch: Sendable {
 
   func report(_ step: String) { state.withLock { $0.step = step } }
 
-  /// From here on, a signal leads to a regular shutdown.
+  /// Notes that the storage is open. From then on, a signal leads to a regular shutdown instead of an immediate exit.
   func storageIsReady() {
     state.withLock {
       $0.step = "unsealing"
@@ -44,7 +45,8 @@ final class StartupWatch: Sendable {
 
   func finish() { state.update { $0.isOver = true } }
 
-  /// It stays pending, so the server's own loop gets it if the start ends meanwhile.
+  /// Returns a pending SIGTERM or SIGINT without consuming it, so that the server's own signal loop still gets it if
+  /// the start finishes meanwhile.
   private static func pendingSignal() -> Int32? {
     var set = sigset_t()
     sigpending(&set)
@@ -56,7 +58,7 @@ final class StartupWatch: Sendable {
     sigemptyset(&set)
     sigaddset(&set, number)
     pthread_sigmask(SIG_UNBLOCK, &set, nil)
-    // The first process of a container ignores signals without a handler.
+    // Exit explicitly, because the first process of a container ignores signals for which it has no handler.
     _exit(128 + number)
   }
 }

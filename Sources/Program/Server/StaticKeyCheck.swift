@@ -5,7 +5,7 @@ internal import SealAPI
 internal import SecretMemory
 internal import StorageAPI
 
-/// Tries the keys of static seals on the root key in a data folder. So a mistake in the replacement of a key shows
+/// Tries the keys of static seals on the root key in a data folder. So an error in the replacement of a key shows
 /// before the restart. Other seals are not tried, because they may need the identity of the server's process.
 struct StaticKeyCheck {
   private static let sealType = "static"

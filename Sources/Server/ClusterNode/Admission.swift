@@ -10,7 +10,7 @@ internal import StorageAPI
 
 /// The leader's side when a node joins.
 extension ClusterNode {
-  /// How long a node may take to answer a challenge.
+  /// How long a node may take to respond to a challenge.
   private static let validity = TimeSpan.minutes(1)
 
   package func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject {
@@ -49,8 +49,8 @@ extension ClusterNode {
 
   // MARK: Nonces
 
-  /// The leader keeps no list of its nonces, which strangers could fill. Instead, a nonce contains its time, and a code
-  /// that only the cluster can make.
+  /// The leader keeps no list of its nonces, which unauthenticated clients could fill. Instead, a nonce contains its
+  /// time, and a code that only the cluster can make.
   private static func nonce(for nodeNonce: [UInt8], at time: Timestamp, _ rootKey: SecretBytes) -> [UInt8] {
     var bytes: [UInt8] = []
     bytes.appendField(UInt64(bitPattern: time.nanoseconds))

@@ -60,7 +60,7 @@ package final class ClusterNode: ClusterControl {
   }
 
   /// Begins to take part in the cluster, if the data belongs to one.
-  /// - Parameter handler: answers the requests that standbys pass on.
+  /// - Parameter handler: responds to the requests that standbys pass on.
   package func start(_ node: Node, handler: any HTTPHandler) {
     server.withLock { $0 = (node, handler) }
     do throws(EngineError) { try takePart() } catch {

@@ -11,7 +11,7 @@ internal import ServerProblems
 struct Heartbeats: Sendable {
   /// On the leader: the reports of the other members.
   let reports = Locked<[NodeID: ClusterView.Report]>([:])
-  /// On a standby: the leader's answers.
+  /// On a standby: the leader's responses.
   let contact = Locked<(leader: NodeID, received: UInt64, contact: ClusterView.Contact)?>(nil)
   let peers = Locked(PeerContacts())
 
@@ -19,10 +19,10 @@ struct Heartbeats: Sendable {
   let agreedVersion = Locked(1)
 
   static let interval = TimeSpan.milliseconds(500)
-  /// The interval while a new leader is not ready yet. Clients wait for its first answer.
+  /// The interval while a new leader is not ready yet. Clients wait for its first response.
   static let shortInterval: TimeSpan = .milliseconds(20)
   static let responseTimeout: TimeSpan = .seconds(2)
-  /// After this time without an answer, the connection to the leader counts as broken.
+  /// After this time without a response, the connection to the leader counts as broken.
   static let timeout = TimeSpan.seconds(5)
   static let longestSkew = TimeSpan.seconds(1)
   static let settlingTime = TimeSpan.seconds(2)
@@ -118,7 +118,7 @@ extension ClusterNode {
     return Heartbeats.interval
   }
 
-  /// Whether another node leads that has answered no recent report.
+  /// Whether another node leads that has responded to no recent report.
   var lacksLeaderContact: Bool {
     guard let status = store.clusterStatus, let leader = status.leader, leader != status.id
     else { return false }

@@ -11,7 +11,8 @@ internal import StorageAPI
 /// How far a new node has come.
 struct JoiningState: Sendable {
   var target: JoinTarget?
-  /// The seal configuration of the cluster. With the root key that it wraps, the node can prove that it belongs there.
+  /// The seal configuration of the cluster. With the root key that it wraps, the node can compute the MAC that shows it
+  /// belongs there.
   var sealConfiguration: [UInt8]?
   /// The members that the leader has named.
   var introduced: [Consensus.Member] = []
@@ -22,8 +23,8 @@ struct JoiningState: Sendable {
 }
 
 /// A new node joins with two calls to the API of any node of the cluster. The first returns the seal configuration and
-/// a nonce. When people or a seal have opened the root key, the second proves it (`JoinMAC`), and returns the
-/// members. Then the node gets the data over the cluster address.
+/// a nonce. When people or a seal have opened the root key, the second sends a MAC made with it (`JoinMAC`), and
+/// returns the members. Then the node gets the data over the cluster address.
 extension ClusterNode {
   private static let retryInterval = TimeSpan.milliseconds(500)
   private static let dataTimeout = TimeSpan.seconds(60)
@@ -43,7 +44,7 @@ extension ClusterNode {
     guard let configuration = (reply["seal_configuration"]?.stringValue).flatMap({ try? Base64.decode($0) }) else {
       throw .challengeFailed
     }
-    // This node was initialised meanwhile, and its own cluster has answered.
+    // This node was initialised meanwhile, and its own cluster has responded.
     if node?.isSealed == false { return }
     joining.withLock { joining in
       joining.target = target
@@ -70,7 +71,7 @@ extension ClusterNode {
 
   package func joinLater(_ target: JoinTarget) { joinLater([target]) }
 
-  /// Tries these nodes in turn, until one answers or this node has data.
+  /// Tries these nodes in turn, until one responds or this node has data.
   package func joinLater(_ targets: [JoinTarget]) {
     guard !targets.isEmpty else { return }
     configuredPeers.withLock { $0 = targets }
@@ -162,7 +163,7 @@ extension ClusterNode {
   /// A node that waits for its data reports, too. So it learns if it is removed, and does not ask to join again.
   func withIntroducedMembers(_ status: ClusterStatus) -> ClusterStatus {
     let (members, since) = joining.withLock { ($0.introduced, $0.introduction) }
-    // Older leaders answer before the new member is committed, and call it removed until then.
+    // Older leaders respond before the new member is committed, and call it removed until then.
     guard status.configuration.members.isEmpty, WallClock.monotonicNanoseconds() > since + 2_000_000_000 else {
       return status
     }

@@ -61,7 +61,7 @@ extension ClusterNode {
       return
     }
     try stepDown(within: Self.changeTimeout)
-    // A leader also loses its office when it loses its majority.
+    // A leader also steps down when it loses its majority.
     guard waitForStatus({ $0.leader != nil && $0.leader != $0.id }) else {
       throw Self.refused("no other node has taken over")
     }

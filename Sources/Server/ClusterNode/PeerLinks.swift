@@ -8,7 +8,7 @@ internal import RaftStore
 internal import ServerLogging
 internal import StorageAPI
 
-/// Connects a node with the others of its cluster, and answers them.
+/// Connects a node with the others of its cluster, and responds to them.
 extension ClusterNode {
   func takePart() throws(EngineError) {
     try membership.withLock { (_) throws(EngineError) in

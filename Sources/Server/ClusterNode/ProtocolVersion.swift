@@ -49,7 +49,7 @@ extension ClusterNode {
     store.allowRestoringInParts(agreedVersion >= ProtocolVersion.largeRestores)
   }
 
-  /// The leader has answered a report. Old leaders name no version.
+  /// The leader has responded to a report. Old leaders name no version.
   func updateAgreedVersion(told version: Int64?) {
     heartbeats.agreedVersion.withLock { $0 = min(settings.protocolVersion, Int(clamping: version ?? 1)) }
   }

@@ -29,7 +29,7 @@ extension ClusterNode: RequestForwarder {
         }
       }
       guard !end.hasPassed else { break }
-      // Too many waiting requests must not keep the node from answering others.
+      // Too many waiting requests must not keep the node from responding to others.
       let isWaiting: Void? = Blocking.callOut {
         _ = store.waitForClusterChange(from: status, atMost: .milliseconds(50))
       }

@@ -10,7 +10,7 @@ package struct RestorePeers: Sendable {
     case restore
     /// The node joins the cluster of another one, for this reason.
     case join(String)
-    /// These nodes may have data, and do not answer.
+    /// These nodes may have data, and do not respond.
     case unknown([String])
   }
 

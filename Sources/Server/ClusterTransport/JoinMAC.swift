@@ -3,8 +3,8 @@ internal import Cryptography
 internal import Primitives
 package import SecretMemory
 
-/// Proves both ways that a new node and the leader know the same root key, before the leader adds the node and the node
-/// trusts the list of members. Each side chooses a nonce, so old proofs are worth nothing, and the proofs cover
+/// Verifies both ways that a new node and the leader know the same root key, before the leader adds the node and the
+/// node trusts the list of members. Each side chooses a nonce, so old MACs are worth nothing, and the MACs cover
 /// everything that was agreed on.
 package struct JoinMAC: Sendable {
   package static let nonceSize = 32
@@ -25,7 +25,7 @@ package struct JoinMAC: Sendable {
   /// What the new node sends.
   package var ofNode: [UInt8] { key.authenticate(Self.parts([Array("node".utf8), transcript])) }
 
-  /// What the leader answers with the members.
+  /// The MAC that the leader sends in its response, together with the members.
   package func ofLeader(_ members: ClusterConfiguration) -> [UInt8] {
     key.authenticate(Self.parts([Array("leader".utf8), transcript, members.encoded]))
   }

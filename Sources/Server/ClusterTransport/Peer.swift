@@ -4,7 +4,7 @@ internal import HTTPServer
 internal import Primitives
 
 /// The way to one member. While there is no connection, messages wait for a thread that opens one or posts them, so a
-/// member that does not answer delays nobody else.
+/// member that does not respond delays nobody else.
 final class Peer: Sendable {
   private struct State {
     var newest: PeerConnection?

@@ -2,7 +2,7 @@ internal import Consensus
 internal import HTTPServer
 internal import Primitives
 
-/// Carries frames to and from one member. The thread that reads a frame also processes it and sends the answer.
+/// Carries frames to and from one member. The thread that reads a frame also processes it and sends the response.
 final class PeerConnection: Sendable {
   private final class Call: Sendable {
     let end: Deadline

@@ -74,13 +74,13 @@ package final class PeerNetwork: ClusterNetwork {
     _ = try? http.stream(request, receive: receive)
   }
 
-  /// Why a member that has answered with this status takes no messages; nil if it does.
+  /// Why a member that has responded with this status takes no messages; nil if it does.
   package static func refusal(_ status: Int) -> String? {
     status == 403 || status == 410 ? "it does not know this node as a member" : nil
   }
 
-  /// A request that only this member can answer. Its key is pinned, so the dates of its certificate and the clocks do
-  /// not matter.
+  /// A request that only this member can respond to. Its key is pinned, so the dates of its certificate and the clocks
+  /// do not matter.
   package static func request(
     _ method: String, _ path: String, to member: Member, _ identity: NodeIdentity
   ) -> OutboundRequest {

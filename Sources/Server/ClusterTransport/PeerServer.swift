@@ -2,13 +2,13 @@ package import Consensus
 package import HTTPServer
 internal import Primitives
 
-/// Answers the other nodes on the cluster address. Only members get anything, and each speaks only for itself.
+/// Responds to the other nodes on the cluster address. Only members get anything, and each speaks only for itself.
 package struct PeerServer: HTTPUpgradeHandler {
   package struct Calls: Sendable {
     package var sendState: @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void
-    /// True if this node is certainly the leader, so that all others are no members.
+    /// True if this node is certainly the leader, so that all others are not members.
     package var knowsAllMembers: @Sendable () -> Bool = { false }
-    /// Answers all other requests of members.
+    /// Responds to all other requests of members.
     package var respond: @Sendable (HTTPRequest, Member) -> HTTPResponse = { _, _ in HTTPResponse(status: 404) }
 
     package init(sendState: @escaping @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void) {

@@ -71,7 +71,7 @@ package struct HTTPGateway: HTTPHandler {
     return message(.errors(failure.status, [text]), nil, behaviour(listener))
   }
 
-  /// Whether each node answers requests for metrics itself, without a token.
+  /// Whether each node responds to requests for metrics itself, without a token.
   func hasOpenMetrics(_ request: HTTPRequest) -> Bool {
     let behaviour = behaviour(request.listener)
     return behaviour.metricsWithoutToken && request.path == Self.apiPrefix + Self.metricsPath
@@ -97,7 +97,7 @@ package struct HTTPGateway: HTTPHandler {
       else { return .errors(404, []) }
       return nil
     } catch {
-      // Clients must not take a missing revocation list for final.
+      // Clients must not take a missing CRL for final.
       return .errors(503, [])
     }
   }

@@ -4,7 +4,7 @@ internal import Primitives
 
 /// Validates rarely used headers. An invalid value gets an error instead of being ignored.
 enum HeaderValidation {
-  /// Each node answers these paths itself, so these headers do not matter there.
+  /// Each node serves these paths itself, so these headers do not matter there.
   private static let exemptPaths: StringSet = [
     "sys/health", "sys/init", "sys/leader", "sys/seal", "sys/seal-backend-status", "sys/seal-status", "sys/unseal",
   ]

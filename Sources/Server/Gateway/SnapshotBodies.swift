@@ -8,7 +8,8 @@ extension HTTPGateway {
     "/v1/sys/storage/raft/snapshot", "/v1/sys/storage/raft/snapshot-force",
   ]
 
-  /// Keeps the snapshots that clients send in files. Strangers must not use up the data volume, so it needs a token.
+  /// Keeps the snapshots that clients send in files. Unauthenticated clients must not use up the data volume, so it
+  /// needs a token.
   package static func spoolForSnapshots(to node: Node, in folder: SpoolFolder) -> SpoolChoice {
     { path, headers, address in
       guard snapshotPaths.contains(path), let token = try? token(headers, atMost: 8 << 10), !token.isEmpty else {

@@ -7,11 +7,11 @@ package protocol RequestForwarder: Sendable {
   /// Nil if this node has become the leader itself.
   func forward(_ request: HTTPRequest) -> HTTPResponse?
 
-  /// Waits for a short time if a leader is known, but has not yet answered this node's report.
+  /// Waits for a short time if a leader is known, but has not yet responded to this node's report.
   func awaitLeaderContact()
 }
 
-/// Serves the clients of a node that may be a standby. A standby answers questions about itself, serves reads, and
+/// Serves the clients of a node that may be a standby. A standby responds to requests about itself, serves reads, and
 /// passes all other requests on.
 package struct StandbyGateway: HTTPHandler {
   private let gateway: HTTPGateway

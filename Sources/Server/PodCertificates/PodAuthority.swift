@@ -5,8 +5,8 @@ internal import Primitives
 package import SecretMemory
 internal import X509
 
-/// The certificate authority that the pods of one installation share. One Secret has its certificate, for clients, and
-/// another one the seed of its key.
+/// The certificate authority that the pods of one installation share. One Kubernetes Secret has its certificate, for
+/// clients, and another one has the seed of its private key.
 package struct PodAuthority: Sendable {
   struct Issuer {
     let key: AsymmetricKey
@@ -14,27 +14,29 @@ package struct PodAuthority: Sendable {
   }
 
   private static let days: Int64 = 30 * 365
-  /// PKCS #8 of a P-256 key, up to its scalar (RFC 5208, RFC 5915).
+  /// The PKCS #8 encoding of a P-256 private key in hex, up to where its scalar begins (RFC 5208, RFC 5915).
   private static let keyHeader: String = "3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420"
 
   private let api: any KubernetesAPI
   private let secret: ObjectName
   private let sealKey: (@Sendable () throws -> SecretBytes)?
 
-  /// - Parameter sealKey: nil for a random seed. A restored installation gets the same authority from its saved seal
-  ///   key, so the agents in running pods still trust it.
+  /// Creates an authority whose certificate is in the Kubernetes Secret `secret`.
+  /// - Parameter sealKey: returns the seal key from which the authority's key is derived; nil for a random key. A
+  ///   restored installation derives the same authority from its saved seal key, so the agents in running pods still
+  ///   trust it.
   package init(_ api: any KubernetesAPI, secret: ObjectName, sealKey: (@Sendable () throws -> SecretBytes)?) {
     self.api = api
     self.secret = secret
     self.sealKey = sealKey
   }
 
-  /// Creates the Secrets that are missing.
+  /// Returns the authority's key and certificate, and first creates their Secrets if they are missing.
   func issuer(now: Timestamp, random: RandomSource) throws -> Issuer {
     let name = ObjectName(namespace: secret.namespace, name: secret.name + "-key")
     let seed = try value("seed", in: name) {
       let source = try sealKey?() ?? SecretBytes(count: 32, fill: random.fill)
-      // People save the key with and without a line break.
+      // Trim the seal key, because people save it with or without a line break, and both must give the same authority.
       let text = source.withBytes { SecretBytes(copying: $0.trimming { $0.isASCIIWhitespace }) }
       return HMACKey(text).authenticate("coffer/certificate-authority")
     }
@@ -43,7 +45,8 @@ package struct PodAuthority: Sendable {
       var content = try CertificateContent(
         commonName: "Coffer in-cluster CA", publicKey: key.subjectPublicKeyInfo(), server: nil, days: Self.days,
         now: now, random: random)
-      // A clock that is wrong today must not spoil it for years.
+      // The CA certificate has a fixed start date, so that a clock that is wrong today cannot make it invalid for
+      // years.
       content.notBefore = Timestamp(seconds: 1_700_000_000)
       content.extensions.append(.subjectKeyID(Certificate.keyID(ofPublicKey: content.publicKey)))
       return Array(PEM.encode("CERTIFICATE", try content.signed(by: key, .ecdsa(.sha256))).utf8)
@@ -54,7 +57,8 @@ package struct PodAuthority: Sendable {
     return Issuer(key: key, certificate: certificate)
   }
 
-  /// Of several pods that create the Secret, one wins, and all use its value.
+  /// Reads a value from a Secret, and creates the Secret if it is missing. If several pods create it at once, one wins,
+  /// and all use the winner's value.
   private func value(_ key: String, in name: ObjectName, make: () throws -> [UInt8]) throws -> [UInt8] {
     var found = try api.get(.secret, name)
     if found == nil {

@@ -30,11 +30,13 @@ package final class PodCertificate: Sendable {
     self.random = random
   }
 
-  /// False while the listeners have a stand-in.
+  /// Whether the shared authority has issued the listeners' certificate. False while they have a temporary one that no
+  /// client trusts.
   package var isTrusted: Bool { state.withLock { $0.issued != nil } }
 
-  /// Call it before the server listens. The authority needs the seal key, and nodes must talk before they generate
-  /// that, so they may begin with a certificate that no client trusts.
+  /// Writes the pod's first certificate, and must be called before the server listens. The authority needs the seal
+  /// key, but nodes must talk to each other before they generate that key, so they may begin with a certificate that no
+  /// client trusts.
   package func prepare(log: Logger) throws {
     maintain(log: log)
     if isTrusted { return }

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// A random name for one attempt to found a cluster. It is first stored in the node's volume, and then in the
+/// A random name for one attempt to bootstrap a cluster. It is first stored in the node's volume, and then in the
 /// permission and beside a generated key. So a node recognises its own work after a crash, and only with that volume.
 package struct Claim: Sendable, Equatable {
   package let text: String
@@ -30,9 +30,9 @@ package enum PeerSurvey: Sendable, Equatable {
   case silent(addresses: [String])
 }
 
-/// Decides what a node does next so that its cluster is founded exactly once.
+/// Decides what a node does next so that its cluster is bootstrapped exactly once.
 ///
-/// All facts are durable, and are read again after each step. So a start after a crash is no special case.
+/// All facts are durable, and are read again after each step. So a start after a crash is not a special case.
 struct BootstrapState: Equatable {
   enum Step: Equatable {
     /// Find out what the other nodes have, and whether the files are valid.
@@ -78,7 +78,7 @@ struct BootstrapState: Equatable {
   var key: SealKeyState?
   /// Nil before the survey.
   var peers: PeerSurvey?
-  /// The value of `begin_anew`. Nil if the node does not look for remains.
+  /// The value of `begin_anew`. Nil if the node does not look for earlier clusters.
   var request: String?
   /// Nil before the node has looked.
   var earlierClusters: EarlierClusters?

@@ -25,13 +25,13 @@ package protocol SealKeyStore: Sendable {
   func generate(_ claim: Claim) throws
 }
 
-/// The node's side of founding a cluster.
+/// The node's side of bootstrapping a cluster.
 package protocol BootstrapNode: Sendable {
   /// Also true as soon as the node is joining a cluster.
   func hasData() throws -> Bool
   func claim() throws -> Claim?
   func setClaim(_ claim: Claim?) throws
-  /// Throws if a mistake in the files would make the initialisation fail.
+  /// Throws if an error in the files would make the initialisation fail.
   func checkFiles() throws
   func survey() -> PeerSurvey
   func initialize() throws
@@ -59,7 +59,7 @@ package struct Bootstrapper: Sendable {
     case waiting(String)
   }
 
-  /// More steps than a founding has. Only a store that forgets what it was told leads to them.
+  /// More steps than a bootstrap has. Only a store that forgets what it was told leads to them.
   private static let maxSteps = 16
 
   private let role: Role

@@ -2,7 +2,8 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 
-/// What Kubernetes still has of an installation after its namespace is deleted.
+/// Finds what Kubernetes still has of an installation after its namespace is deleted: persistent volumes, and a
+/// ConfigMap with the cluster's ID.
 package struct ClusterTraces: Sendable {
   private static let volume: ResourceType = ResourceType(
     group: "", version: "v1", kind: "PersistentVolume", plural: "persistentvolumes", isNamespaced: false)
@@ -12,9 +13,10 @@ package struct ClusterTraces: Sendable {
   private let claims: ObjectName?
   private let nodes: Int
 
+  /// Sets where to look in Kubernetes for the traces of an earlier cluster.
   /// - Parameters:
-  ///   - record: a ConfigMap in another namespace.
-  ///   - claims: of the data volumes, without their number.
+  ///   - record: the ConfigMap, in another namespace, that records the cluster's ID.
+  ///   - claims: the name of the data volumes' claims, without the pod's number at the end.
   package init(_ api: any KubernetesAPI, record: ObjectName?, claims: ObjectName?, nodes: Int) {
     self.api = api
     self.record = record
@@ -33,7 +35,8 @@ package struct ClusterTraces: Sendable {
     return earlierClusters
   }
 
-  /// The running nodes tell by themselves what their volumes have.
+  /// Whether a persistent volume may have data of an earlier cluster. Volumes bound to the running nodes do not count,
+  /// because those nodes report their data themselves.
   private func survives(_ volume: KubernetesObject) -> Bool {
     let claim = volume.spec["claimRef"]
     guard let claims, claim?["namespace"] == .string(claims.namespace), !volume.isBeingDeleted,

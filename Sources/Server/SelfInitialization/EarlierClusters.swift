@@ -4,37 +4,38 @@ internal import Primitives
 
 /// What is left of earlier clusters, outside the volumes of the running nodes.
 package struct EarlierClusters: Sendable, Equatable {
-  /// The clusters with snapshots in the bucket, sorted.
+  /// The sorted tags of the clusters that have snapshots in the backup bucket.
   package var snapshots: [String] = []
-  /// Data volumes that no node uses, sorted.
+  /// The sorted names of the persistent data volumes that no node uses.
   package var volumes: [String] = []
-  /// The ID of the cluster that ran here last.
+  /// The ID of the cluster that last ran in this installation, as a ConfigMap in another namespace records it.
   package var recordedCluster: String?
 
   package init() {}
 
-  /// The value of `begin_anew` that abandons exactly these remains. A new cluster leaves others, so a value that stays
-  /// in Git does not work after the next loss.
+  /// The value of `begin_anew` that abandons exactly these earlier clusters. A new cluster leaves other traces, so a
+  /// value that stays in Git does not work after the next loss.
   package var code: String {
     let all: JSONValue = [.strings(snapshots), .strings(volumes), .string(recordedCluster ?? "")]
     return "abandon-" + Hex.encode(HashFunction.sha256.digest(of: JSONText(all).bytes).prefix(4))
   }
 }
 
-/// The founder's access to what is left of a lost cluster.
+/// Gives the bootstrapper access to what is left of a lost cluster, so that it can restore or abandon it.
 package protocol DisasterRecovery: Sendable {
-  /// The value of `begin_anew`.
+  /// The configured value of `begin_anew`, with which an operator asks for an empty cluster in place of an earlier one.
   var request: String { get }
 
-  /// Throws if something does not answer.
+  /// Looks for the snapshots, volumes and record of earlier clusters. Throws if Kubernetes or the bucket does not
+  /// respond.
   func earlierClusters() throws -> EarlierClusters
-  /// Fills the storage with the newest good snapshot.
+  /// Fills the node's empty storage with the newest good snapshot from the bucket.
   func restore() throws
-  /// Takes a permission that an earlier cluster has spent.
+  /// Takes the one-time permission to initialise a cluster, although an earlier cluster has already spent it.
   func takePermissionAgain(_ claim: Claim) throws
 }
 
-/// An error whose summary is for the seal status, which anybody can read.
+/// An error during the bootstrap of a cluster. Its summary appears in the seal status, which anybody can read.
 package struct BootstrapFailure: Error, Sendable {
   package let summary: String
   package let cause: String

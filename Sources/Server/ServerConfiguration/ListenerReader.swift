@@ -198,7 +198,7 @@ package struct ListenerReader {
       return Int(clamping: value)
     }
     let depth = try limit("max_json_depth", limits.depth)
-    // The depth cannot be higher: stored JSON is parsed again with the standard limit, which protects the recursive
+    // The depth cannot be higher: stored JSON is parsed again with the default limit, which protects the recursive
     // parser.
     if depth > limits.depth {
       warnings.append(

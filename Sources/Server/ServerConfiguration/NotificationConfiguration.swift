@@ -3,7 +3,8 @@ package import Primitives
 package import SecretMemory
 package import ServerProblems
 
-/// A stanza `notifications`. Its URLs are secrets: whoever knows them can send messages.
+/// The stanza `notifications` of the server's configuration. Its URLs are secrets, because whoever knows them can send
+/// messages.
 package struct NotificationConfiguration: Sendable, Equatable {
   package var url: SecretBytes?
   package var format: NotificationFormat = .text
@@ -11,7 +12,7 @@ package struct NotificationConfiguration: Sendable, Equatable {
   package var heartbeatURL: SecretBytes?
   package var heartbeatInterval: TimeSpan = .minutes(1)
 
-  /// Nil without a stanza.
+  /// Reads the stanza `notifications`. Returns nil if the configuration has none.
   init?(_ stanzas: [Stanza], environment: StringMap<String>) throws(ConfigurationError) {
     guard let stanza = stanzas.first else { return nil }
     if stanzas.count > 1 { throw stanzas[1].error("there can be only one such stanza") }

@@ -1,9 +1,9 @@
 internal import HCL
 internal import Primitives
 
-/// A stanza `disaster_recovery`.
+/// The stanza `disaster_recovery`, which tells an empty server where to look for an earlier cluster and its snapshots.
 package struct DisasterRecoveryConfiguration: Sendable, Equatable {
-  /// A folder in a bucket; empty for none.
+  /// The `s3://` URL of the folder with the snapshots to restore. Empty if none is configured.
   package var snapshots: String
   package var region: String
   package var endpoint: String
@@ -13,14 +13,14 @@ package struct DisasterRecoveryConfiguration: Sendable, Equatable {
   package var beginAnew: String
 }
 
-/// A stanza `managed_certificate`.
+/// The stanza `managed_certificate`, with which a pod issues and renews the TLS certificate of its own listeners.
 package struct ManagedCertificateConfiguration: Sendable, Equatable {
   package var folder: String
   package var authoritySecret: String
   package var names: [String]
 }
 
-/// Reads the stanzas that only work in a pod.
+/// Reads the stanzas `disaster_recovery` and `managed_certificate`, which work only in a Kubernetes pod.
 enum PodStanzas {
   static func disasterRecovery(
     _ stanzas: [Stanza], _ initialization: InitializationConfiguration?

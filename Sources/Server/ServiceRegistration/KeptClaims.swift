@@ -3,8 +3,9 @@ package import KubernetesClient
 internal import Primitives
 package import ServerLogging
 
-/// Marks a pod's volume claims, so that Argo CD and Flux never prune them. They have the labels of the release, but no
-/// manifest. The chart cannot do this, because the claim templates of a StatefulSet cannot change.
+/// Annotates a pod's volume claims, so that Argo CD and Flux never prune them. The claims are at risk because they have
+/// the labels of the Helm release, but no manifest. The chart cannot add the annotations, because the claim templates
+/// of a StatefulSet cannot change.
 package struct KeptClaims: Sendable {
   private static let type: ResourceType = ResourceType(
     group: "", version: "v1", kind: "PersistentVolumeClaim", plural: "persistentvolumeclaims")
@@ -21,7 +22,7 @@ package struct KeptClaims: Sendable {
     self.claims = claims
   }
 
-  /// Repeats it in the background until it has worked.
+  /// Annotates the volume claims on a background thread, and retries until that has worked.
   package func start(log: Logger) {
     if claims.isEmpty { return }
     BackgroundThread {
@@ -35,7 +36,7 @@ package struct KeptClaims: Sendable {
     }?.detach()
   }
 
-  /// What people have set stays.
+  /// Adds the missing annotations to each volume claim. Values that people have set are not overwritten.
   private func mark() throws(KubernetesError) {
     for claim in claims {
       let present = try api.get(Self.type, claim)?.annotations ?? [:]

@@ -20,7 +20,7 @@ package struct VaultMigration: Sendable {
   package let lacking: [VaultMount]
   private let engines: [EngineType]
   /// The names of what limits access there, and cannot be replaced by a policy that denies it: Sentinel policies for
-  /// paths, the agent registry with its ceilings if it is used, the revocation lists for logins with certificates,
+  /// paths, the agent registry with its ceilings if it is used, the CRLs for logins with certificates,
   /// enforcements of second factors for the namespaces below their own, and some settings of OpenBao.
   package let restrictions: [String]
 

@@ -1,8 +1,8 @@
 internal import Glibc
 internal import Primitives
 
-/// The imports and exports of a JavaScript module. This is no parser for the language: it relies on Prettier's layout,
-/// in which these statements begin a line, and refuses forms of them that it does not know.
+/// The imports and exports of a JavaScript module. This is not a parser for the language: it relies on Prettier's
+/// layout, in which these statements begin a line, and refuses forms of them that it does not know.
 struct ScriptModule {
   struct Import {
     let module: String

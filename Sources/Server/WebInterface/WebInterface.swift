@@ -27,7 +27,7 @@ package struct WebInterface: Sendable {
 
   private static let filePrefix = "/ui/-/"
 
-  /// The answer to a request for an address that begins with `/ui/`.
+  /// The response to a request for an address that begins with `/ui/`.
   package func response(path: String, knownTag: String?, acceptsGzip: Bool) -> WebResponse {
     if path.hasPrefix(Self.filePrefix) {
       let prefix = Self.filePrefix + build + "/"

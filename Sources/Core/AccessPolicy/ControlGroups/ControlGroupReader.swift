@@ -2,7 +2,7 @@ internal import HCL
 internal import Primitives
 
 extension ControlGroup {
-  /// Each held request stores them.
+  /// Each pending request stores them.
   private static let maximumFactors: Int = 16
   private static let maximumGroups: Int = 64
   private static var wrongCount: HCLError { HCLError(message: "there must be 1 to \(maximumFactors) factors") }

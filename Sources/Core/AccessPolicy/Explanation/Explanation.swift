@@ -63,8 +63,8 @@ extension PolicySet {
   private static let withheldNote =
     "the rule grants nothing, because the value of a template is empty or has a slash; see allow_slashes_in_templates"
 
-  /// - Parameter known: the recorded reason of an earlier denial. Use it if the values of the parameters are no longer
-  ///   available.
+  /// - Parameter recorded: the recorded reason of an earlier denial. Use it if the values of the parameters are no
+  ///   longer available.
   package func explain(_ request: AccessRequest, refusal recorded: DenialReason? = nil) -> Explanation {
     let decision = decide(request)
     let control = recorded == nil ? decision.missingApprovals(needsSudo: request.needsSudo) : nil

@@ -1,10 +1,12 @@
 package import Primitives
 
-/// The events that concern the holder of secrets: changes at its paths, and the ends of its leases.
+/// Selects the events that concern a client which holds secrets: changes at the paths that it watches, and the ends of
+/// its leases.
 package struct HolderSelection: EventSelector {
-  /// With their namespace.
+  /// The watched paths, each prefixed with the path of its namespace.
   private let paths: StringSet
-  /// Empty for a batch token without a parent. The leases of all such tokens have no owner.
+  /// The ID of the token that owns the client's leases. Empty for a batch token without a parent, because the leases of
+  /// such tokens have no owner.
   private let leaseOwner: String
 
   package init(paths: StringSet, leaseOwner: String?) {

@@ -10,7 +10,7 @@ struct OIDCClient: OIDCRecord {
   enum Kind: String, Choice {
     /// A client that can keep a secret.
     case confidential
-    /// A client without a secret. It uses PKCE to prove that it started the authorisation.
+    /// A client without a secret. PKCE verifies that it started the authorisation.
     case `public`
   }
 

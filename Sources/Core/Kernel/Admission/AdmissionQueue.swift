@@ -1,27 +1,31 @@
 internal import Primitives
 
-/// Whose share a request uses.
+/// Identifies the tenant and mount whose share of the server's workers a request uses.
 struct ShareOwner: Hashable {
-  /// The top-level namespace. Nil for the root.
+  /// The name of the request's top-level namespace. Nil for the root namespace.
   var tenant: ByteKey?
   var mount: ObjectIdentifier?
-  /// `kv` commands send one to `sys/` before each request, so it must not wait behind revocations there.
+  /// Whether the request is a preflight, which has a share of its own. `kv` commands send a preflight to `sys/` before
+  /// each request, so it must not wait behind lease revocations in that mount.
   var isPreflight: Bool = false
-  /// Stands for the first segment of a path whose mount is unknown.
+  /// A hash of the first segment of the request's path. It stands in for the mount when the mount is unknown.
   var bucket: UInt8?
 }
 
 extension ShareOwner {
-  /// For a standby that has not loaded the mounts. Callers choose the names, so there are only a few of these shares.
+  /// Chooses a request's share from its path alone, on a standby that has not loaded the mounts. Clients choose the
+  /// paths, so these are hashed into a few shares only.
   init(unresolved path: String) {
     let name = path.utf8.drop { $0 == UInt8(ascii: "/") }.prefix { $0 != UInt8(ascii: "/") }
     self.init(bucket: name.reduce(0) { $0 &* 31 &+ $1 } % 17)
   }
 }
 
-/// Divides a capacity. Each owner can take a fraction of what is free, so something is left for the next one.
+/// Divides a capacity for concurrent requests among tenants and mounts. Each can take only a fraction of what is free,
+/// so something is left for the next one.
 struct ShareUsage {
-  /// Even if others have taken everything.
+  /// The number of requests that a tenant, or a mount of the root namespace, may have even if others have taken the
+  /// whole capacity.
   private static let guaranteed: Int = 4
 
   private let capacity: Int
@@ -32,7 +36,8 @@ struct ShareUsage {
 
   init(capacity: Int) { self.capacity = capacity }
 
-  /// Alone, a mount gets three quarters of what its namespace can have: the root all, and a tenant half.
+  /// Whether the owner's share has room for one more request. Without competition, the root namespace can use the whole
+  /// capacity and a tenant half of it, and one mount gets three quarters of what its namespace can use.
   func hasRoom(for owner: ShareOwner) -> Bool {
     let own = byOwner[owner] ?? 0
     guard let tenant = owner.tenant else { return own < max(Self.guaranteed, 3 * (capacity - total)) }
@@ -50,7 +55,11 @@ struct ShareUsage {
   }
 }
 
-/// Decides which requests run, wait or are refused. A burst waits for as long as its mount makes progress.
+/// Decides which requests run, wait or are refused, so that one busy mount or tenant cannot take all workers.
+///
+/// A request runs if its owner's share has room, and otherwise waits in that owner's first-in, first-out line. A burst
+/// keeps waiting while its mount makes progress. A request is refused if the owner's share of waiting places is full,
+/// if none of the owner's requests has finished for 5 seconds, or after a wait of 60 seconds.
 struct AdmissionQueue<Waiter> {
   enum Decision { case run, wait, refuse }
 
@@ -59,12 +68,12 @@ struct AdmissionQueue<Waiter> {
     var lastProgress: UInt64
   }
 
-  // In nanoseconds.
+  // How long a line may make no progress, and how long one request may wait, in nanoseconds.
   private static var longestStall: UInt64 { 5_000_000_000 }
   private static var longestWait: UInt64 { 60_000_000_000 }
 
   private var running: ShareUsage
-  /// Those that run or wait. Each has a worker.
+  /// Counts the requests that run or wait. Each of them occupies a worker of the HTTP server.
   private var present: ShareUsage
   private var lines: [ShareOwner: Line] = [:]
 
@@ -75,7 +84,8 @@ struct AdmissionQueue<Waiter> {
 
   var hasWaiters: Bool { !lines.isEmpty }
 
-  /// - Parameter waiter: nil if the request must not wait.
+  /// Decides whether a new request runs, waits or is refused.
+  /// - Parameter waiter: creates the request's entry in the line, or returns nil if the request must not wait.
   mutating func arrive(_ owner: ShareOwner, now: UInt64, waiter: () -> Waiter?) -> Decision {
     guard present.hasRoom(for: owner) else { return .refuse }
     let runs = lines[owner] == nil && running.hasRoom(for: owner)
@@ -89,7 +99,8 @@ struct AdmissionQueue<Waiter> {
     return runs ? .run : .wait
   }
 
-  /// - Returns: those that run now.
+  /// Frees the place of a finished request.
+  /// - Returns: the waiting requests that may run now.
   mutating func finish(_ owner: ShareOwner, now: UInt64) -> [Waiter] {
     running.add(-1, to: owner)
     present.add(-1, to: owner)
@@ -104,7 +115,8 @@ struct AdmissionQueue<Waiter> {
     return started
   }
 
-  /// - Returns: those that are refused.
+  /// Removes the requests that have waited too long, or whose line has stalled.
+  /// - Returns: the removed requests, which the caller must refuse.
   mutating func expire(now: UInt64) -> [Waiter] {
     var refused: [Waiter] = []
     for (owner, line) in lines {

@@ -10,7 +10,7 @@ extension ShareOwner {
 }
 
 extension Exchange {
-  /// Parsing or hashing more can take milliseconds.
+  /// The size above which a request body counts as large, because parsing or hashing it can take milliseconds.
   static let largeBytes: Int = 16 << 10
 
   var isLarge: Bool { request.body.count > Self.largeBytes }
@@ -24,7 +24,8 @@ extension Exchange {
     if ticket == nil { throw .busy(WorkerShares.refusal) }
   }
 
-  /// Moves long work off the carrier. A tenant, or a mount of the root, gets one processor for it.
+  /// Runs `body`, and moves it off the fiber's carrier thread if it is a long computation. Each tenant, and each mount
+  /// of the root namespace, runs one such computation at a time, so it takes at most one processor.
   func compute<R, E: Error>(isLong: Bool, _ body: () throws(E) -> R) throws(E) -> R {
     guard isLong, Fiber.current != nil else { return try body() }
     let tenant = namespace.lineage.first { $0.parent?.id.isRoot == true }

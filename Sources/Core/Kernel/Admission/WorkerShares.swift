@@ -3,7 +3,11 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// Admits each request against the share of its tenant and mount, whatever it is going to wait for.
+/// Limits how many of the server's workers the requests of one tenant or mount can occupy, whatever they wait for.
+///
+/// The first few concurrent requests get a lent place, which takes only an atomic counter. Further requests go through
+/// an `AdmissionQueue` under a lock, where they run, wait or are refused. One timer thread, which exists only while
+/// requests wait, refuses those that have waited too long.
 package final class WorkerShares: Sendable {
   enum Ticket {
     case lent
@@ -15,15 +19,17 @@ package final class WorkerShares: Sendable {
     let isAdmitted: Atomic<Bool> = Atomic(false)
   }
 
-  /// So many requests are not counted by owner, which saves a server without a crowd the lock.
+  /// The number of concurrent requests that are admitted without being counted by tenant and mount, so that a lightly
+  /// loaded server never takes the admission lock.
   private static let lendable: Int = 32
   private static let waitingPlaces: Int = 1536
-  /// For lent and guaranteed places, probes, sealing, and the cluster's own traffic.
+  /// Extra workers beyond the admission queue's capacity. They serve lent and guaranteed places, health probes,
+  /// sealing, and the cluster's own traffic.
   private static let reserve: Int = 256
   private static let longestWaitingBody: Int = 1 << 20
   package static let refusal: String = "too many requests of this mount or namespace are running; try again"
 
-  /// What an HTTP server of the node needs.
+  /// The number of workers that an HTTP server of the node needs for all running, waiting and reserved places.
   package let workers: Int
   private let lent: Atomic<Int> = Atomic(0)
   private let state: Locked<(queue: AdmissionQueue<Waiter>, hasTimer: Bool)>
@@ -34,7 +40,8 @@ package final class WorkerShares: Sendable {
     state = Locked((AdmissionQueue(running: running, present: running + Self.waitingPlaces), false))
   }
 
-  /// Nil for a refusal. Otherwise, call `release` afterwards.
+  /// Admits a request, which may first have to wait for room in its share. Returns nil if the request is refused.
+  /// Otherwise the caller must pass the ticket to `release` when the request ends.
   func admit(bodyBytes: Int, owner: () -> ShareOwner) -> Ticket? {
     if lent.wrappingAdd(1, ordering: .relaxed).newValue <= Self.lendable { return .lent }
     lent.wrappingSubtract(1, ordering: .relaxed)
@@ -65,7 +72,8 @@ package final class WorkerShares: Sendable {
     }
   }
 
-  /// A wait with its own time limit would need a thread for each request.
+  /// Refuses requests that have waited too long for admission, and returns when none wait. One thread does this for
+  /// all, because a wait with its own timeout would need a thread for each request.
   private func expireWaiters() {
     var goesOn = true
     while goesOn {

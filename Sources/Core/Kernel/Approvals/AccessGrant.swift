@@ -3,14 +3,15 @@ package import JSONText
 internal import Primitives
 package import Tokens
 
-/// Temporary access that has not ended. Its token is stored in the namespace of the person, which can be above.
+/// A grant of temporary access that has not ended. Its token is stored in the person's own namespace, which can be an
+/// ancestor of the namespace that granted the access.
 package struct AccessGrant {
   fileprivate static let folder: String = "sys/access/request/"
 
   package let token: TokenEntry
 
   private var role: String { String(token.path.split(separator: "/").last ?? "") }
-  /// Of its request, in the namespace that has granted it.
+  /// The API path at which the temporary access was requested, relative to the namespace that granted it.
   package var path: String { Self.folder + role }
 
   package var description: JSONValue {
@@ -25,7 +26,7 @@ package struct AccessGrant {
 extension Call {
   package func end(_ grant: AccessGrant) throws { try active.state.tokens.revoke(grant.token) }
 
-  /// Those of the request's namespace.
+  /// Returns the active grants of temporary access that the request's namespace has issued.
   package func accessGrants() throws -> [AccessGrant] {
     let own = try namespace
     let tokens = try active.state.tokens

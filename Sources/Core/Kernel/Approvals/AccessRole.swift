@@ -32,7 +32,7 @@ package struct AccessRole: Record {
     role.rule { role, _ in try role.check() }
   }
 
-  /// Unknown names are no error, because their objects can be created later.
+  /// Unknown names are not an error, because their objects can be created later.
   package func warnings(in namespace: Namespace) -> [String] {
     let groups = StringSet(requesterGroups + approverGroups).sorted()
     return policies.filter { (try? namespace.policies.exists($0)) == false }.map { "Policy \"\($0)\" does not exist" }

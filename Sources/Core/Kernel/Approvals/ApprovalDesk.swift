@@ -5,7 +5,7 @@ package import JSONText
 internal import Primitives
 internal import Tokens
 
-/// What one caller can see of the held requests of a namespace, and do with them. Groups decide that, so the routes
+/// What one caller can see of the pending requests of a namespace, and do with them. Groups decide that, so the routes
 /// need no rule, which stored `default` policies would lack.
 package struct ApprovalDesk {
   let call: Call
@@ -17,7 +17,7 @@ package struct ApprovalDesk {
   let control: ControlGroup?
   let caller: Signer
 
-  /// - Throws: if the caller is a stranger to the namespace, or if a rule forbids the request.
+  /// - Throws: if the caller has no token of this namespace or an ancestor, or if a rule forbids the request.
   package init(_ call: Call) throws {
     let (session, state): (Session, ActiveState) = try call.active
     let namespace = try call.namespace
@@ -71,7 +71,7 @@ package struct ApprovalDesk {
     var data = tally.description(for: caller)
     let content = try store.call(of: pendingToken) ?? PendingCall()
     data["request_data"] = .object(content.maskedFields)
-    // For a lookup, the paths are the answer that the requester waits for.
+    // For a lookup, the paths are the response that the requester waits for.
     data["other_paths"] = .strings(token.isRoot || tally.mayApprove(caller) ? content.otherPaths : [])
     // Approvers must know what they grant, also without the right to read policies.
     if let access = tally.request.access, token.isRoot || tally.mayApprove(caller) {
@@ -115,7 +115,7 @@ extension ActiveState {
     }
   }
 
-  /// A token whose entity is not proven signs as nobody.
+  /// A token whose entity is unverified signs as nobody.
   func signature(of token: TokenEntry, now: Timestamp) throws -> ApprovalRequest.Signature {
     ApprovalRequest.Signature(
       namespace: token.namespaceID, entityID: try tokens.hasVerifiedEntity(token) ? token.entityID : "",

@@ -4,7 +4,7 @@ internal import Primitives
 internal import StorageAPI
 internal import Tokens
 
-/// The held requests of one namespace. The records of each exist exactly as long as its wrapping token: the commit
+/// The pending requests of one namespace. The records of each exist exactly as long as its wrapping token: the commit
 /// that deletes the token, by use, revocation or expiry, deletes them, too.
 struct ApprovalStore {
   /// The keys of one request in the barrier.

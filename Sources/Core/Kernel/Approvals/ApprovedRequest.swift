@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 internal import Tokens
 
-/// A held request on its second way through the pipeline, which checks and records it like a new one.
+/// A pending request on its second way through the pipeline, which checks and records it like a new one.
 final class ApprovedRequest: Sendable {
   /// Its wrapping token.
   let token: TokenEntry
@@ -18,7 +18,7 @@ final class ApprovedRequest: Sendable {
 }
 
 extension Session {
-  /// Performs the held request that a wrapping token stands for.
+  /// Performs the pending request that a wrapping token stands for.
   /// - Returns: nil for any other token.
   package func performPendingRequest(_ text: String) throws -> Reply? {
     guard let state, let namespace,

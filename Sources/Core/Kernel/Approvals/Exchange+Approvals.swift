@@ -5,7 +5,7 @@ internal import JSONText
 internal import Primitives
 internal import Tokens
 
-/// Stops a request, and has the pipeline hold it. Wherever nothing catches it, the request fails.
+/// Stops a request, and has the pipeline store it as pending. Wherever nothing catches it, the request fails.
 struct ApprovalNeeded: Error {
   let factors: [ApprovalRequest.Factor]
   /// How long the request can wait; nil for as long as the settings allow.
@@ -64,7 +64,7 @@ extension Exchange {
     return Self.outcome(wrapped, headers: [("X-Coffer-Approval", pending.id)])
   }
 
-  /// The requester's token takes the place of the caller's. Its use was counted when the request was held.
+  /// The requester's token takes the place of the caller's. Its use was counted when the request became pending.
   func identification(of approved: ApprovedRequest) throws -> TokenStore.Identification {
     try state.tokens.identification(
       key: approved.call.tokenKey, reference: approved.call.tokenReference, now: request.received,

@@ -19,7 +19,7 @@ extension ApprovalDesk {
     return JSONObject(found)
   }
 
-  /// Runs twice, with the same checks: first it has the request held, and at the unwrapping it creates the token.
+  /// Runs twice, with the same checks: first it makes the request pending, and at the unwrapping it creates the token.
   /// - Parameter ttl: zero for that of the role.
   package func requestAccess(_ name: String, reason: String, ttl: TimeSpan) throws -> Reply {
     let role = try requiredRole(name)

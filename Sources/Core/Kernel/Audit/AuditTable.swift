@@ -168,7 +168,7 @@ package final class AuditTable: Sendable {
   package func stopAuditingHeader(_ name: String) throws {
     try headers.change { stored in
       let name = name.lowercased()
-      // Standard headers are recorded by default, so store their removal.
+      // The default headers are recorded without a setting, so store their removal.
       stored[name] = AuditBroker.defaultHeaders[name] == nil ? nil : .null
     }
     applyHeaders()

@@ -6,7 +6,7 @@ internal import ServerProblems
 package struct AutopilotState: Sendable {
   private struct Server {
     let member: ClusterView.Member
-    /// Since the last report, or since the leader took office.
+    /// Since the last report, or since the start of the term as leader.
     let silence: TimeSpan
     let isHealthy: Bool
   }

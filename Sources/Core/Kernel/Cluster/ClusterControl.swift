@@ -26,7 +26,7 @@ package protocol ClusterControl: AnyObject, Sendable {
 
   /// False while a member of the cluster does not know how standbys read.
   var allowsStandbyReads: Bool { get }
-  /// The same as `confirmReads` on a node that is not the leader. Throws if the leader does not answer.
+  /// The same as `confirmReads` on a node that is not the leader. Throws if the leader does not respond.
   func confirmStandbyReads() throws(StoreError)
   /// The last change that reads on this node can see.
   var appliedIndex: CommitIndex { get }
@@ -53,21 +53,21 @@ package protocol ClusterControl: AnyObject, Sendable {
   var sealConfigurationOfJoinedCluster: [UInt8]? { get }
   /// Asks a node of a cluster for its seal configuration.
   func join(_ target: JoinTarget) throws(EngineError)
-  /// Keeps trying until a node of the cluster answers.
+  /// Keeps trying until a node of the cluster responds.
   func joinLater(_ target: JoinTarget)
-  /// The address of another configured node that says that it is initialised. Nil if none answers so.
+  /// The address of another configured node that says that it is initialised. Nil if none says so.
   func initializedPeer() -> String?
   /// Takes part in the cluster, which may mean to join it first. Returns when the node has its data.
   func enter(rootKey: SecretBytes) throws(EngineError)
 
-  /// Answers the two calls of a node that joins.
+  /// Responds to the two calls of a node that joins.
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
   /// - Parameter format: that of the data, which the node has to know.
   func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject
 
   // MARK: Rate limits
 
-  /// Has the leader count a request that this standby serves. Nil if it exceeds the quota, or if there is no answer.
+  /// Has the leader count a request that this standby serves. Nil if it exceeds the quota, or if there is no response.
   func admitOnLeader(quota: String, client: String) -> RateLimit.Decision?
 }
 
@@ -84,8 +84,8 @@ package struct JoinTarget: Sendable, Equatable {
   /// PEM.
   package var certificate = ""
   package var key: SecretBytes?
-  /// There may be no such node. Its certificate needs no authority, because both sides prove that they know the root
-  /// key.
+  /// There may be no such node. Its certificate needs no authority, because both sides verify that the other knows the
+  /// root key.
   package var isGuess = false
 
   package init(address: String) { self.address = address.withoutTrailingSlash }
@@ -128,7 +128,7 @@ package struct ClusterView: Sendable {
     /// When the node began to report without a gap.
     package var since = Timestamp(nanoseconds: 0)
     package var clockSkew = TimeSpan.zero
-    /// How long the leader took to answer the report before this one.
+    /// How long the leader took to respond to the report before this one.
     package var duration = TimeSpan.zero
     /// The newest version of the protocol between the nodes that this one knows.
     package var protocolVersion = 1

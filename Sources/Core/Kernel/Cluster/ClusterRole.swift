@@ -121,7 +121,7 @@ package struct ClusterRole: NodePart {
 
   // MARK: Other nodes
 
-  /// Answers a node that wants to join. It needs the seal configuration to get the root key.
+  /// Responds to a node that wants to join. It needs the seal configuration to get the root key.
   package func challenge(_ request: JSONObject) throws -> JSONObject {
     let (cluster, rootKey) = try admission()
     var response = try cluster.challenge(request, rootKey: rootKey)

@@ -2,18 +2,18 @@ internal import Barrier
 internal import Primitives
 internal import StorageAPI
 
-/// Tells whether the data includes a state that a client has seen, or whether it is of another cluster or has gone back
-/// in time. The operator then keeps Secrets that may have the last copy of a value.
+/// Tells a client whether the stored data includes a state that it saw earlier, or belongs to another cluster or has
+/// gone back in time. If not included, the Kubernetes operator keeps Secrets that may have the last copy of a value.
 ///
-/// A state is an epoch and an index of the log. Each activation of a leader ends the epoch in the data, with the index
-/// that the data has reached. So every way back is noticed: a snapshot, a copy of a volume, or an older node that
-/// continues alone. Nothing is stored before the first question.
+/// A state is an epoch and an index of the Raft log. Each new leader ends the stored epoch and records the index that
+/// the data has reached. So every rollback is noticed: a restored snapshot, a copy of a volume, or an older node that
+/// continues alone. No epoch is stored until a client first asks for a state.
 package final class DataHistory: Sendable {
   private let store: Barrier
   private let cluster: String
   private let random: RandomSource
   private let status: (@Sendable () -> StorageStatus)?
-  /// How far the data had come when this node became the leader.
+  /// The committed log index at the time this node became the leader. The previous epoch ends at this index.
   private let inherited: UInt64
   private let epoch: Locked<String?> = Locked(nil)
   private let mutex: FiberMutex<Void> = FiberMutex(())
@@ -26,13 +26,16 @@ package final class DataHistory: Sendable {
     inherited = status?().committedIndex ?? 0
   }
 
-  /// A restore adds this value, because the indexes of the new log say nothing about the old one.
+  /// Encodes a snapshot's log index as the mark that a restore stores. The restored epoch ends at that index, because
+  /// the indexes of the new log say nothing about the old one.
   static func restoreMark(index: Int64) -> [UInt8] { Array(String(index).utf8) }
 
-  /// Call it before the first request. After an error, as on a full volume, the first question tries again.
+  /// Ends the previous leader's epoch, if one is stored. A new leader calls this before it serves requests. After an
+  /// error, such as a full volume, the first request for the data's state tries again.
   func start() throws { if status != nil, try store.get(StoragePaths.currentEpoch) != nil { _ = try currentEpoch() } }
 
-  /// Includes every write that a read has returned so far. Nil for storage in memory.
+  /// Returns the current state of the data as `cluster:epoch:index`, which includes every write that a read has
+  /// returned so far. Returns nil for in-memory storage.
   package func state() throws -> String? {
     guard let status else { return nil }
     return "\(cluster):\(try currentEpoch()):\(status().committedIndex)"

@@ -43,7 +43,7 @@ final class StandbyFollowers: Sendable {
     }
   }
 
-  /// The caller must hold the turn of `Lifecycle`.
+  /// The caller must hold `Lifecycle.mutex`.
   func serve(_ reads: StandbyReads) {
     followers.withLock { followers in
       followers.reads = reads
@@ -51,7 +51,7 @@ final class StandbyFollowers: Sendable {
     }
   }
 
-  /// The caller must hold the turn of `Lifecycle`.
+  /// The caller must hold `Lifecycle.mutex`.
   func closeReads() {
     let reads = followers.withLock { followers in
       defer { followers.reads = nil }

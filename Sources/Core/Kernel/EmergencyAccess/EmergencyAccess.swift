@@ -37,7 +37,7 @@ package final class EmergencyAccess: Sendable {
 
   /// Replaces an access with the same name. Its old code stops working.
   /// - Parameters:
-  ///   - policies: the caller must hold all of them.
+  ///   - policies: all of them must be granted to the caller.
   ///   - creator: the display name of the caller.
   ///   - entityID: the caller's entity, if it has one. The code works only while that exists and is enabled.
   /// - Returns: the code, which is not stored.

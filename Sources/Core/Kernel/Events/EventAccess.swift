@@ -5,7 +5,7 @@ internal import Tokens
 
 /// The current rights of a token to the events of one namespace.
 struct EventAccess {
-  /// Nil for a root token, which may see everything.
+  /// The token's compiled policies. Nil for a root token, which may see all events.
   private let acl: CompiledACL?
 
   init(_ token: TokenEntry, in namespace: Namespace, _ state: ActiveState) throws {

@@ -4,29 +4,31 @@ internal import Events
 internal import Primitives
 internal import Tokens
 
-/// A token with its subscription. The subscription ends with this object.
+/// A token together with its event subscription. The subscription is removed from the event bus when this object is
+/// released.
 final class Subscriber: Sendable {
-  /// How often to check the rights while there are no events.
+  /// How often an idle event stream checks that its token is still valid and allowed to subscribe.
   static let reviewInterval: TimeSpan = .seconds(10)
 
   let state: ActiveState
   let namespace: Namespace
   let subscription: Subscription
   private let token: TokenEntry
-  /// When the client wants the stream to end; nil for never.
+  /// The time at which the client wants the event stream to end. Nil if the client set no limit.
   private let deadline: Timestamp?
   private let end: Locked<SubscriptionEnd?> = Locked(nil)
 
-  /// Subscribes. The subscription gets all events from now on.
+  /// Subscribes a token to the selected events, starting now.
   /// - Parameters:
-  ///   - path: of the request that subscribed.
-  ///   - admit: further checks of the token's rights.
+  ///   - path: the path of the request that subscribes.
+  ///   - admit: makes further checks of the token's rights, and throws to refuse the subscription.
   /// - Throws: an `EngineError` if the token must not subscribe, or has too many streams.
   init(
     _ selection: any EventSelector, path: String, in namespace: Namespace, until deadline: Timestamp?,
     token: TokenEntry, state: ActiveState, admit: (EventAccess) throws -> Void = { _ in }
   ) throws {
-    // No policy guards the route. Even a stream without events would tell by its overflow how busy others are.
+    // No policy guards the subscription route, so refuse tokens that are not from this namespace or an ancestor. Even a
+    // stream that delivers no events would reveal by overflowing how busy other tenants are.
     guard let home = namespace.lineage.first(where: { $0.id == token.namespaceID }) else {
       throw EngineError.denied
     }
@@ -55,13 +57,14 @@ final class Subscriber: Sendable {
 
   var isOverdue: Bool { deadline.map { $0 <= state.clock.now() } ?? false }
 
-  /// Nil if the token is no longer valid.
+  /// Returns the current entry of the subscriber's token, or nil if the token or its entity is no longer valid.
   func currentToken() throws -> TokenEntry? {
     guard let entry = try state.tokens.revalidated(token, now: state.clock.now()) else { return nil }
     return state.hasUsableEntity(entry) ? entry : nil
   }
 
-  /// The step of a stream without news. It wakes in time for the end of its token.
+  /// Returns the step that lets an idle event stream sleep. The stream wakes in time for its deadline and for the
+  /// expiry of its token.
   func rest(atMost limit: TimeSpan, with entry: TokenEntry) -> MessageStep {
     let next = [deadline, entry.expireTime].compactMap(\.self).min()
     return .nothing(atMost: min(next.map { $0 - state.clock.now() } ?? limit, limit))

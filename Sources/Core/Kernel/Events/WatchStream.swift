@@ -4,13 +4,17 @@ internal import JSONText
 package import Primitives
 package import Tokens
 
-/// The stream for a holder of secrets. Silence on a stream of events proves nothing, so this one reports at an
-/// interval. A report has all changes since the last one, also those of a path's mount and of the right to read it.
+/// The stream that tells a client which of the secrets it holds have changed, and which of its leases have ended.
+///
+/// On a plain event stream, silence does not show that nothing has changed, so this stream also sends a report at a
+/// fixed interval. A report covers all changes since the previous one, including changes of a watched path's mount and
+/// of the token's right to read the path.
 package final class WatchStream: MessageStream {
-  /// What decides the result of a read, apart from the data.
+  /// What decides the result of reading a watched path, apart from the secret itself: the token's rights and the mount.
   private struct Place: Equatable {
     var isReadable: Bool = false
-    /// Nil unless the path is readable, so that others learn nothing about mounts.
+    /// The mount of the watched path. Nil unless the token may read the path, so that others learn nothing about
+    /// mounts.
     var mount: MountSnapshot?
     var isCovered: Bool = false
 
@@ -20,14 +24,15 @@ package final class WatchStream: MessageStream {
   }
 
   private struct Progress {
-    /// In the order of `paths`.
+    /// The rights and the mount of each watched path at the last report, in the order of `paths`.
     var places: [Place] = []
-    /// On the monotonic clock; zero before the first report.
+    /// The time of the last report, in nanoseconds of the monotonic clock. Zero before the first report.
     var lastReport: UInt64 = 0
   }
 
   package static let intervals: ClosedRange<TimeSpan> = .seconds(1) ... .minutes(1)
-  /// A holder whose secrets change all the time must not keep its fiber.
+  /// The maximum number of event batches collected for one report before the stream is closed as too slow. A client
+  /// whose secrets change all the time must not occupy a fiber forever.
   private static let maxBatches: Int = 64
 
   private let subscriber: Subscriber
@@ -49,7 +54,8 @@ package final class WatchStream: MessageStream {
     ownsLeases = owner != nil
     let selection = HolderSelection(paths: StringSet(paths.map { namespace.path.description + $0 }), leaseOwner: owner)
     subscriber = try Subscriber(selection, path: path, in: namespace, until: deadline, token: token, state: state)
-    // Before the response begins: the client reads then, and a later change of a mount must be news.
+    // Record each path's rights and mount before the response begins. The client reads its secrets at that point, so
+    // any later change of a mount must be reported.
     let places = try paths.map { try place($0, for: token) }
     progress.withLock { $0.places = places }
   }
@@ -108,7 +114,7 @@ package final class WatchStream: MessageStream {
     let traits = match?.route.traits ?? []
     let access = try EventAccess(token, in: namespace, state)
     guard !access.denies(path), traits.contains(.unauthenticated) || access.allowsRead(relative) else { return Place() }
-    // Events name the normal form of a path.
+    // Events name only the normal form of a path, so they do not cover a watched path that is spelled differently.
     let isCovered = traits.contains(.reportsChanges) && match?.path == found?.rest
     return Place(isReadable: true, mount: found?.mount.snapshot, isCovered: isCovered)
   }

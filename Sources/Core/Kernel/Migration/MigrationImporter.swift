@@ -4,7 +4,7 @@ internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
 
-/// Fills an empty storage with converted data, and proves that it can be read.
+/// Fills an empty storage with converted data, and verifies that it can be read.
 package struct MigrationImporter: NodePart {
   let context: NodeContext
   let sealStore: SealStore
@@ -54,7 +54,7 @@ package struct MigrationImporter: NodePart {
     try barrier.beginAuthenticating(alongside: last)
   }
 
-  /// Decrypts all stored values with the keys of a migration, to prove that a server can.
+  /// Decrypts all stored values with the keys of a migration, to verify that a server can.
   /// - Returns: the number of values.
   package func readBack(_ keys: Migration.Keys) throws -> Int {
     guard let configuration = try sealStore.configuration()?.value else {

@@ -2,7 +2,8 @@ package import EngineAPI
 package import JSONText
 internal import Primitives
 
-/// What one set of files for `config apply` declares. The next run undoes other changes of these objects.
+/// The objects that one set of files for `config apply` declares. The next run of `config apply` undoes changes that
+/// others make to these objects.
 package struct ConfigurationOwner: Record {
   private var objects: StringMap<String> = [:]
   private var applications: StringMap<String> = [:]
@@ -16,7 +17,8 @@ package struct ConfigurationOwner: Record {
     owner.field(\.prunedFolders, "pruned", "The folders in which objects are deleted unless they are declared.")
   }
 
-  /// Nil if a change at the path lasts.
+  /// Describes how the owner's files control a path: they declare the object, or prune its folder. Returns nil if
+  /// `config apply` would leave a manual change at the path alone.
   package func claim(to path: String) -> JSONObject? {
     let key = path.lowercased()
     guard let position = objects[key] else {

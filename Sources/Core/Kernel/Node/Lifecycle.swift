@@ -49,7 +49,7 @@ package final class Lifecycle: NodePart {
 
   /// Enters the cluster, and unseals the node if it is still sealed.
   func open(rootKey: SecretBytes) throws {
-    // Other nodes may answer late, so this happens before the lock.
+    // Other nodes may respond late, so this happens before the lock.
     try composition.cluster?.enter(rootKey: rootKey)
     try mutex.withLock { (_) throws in if isSealed { try activate(rootKey: rootKey) } }
   }

@@ -57,7 +57,7 @@ extension Node {
     (keyProblems(state) + gauges.collection.problems).map(\.cause)
   }
 
-  /// The warnings of the status that are no problems: nothing fails because of them, now or later.
+  /// The warnings of the status that are not problems: nothing fails because of them, now or later.
   package func advice() throws -> [(text: String, isWarning: Bool)] {
     var advice: [(text: String, isWarning: Bool)] = settings.warnings.map { ($0, true) }
     if state?.rootGeneration.isOpenByAge == true { advice.append((RootGenerationAccess.advice, true)) }

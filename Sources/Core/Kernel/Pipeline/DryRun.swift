@@ -4,16 +4,18 @@ package import JSONText
 package import Primitives
 package import Tokens
 
-/// Takes a request through the stages that decide about it, and stops before its handler.
+/// Finds out whether a token's request would be allowed, by running the pipeline's checks without the route's handler.
 package struct DryRun {
-  /// Nil if the request would run, or be held for approval.
+  /// Why the request would be refused. Nil if it would run, or would become a pending request that waits for approval.
   package private(set) var refusal: String?
-  /// Whether the rules for its path cause the refusal.
+  /// Whether the policy rules for the request's path are the reason for the refusal.
   package private(set) var isByRules: Bool = false
-  /// A request can follow its token or lease there.
+  /// The namespace in which the request would run. It can differ from the namespace in the path, because some requests
+  /// follow their token or lease.
   package let namespace: Namespace
 
-  /// - Parameter path: relative to the namespace of `call`.
+  /// Checks a request on behalf of `token` without performing it.
+  /// - Parameter path: the request's path, relative to the namespace of `call`.
   package init(
     _ operation: Operation, _ path: String, parameters: JSONObject = [:], wrapTTL: TimeSpan? = nil,
     by token: TokenEntry,
@@ -45,7 +47,8 @@ extension Exchange {
     try checkNamespace()
     if isOpen, route?.traits.isSuperset(of: .optionalToken) != true { return }
     try checkUse(of: token)
-    // What is wrong with the objects of a request is not a matter of rights, and may tell about them.
+    // Ignore errors other than denials. They concern the objects that the request names, not the token's rights, and
+    // could reveal something about those objects.
     do { try authorise() } catch is EngineError where denial == nil {}
     if operation != .help, try route?.permits?(call) == false {
       throw EngineError.denied("a deny, or a condition of the route itself, refuses the token")

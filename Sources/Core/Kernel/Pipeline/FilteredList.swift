@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 
 extension MountedEngine.BoundRoute {
-  /// Nil unless the operation lists names. A few folders, such as `sys/policy`, answer a read with their list.
+  /// Nil unless the operation lists names. A few folders, such as `sys/policy`, respond to a read with their list.
   func listing(for operation: Operation) -> Operation? {
     if operation.listsNames { return operation }
     return operation == .read && slashIsOptional && operations.contains(.list) ? .list : nil

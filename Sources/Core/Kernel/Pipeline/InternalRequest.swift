@@ -3,7 +3,7 @@ package import JSONText
 internal import Primitives
 
 extension Namespace {
-  /// Asks a mount for something that the server itself needs to answer a request.
+  /// Asks a mount for something that the server itself needs to respond to a request.
   ///
   /// No policy is checked and nothing is recorded, so pass on only what the caller may know. Ask only for things that
   /// change nothing.

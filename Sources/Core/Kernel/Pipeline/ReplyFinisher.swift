@@ -162,7 +162,8 @@ extension Exchange {
     return min(ttl, end - request.received)
   }
 
-  /// What a stranger reads is public, and is sent as it is. What a write returns can be secret, and must not be.
+  /// What an unauthenticated client reads is public, and is sent as it is. What a write returns can be secret, and must
+  /// not be.
   func refuseUnauthenticatedWrapping(_ route: MountedEngine.BoundRoute) throws(EngineError) {
     guard request.wrapTTL != nil, grantedWrapTTL == nil, operation.isWrite,
       route.traits.isDisjoint(with: [.returnsNodeState, .unaudited, .wrappingToken, .finishesLogin])

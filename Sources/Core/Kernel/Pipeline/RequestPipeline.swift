@@ -61,7 +61,7 @@ final class Exchange {
   private(set) var control: ControlGroup?
   /// If it has factors: the other paths of its objects. They tell what `default` or a name in a masked field means.
   private(set) var controlledPaths: [String] = []
-  /// Set while a held request is performed.
+  /// Set while a pending request is performed.
   var approved: ApprovedRequest?
   private var approvedACL: CompiledACL?
   var isLastUse = false
@@ -164,7 +164,7 @@ final class Exchange {
     mountSnapshot?.timings?.observe(operation, milliseconds: milliseconds, at: now, node.composition.metrics)
   }
 
-  /// In a cluster, a leader that the others have replaced must not answer with old data. Writes need no such check,
+  /// In a cluster, a leader that the others have replaced must not respond with old data. Writes need no such check,
   /// because only the real leader can commit them. Routes that work while sealed tell about this node alone.
   private func confirmReads() throws {
     let traits = route?.traits ?? []
@@ -322,7 +322,7 @@ final class Exchange {
       denial = .policies(.noRule)
       throw Failures.denied
     }
-    // The token of a held request has no limit of uses, and no response in its cubbyhole.
+    // The token of a pending request has no limit of uses, and no response in its cubbyhole.
     if cachedToken.entry.purpose == .approval, route?.traits.contains(.wrappingToken) != true { throw Failures.denied }
   }
 

@@ -43,7 +43,8 @@ extension Exchange {
     return warnings
   }
 
-  /// For responses that have no place for warnings. Many clients repeat the path's name in the body, which is no loss.
+  /// For responses that have no place for warnings. Many clients repeat the path's name in the body, which is not a
+  /// loss.
   var unusedFieldHeaders: [(name: String, value: String)] {
     guard operation.isWrite || operation == .patch, let route,
       fields.members.contains(where: { !route.fieldNames.contains($0.name) && captures[$0.name] == nil })

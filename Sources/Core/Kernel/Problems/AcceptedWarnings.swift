@@ -39,7 +39,8 @@ package struct AcceptedWarnings: Record {
 
   package func current(at now: Timestamp) -> [Acceptance] { all.filter { now < $0.until } }
 
-  /// A problem that has ended and begun again is news.
+  /// Returns the unexpired acceptance of a warning, if there is one. An acceptance does not cover a problem that has
+  /// ended and begun again since it was given.
   package func acceptance(of problem: ServerProblem, at now: Timestamp) -> Acceptance? {
     guard problem.kind.severity == .warning, let since = problem.since else { return nil }
     return current(at: now).first { $0.id == problem.id && since <= $0.time }
@@ -63,7 +64,7 @@ extension ActiveState {
 }
 
 extension Node {
-  /// False if the acceptances cannot be read.
+  /// Whether an administrator has accepted the problem as a known warning. False if the acceptances cannot be read.
   package func hasAccepted(_ problem: ServerProblem) -> Bool {
     guard problem.kind.severity == .warning, let state, state.gate.enter() else { return false }
     defer { state.gate.leave() }

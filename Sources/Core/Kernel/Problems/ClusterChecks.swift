@@ -3,12 +3,15 @@ internal import Leases
 internal import Primitives
 internal import ServerProblems
 
-/// The checks that the leader runs for the whole cluster. Problems of tenants are theirs, so only the root counts.
+/// The problem checks that the leader runs for the whole cluster. They look only at the root namespace, because tenants
+/// are responsible for their own problems.
 extension Node {
-  /// A new leader's engines and census have not tried everything yet, so nothing ends before.
+  /// How long a new leader keeps the engine problems that it took over from the previous leader. Its own engines and
+  /// census have not tried everything yet, so it cannot tell that a problem has ended.
   private static let settlingTime: TimeSpan = .minutes(1)
 
-  /// Reads the storage, but calls no other system. Call this every few seconds.
+  /// Runs the leader's checks for problems of the cluster. They read the storage, but call no other system. The server
+  /// calls this every few seconds.
   package func examineCluster() {
     problemList.examination.withLock { _ in
       guard let state, state.gate.enter() else { return problemList.follow(nil) }
@@ -25,7 +28,8 @@ extension Node {
     }
   }
 
-  /// Call this every second, from a thread that may wait.
+  /// Stores the list of problems if it has changed, so that it survives a restart or a change of the leader. The caller
+  /// repeats this regularly, from a thread that may block.
   package func storeProblems() {
     let state = state
     guard let state, state.gate.enter() else { return problemList.store(nil) }
@@ -39,7 +43,8 @@ extension Node {
     return .complete(AutopilotState(view, settings, leaderSince: state.since, now: now).problemsOfStandbys)
   }
 
-  /// Everybody may read their causes: they are the warnings of the status.
+  /// Returns the problems with seals, unseal keys and emergency access. Their causes are public, because the status
+  /// shows the same texts as warnings.
   func keyProblems(_ state: ActiveState) -> [ServerProblem] {
     let kind: ProblemKind = sealStore.health.contains { $0.failingSince != nil } ? .sealFailing : .keys
     return wrapping.lastReport.warnings.map { ServerProblem(kind, $0) }

@@ -5,16 +5,21 @@ internal import ServerProblems
 internal import StorageAPI
 internal import Synchronization
 
-/// The programs that keep the server equal to their files (`config apply -watch`). They say how they fare, and learn
-/// whether anything may have changed, so that they need not read every object each minute.
+/// Tracks the watchers (`config apply -watch`), the programs that keep the server's configuration equal to their files.
+///
+/// Each watcher regularly reports whether it could apply its files, and a failing or silent watcher becomes a server
+/// problem. In response it gets a revision, which changes whenever the configuration may have changed, so that it need
+/// not read every object each minute.
 package final class ConfigurationWatchers: Sendable {
   private static let maxWatchers: Int = 20
-  /// Beside three intervals: a run that compares everything takes its time.
+  /// A watcher counts as silent after three missed intervals plus this time, which allows for a slow run that compares
+  /// every object.
   private static let reportTimeout: TimeSpan = .minutes(2)
 
   private let store: Barrier
   private let since: Timestamp
-  /// Differs for each leader, and after each restore.
+  /// The random prefix of the configuration revision. It differs for each leader and after each restore, so that a
+  /// revision never repeats.
   private let epoch: String
   private let writes: Atomic<UInt64> = Atomic(0)
   private let reports: Locked<StringMap<Timestamp>> = Locked([:])
@@ -25,15 +30,16 @@ package final class ConfigurationWatchers: Sendable {
     epoch = Hex.encode(random.bytes(8))
   }
 
-  /// Call it after each request that may have changed something which files can declare.
+  /// Advances the configuration revision. The pipeline calls this after each request that may have changed an object
+  /// which configuration files can declare.
   func noteWrite() { writes.wrappingAdd(1, ordering: .releasing) }
 
   package var revision: String { "\(epoch)-\(writes.load(ordering: .acquiring))" }
 
   package func names() throws -> [String] { try store.list(StoragePaths.watchers, after: nil, limit: .max) }
 
-  /// Stores only a change.
-  /// - Parameter error: empty if the files are applied.
+  /// Records a watcher's report, and writes to storage only if its interval or error has changed.
+  /// - Parameter error: why the watcher cannot apply its files, or empty if it has applied them.
   package func report(_ name: String, interval: TimeSpan, error: String, now: Timestamp) throws {
     let bytes = WatcherRecord(interval: interval, error: error).encoded
     let stored = try store.get(StoragePaths.watchers + name)?.bytes
@@ -81,7 +87,7 @@ package final class ConfigurationWatchers: Sendable {
 /// The last report of a watcher, as it is stored.
 struct WatcherRecord: Record {
   var interval: TimeSpan = .zero
-  /// Empty if the watcher has applied its files.
+  /// Why the watcher could not apply its files. Empty if it has applied them.
   var error: String = ""
 
   static let schema: RecordSchema<WatcherRecord> = RecordSchema("a watcher", durations: .seconds) { watcher in

@@ -3,29 +3,31 @@ internal import Primitives
 internal import SealAPI
 package import ServerProblems
 
-/// The checks that each node runs on itself.
+/// The problem checks that each node runs on itself, whether or not it is the leader.
 extension Node {
   private static let sealTokenWarning: TimeSpan = .hours(21 * 24)
   private static let minAuditSpace: Int64 = 2 << 20
 
-  /// Those of this node. Health checks and heartbeats ask for them, so it never waits.
+  /// The current problems of this node. Reading them never blocks, because health checks and heartbeats ask for them.
   package var problems: [ServerProblem] {
-    // Probes and the handover must not be a second late with these two.
+    // Storage and clock problems are read directly, not from the list that is updated each second, because health
+    // probes and the handover of leadership must see them at once.
     (composition.cluster?.problems ?? []) + timekeeper.problems
       + problemList.problems { !$0.isOfCluster && $0 != .storage && $0 != .clock }
   }
 
-  /// On the leader: the problems that belong to no node.
+  /// The problems of the cluster as a whole, which belong to no single node. Only the leader has any.
   package var sharedProblems: [ServerProblem] { problemList.problems(of: \.isOfCluster).filter(\.node.isEmpty) }
 
-  /// What callers without a token learn: the problems of this node, and those of the whole cluster.
+  /// Returns the kinds of the problems of this node and of the whole cluster, which is what unauthenticated clients may
+  /// learn about them.
   package func problemKinds(own: [ServerProblem], leader: ClusterView.Contact?) -> [ProblemKind] {
     var seen: Set<ProblemKind> = []
     let fromLeader = leader?.isHealthy == true ? leader?.sharedProblems ?? [] : []
     return ((own + sharedProblems).map(\.kind) + fromLeader).filter { seen.insert($0).inserted }
   }
 
-  /// Runs the checks that never wait. Call this every second.
+  /// Runs the node's problem checks that never block. The server calls this every second.
   package func reviewProblems() {
     problemList.run(.storage) { .complete(composition.cluster?.problems ?? []) }
     problemList.run(.clock) { .complete(timekeeper.problems) }
@@ -34,11 +36,12 @@ extension Node {
     problemList.remindSubscribers()
   }
 
-  /// Runs the node's checks that can wait for a disk or an audit device. Call this every second.
+  /// Runs the node's problem checks that can block on a disk or an audit device. The server calls this every second.
   package func examineNode() {
     problemList.run(.role) { .complete(try roleProblems()) }
     problemList.run(.migration) { .complete(migration.warnings.map { ServerProblem(.migration, $0) }) }
-    // A node that is not ready gets no requests that would show the repair.
+    // Send a test entry to failing audit devices, because a node that is not ready gets no requests that would show
+    // that a device works again.
     audit?.broker.probe(alsoUntried: StringSet(failingAuditDevices.map(\.subject)))
   }
 
@@ -71,10 +74,11 @@ extension Node {
 
   private func auditProblems() -> ProblemLedger.Finding {
     guard let devices = audit?.broker.health else {
-      // Such a standby passes every request on.
+      // A standby that serves no reads forwards every request, so it needs no audit devices and has no audit problems.
       return standby != nil && composition.cluster?.allowsStandbyReads == false ? .complete([]) : .partial([])
     }
-    // Each change of the role opens the devices anew. That repairs nothing.
+    // The audit devices are reopened whenever the node changes between leader and standby. That repairs nothing, so a
+    // device keeps its earlier failure until it has written again.
     let earlier = failingAuditDevices
     func failure(_ device: AuditDeviceHealth) -> String? {
       switch device.lastWrite {

@@ -7,11 +7,15 @@ internal import ServerMetrics
 package import ServerProblems
 internal import StorageAPI
 
-/// The one list of a node's problems. Checks record what they find, and it logs, counts and publishes each change.
+/// The single list of a node's problems. Checks record their findings in it, and it logs each problem that begins or
+/// ends, updates the metric, and publishes an event.
+///
+/// The node's own problems are stored in a local file, so that they survive a restart. The cluster's problems are
+/// stored behind the barrier, so that the next leader takes them over.
 package final class ProblemList: NodePart {
   private struct State {
     var ledger: ProblemLedger = ProblemLedger()
-    /// The epoch of leadership that the cluster's problems belong to.
+    /// The start time of the term as leader to which the cluster's problems in the ledger belong.
     var leadership: Timestamp?
     var storedOfNode: [JSONValue] = []
     var storedOfCluster: [JSONValue] = []
@@ -22,7 +26,7 @@ package final class ProblemList: NodePart {
   let context: NodeContext
   private let lifecycle: Lifecycle
   private let state: Locked<State> = Locked(State())
-  /// Held while the leader's checks run, so that an older finding cannot replace a newer one.
+  /// A mutex that is held while the leader's checks run, so that an older finding cannot replace a newer one.
   let examination: FiberMutex<Void> = FiberMutex(())
 
   init(context: NodeContext, lifecycle: Lifecycle) {
@@ -40,7 +44,8 @@ package final class ProblemList: NodePart {
     composition.uptime?() ?? TimeSpan(nanoseconds: composition.clock.now().nanoseconds)
   }
 
-  /// It never waits.
+  /// Returns the current problems that the selected checks have found. This call never waits for a check or for
+  /// storage.
   package func problems(of isWanted: (ProblemCheck) -> Bool = { _ in true }) -> [ServerProblem] {
     let leadership = lifecycle.state?.since
     return state.withLock { state in
@@ -48,7 +53,7 @@ package final class ProblemList: NodePart {
     }
   }
 
-  /// A check that throws is a problem itself.
+  /// Runs one check and records its finding. If the check throws, that is recorded as a problem of its own.
   package func run(_ check: ProblemCheck, _ find: () throws -> ProblemLedger.Finding) {
     let finding: ProblemLedger.Finding
     do { finding = try find() } catch { finding = .failed(Self.text(error)) }
@@ -81,7 +86,7 @@ package final class ProblemList: NodePart {
     }
   }
 
-  /// For clients that have subscribed after a problem began.
+  /// Publishes the current problems again as events, for clients that subscribed after a problem began.
   func remindSubscribers() {
     for problem in problems() { lifecycle.state?.remind(of: problem, node: name(of: problem)) }
   }
@@ -104,7 +109,8 @@ package final class ProblemList: NodePart {
 
   package func noteDelivery(of message: ProblemLedger.Change) { state.withLock { $0.ledger.noteDelivery(of: message) } }
 
-  /// Nil unless this node leads, and has looked at the whole cluster.
+  /// Returns the problems of the node and the cluster that have lasted for at least `delay`. Returns nil unless this
+  /// node is the leader and has examined the cluster.
   package func problemsOfCluster(olderThan delay: TimeSpan) -> [ServerProblem]? {
     guard let leadership = lifecycle.state?.since else { return nil }
     let uptime = uptime
@@ -113,10 +119,10 @@ package final class ProblemList: NodePart {
 
   // MARK: Restarts and changes of the leader
 
-  /// Takes the cluster's problems over from the last leader, or leaves them to the next one.
+  /// Loads the cluster's stored problems when this node becomes the leader, and drops them when it stops leading.
   func follow(_ active: ActiveState?) {
     guard state.withLock({ $0.leadership }) != active?.since else { return }
-    // Without the record, lasting problems are found again, and begin anew.
+    // If the stored list of problems cannot be read, the checks find lasting problems again, and those count as new.
     let stored = Self.records((try? active?.barrier.get(StoragePaths.problems))?.bytes)
     state.withLock { state in
       state.ledger.load(stored, ofCluster: true)
@@ -126,7 +132,8 @@ package final class ProblemList: NodePart {
     updateMetric()
   }
 
-  /// A full volume is a problem that cannot be stored, so a failure is only tried again.
+  /// Stores the node's and the cluster's problems if they have changed. A failed write is only retried at the next
+  /// call, because the problem to be stored may be a full volume.
   func store(_ active: ActiveState?) {
     let uptime = uptime
     let last = state.withLock { $0 }

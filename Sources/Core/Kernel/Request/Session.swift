@@ -16,7 +16,7 @@ package final class Session: CallOrigin {
   /// The caller's token; nil if the request has no valid token.
   package var token: TokenEntry? { cachedToken?.entry }
 
-  /// Set while a held request is performed.
+  /// Set while a pending request is performed.
   let approved: ApprovedRequest?
   /// For a question about policies, which has no token, and for an approved request.
   private let acl: CompiledACL?

@@ -1,8 +1,8 @@
 package import EngineAPI
 internal import Primitives
 
-/// A person's reason for a decision. Terminals and chats show it, where a second line could pass for a statement of the
-/// server.
+/// Validates the reason that a person gives for a decision. The reason must be a single line, because terminals and
+/// chats show it, and a second line could pass for a statement of the server.
 package enum StatedReason {
   private static let maximumBytes: Int = 1024
 
@@ -18,7 +18,7 @@ package enum StatedReason {
 
   static func isPlainLine(_ text: String) -> Bool { !text.unicodeScalars.contains(where: disturbsLine) }
 
-  /// Whether it can break the line, or change the order in which the other characters appear.
+  /// Whether a Unicode scalar can break the line, or change the order in which the other characters appear.
   private static func disturbsLine(_ scalar: Unicode.Scalar) -> Bool {
     scalar.properties.isBidiControl
       || [.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)

@@ -5,16 +5,20 @@ internal import Primitives
 internal import ServerLogging
 internal import StorageAPI
 
-/// Checks with the root key what the node had to believe while it was sealed.
+/// Verifies after unsealing the unencrypted records that the node had to trust while it was sealed.
+///
+/// Anybody with access to the storage can change those records, such as the seal configuration. With the root key, the
+/// leader compares them with their copies in the keyring and undoes differences. It also verifies the receipt of a
+/// snapshot that was restored before the root key was available.
 struct PlaintextCheck: NodePart {
-  /// Nodes that speak this version of the cluster's protocol read a keyring with plaintext records.
+  /// The first version of the cluster protocol whose nodes can read a keyring with copies of the plaintext records.
   static let protocolVersion: Int = 5
 
   let context: NodeContext
   let barrier: Barrier
 
-  /// For a leader, before it uses the data.
-  /// - Returns: whether it had to undo a change.
+  /// Verifies a restore's receipt and undoes tampering with the plaintext records, before a leader uses the data.
+  /// - Returns: whether a record had been changed without the root key.
   @discardableResult
   func repair() throws -> Bool {
     let receipt = try checkedReceipt()
@@ -24,7 +28,8 @@ struct PlaintextCheck: NodePart {
       try barrier.authenticPlaintext(StoragePaths.restoreMark) == nil,
       try receipt != nil || composition.store.get(StoragePaths.restoreMark) != nil
     {
-      // Without a receipt, the data counts as older than all that clients have seen.
+      // Without a receipt, the snapshot's index is unverified, so the data counts as older than any state that clients
+      // have seen.
       batch.put(StoragePaths.restoreMark, DataHistory.restoreMark(index: receipt?.index ?? 0))
       if receipt == nil { log.warn("the data was restored from a snapshot that is not authenticated") }
     }
@@ -36,7 +41,8 @@ struct PlaintextCheck: NodePart {
     return !keys.isEmpty
   }
 
-  /// - Throws: if the data is that of a snapshot which somebody has changed.
+  /// Returns the verified receipt of a snapshot restore, or nil if none is stored for the current keyring.
+  /// - Throws: if the restored snapshot was changed after it was taken.
   @discardableResult
   func checkedReceipt() throws -> RestoreReceipt? {
     guard let receipt = try composition.store.get(StoragePaths.restoreReceipt).flatMap({ RestoreReceipt($0.bytes) }),
@@ -49,7 +55,8 @@ struct PlaintextCheck: NodePart {
       "the restored snapshot was changed after it was taken: move the data folder away, and restore another one")
   }
 
-  /// Authenticates the data of an earlier release, as soon as no member needs it as it is.
+  /// Begins to authenticate the plaintext records in data from an earlier release, as soon as all cluster members can
+  /// read the new keyring format.
   func upgrade() {
     do {
       guard try !barrier.authenticatesPlaintext,

@@ -25,7 +25,7 @@ struct SealChange: NodePart {
   func migrate(_ stored: StoredSealConfiguration, _ combined: CombinedKey) throws {
     // Also on a standby, so that people learn now whether the new seal works.
     let (rootKey, configuration) = try newRootKey(combined)
-    // Other nodes may answer late, so this happens before the lock.
+    // Other nodes may respond late, so this happens before the lock.
     if let cluster = composition.cluster, !cluster.isLeading,
       cluster.status.leader != nil || (try? cluster.leadSealed()) == nil
     {

@@ -5,17 +5,19 @@ internal import SealAPI
 package import SecretMemory
 internal import StorageAPI
 
-/// Whether somebody has shown a copy of the static seal's key. Without one, the snapshots are lost with the cluster.
+/// Whether somebody has verified that they keep a copy of the static seal's key. Without a copy, the snapshots cannot
+/// be opened once the cluster is lost.
 package struct SealKeyCopy: Sendable {
-  /// The holder wraps this with the copy, so the key itself is not sent.
+  /// The fixed text that a client encrypts with its copy of the seal's key, so that the key itself is never sent.
   package static var challenge: SecretBytes { SecretBytes(copying: "this is a copy of the seal's key".utf8) }
 
-  /// Nil if no copy is needed, because unseal keys or another kind of seal open the data.
+  /// The ID of the static seal's key. Nil if no copy is needed, because unseal keys or another kind of seal open the
+  /// data.
   package let keyID: String?
   package let verified: Timestamp?
 }
 
-/// When somebody has last shown a copy of the seal's key, as it is stored.
+/// The stored record of when a copy of the static seal's key was last verified.
 struct SealKeyCopyRecord: Record {
   var keyID: String = ""
   var time: Timestamp = Timestamp(seconds: 0)
@@ -36,8 +38,9 @@ extension KeyVerifier {
     return SealKeyCopy(keyID: first.key.keyID, verified: isCurrent ? record?.time : nil)
   }
 
-  /// - Parameter ciphertext: the challenge, wrapped as by the seal.
-  /// - Throws: 400 if another key has wrapped it.
+  /// Verifies that the client has a copy of the static seal's key, and records the time.
+  /// - Parameter ciphertext: the challenge, encrypted with the copy as the seal would encrypt it.
+  /// - Throws: an error with status 400 if the challenge was encrypted with another key.
   package func verifyCopy(_ state: ActiveState, ciphertext: [UInt8]) throws {
     guard let keyID = try sealKeyCopy(state).keyID else {
       throw EngineError.invalid("this server does not depend on the key of a static seal")

@@ -73,11 +73,11 @@ package final class SealStore: NodePart {
 
   // MARK: Comparing it with the configured seals
 
-  /// Finds mistakes in the configuration of the seals that time cannot correct. Call this before the node accepts
+  /// Finds errors in the configuration of the seals that time cannot correct. Call this before the node accepts
   /// requests.
   ///
-  /// On a node without data, each seal is tried, so that mistakes appear before there is anything to protect. A seal
-  /// that is only unreachable is no mistake.
+  /// On a node without data, each seal is tried, so that errors appear before there is anything to protect. A seal
+  /// that is only unreachable is not an error.
   /// - Throws: `EngineError` if the stored root key cannot be unwrapped with this configuration, `SealError` if no seal
   ///   is usable.
   package func checkAtStart() throws {

@@ -3,12 +3,14 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 
-/// What a restore has read. People may enter their keys only afterwards, so the first unsealing checks it.
+/// The metadata and checksums of a restored snapshot, stored for later verification. People may enter their unseal keys
+/// only after the restore, so the first unsealing checks with the root key that the snapshot was authentic.
 struct RestoreReceipt {
   let meta: [UInt8]
   let sums: [UInt8]
   let sealedSums: [UInt8]
-  /// An earlier release leaves the receipt, and may change the root key.
+  /// The SHA-256 digest of the restored keyring. The receipt is ignored once the keyring differs, because an earlier
+  /// release leaves the receipt in storage and may change the root key.
   let keyringDigest: [UInt8]
 
   var bytes: [UInt8] {

@@ -107,7 +107,7 @@ struct SnapshotContents: StoreContents {
   }
 }
 
-/// The proof that a holder of the root key made a snapshot.
+/// Verifies that a holder of the root key made a snapshot.
 enum SnapshotSums {
   private static let purpose = "snapshot/sums"
 

@@ -2,20 +2,21 @@ internal import Primitives
 internal import SealAPI
 package import SecretMemory
 
-/// The keys that were tried do not open a snapshot. Another attempt would not help.
+/// The error for keys that do not open a snapshot. It is not transient, so a retry would not help.
 package struct WrongSnapshotKey: Error, CustomStringConvertible {
   package let description: String
 }
 
-/// What somebody has to open snapshots: seals, unseal keys, or nothing.
+/// The keys that are available for opening snapshots: automatic seals, unseal keys, or none.
 package struct SnapshotKeys: Sendable {
   private let seals: ConfiguredSeals
   package var shares: [SecretBytes] = []
 
   package init(seals: ConfiguredSeals) { self.seals = seals }
 
-  /// Nil if there is nothing to try, because people enter their keys after the restore.
-  /// - Throws: `WrongSnapshotKey`, and `SealError` if a seal does not respond.
+  /// Unwraps a snapshot's root key with the available unseal keys or seals. Returns nil if there is no key to try,
+  /// because people enter their unseal keys after the restore.
+  /// - Throws: `WrongSnapshotKey`, or `SealError` if a seal does not respond.
   func rootKey(of configuration: SealConfiguration) throws -> SecretBytes? {
     for set in configuration.keySets where shares.count >= set.shares.threshold {
       let key = try? Shares.combine(Array(shares.prefix(set.shares.threshold)))

@@ -1,13 +1,15 @@
 package import Primitives
 internal import SecretMemory
 
-/// A snapshot that has passed all checks that the keys allow.
+/// A snapshot whose checksums are verified and, if a key for it was available, whose contents are verified too.
 package struct VerifiedSnapshot: Sendable {
   let contents: SnapshotContents
-  /// Nil if only its checksums were verified.
+  /// The snapshot's root key. Nil if no key was available, so that only the checksums were verified.
   let rootKey: SecretBytes?
 
-  /// - Parameter needsKey: also refuses a snapshot whose keys people could enter later.
+  /// Reads a snapshot and verifies it as far as `keys` allow.
+  /// - Parameter needsKey: true to refuse a snapshot that `keys` cannot open, even if people could enter its unseal
+  ///   keys later.
   /// - Throws: `DamagedSnapshot`, `WrongSnapshotKey`, and the errors of the source and of the seals.
   package init(_ file: ByteSource, keys: SnapshotKeys, needsKey: Bool) throws {
     contents = try SnapshotContents(file)

@@ -63,7 +63,7 @@ package final class Timekeeper: NodePart {
     storing = FiberMutex(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
   }
 
-  /// A jump that the voters agree on is no problem of one of them. It follows each outage of more than a day.
+  /// A jump that the voters agree on is not a problem of one of them. It follows each outage of more than a day.
   var problems: [ServerProblem] {
     guard let (rule, reading) = time.observe(), let finding = rule.finding(reading),
       rule.condition != .jumped || reading.peers == nil

@@ -109,7 +109,7 @@ package final class LeaseStore: Sendable {
   /// - Parameters:
   ///   - path: the path of the request, for example `database/creds/shop`.
   ///   - token: the token of the request.
-  ///   - endsAtOnce: marks the new lease as revoked. The caller starts the revocation next.
+  ///   - isRevoked: marks the new lease as revoked. The caller starts the revocation next.
   /// - Throws: if the lease could not be stored. The caller must then revoke the secret immediately.
   package func register(
     _ request: LeaseRequest, in namespace: NamespaceID, path: String, mountAccessor: String, settings: MountSettings,

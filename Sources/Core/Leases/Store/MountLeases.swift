@@ -4,7 +4,7 @@ internal import Primitives
 package import StorageAPI
 
 extension LeaseStore {
-  /// What engines have stored in the leases below a path, including those that wait for their revocation.
+  /// Returns the data that engines have stored in the leases below a path, including leases that wait for revocation.
   package static func data(
     below folder: String, in namespace: NamespaceID, of store: any LogicalStore
   ) throws -> [JSONObject] {

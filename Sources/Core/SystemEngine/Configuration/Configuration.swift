@@ -58,7 +58,7 @@ extension SystemEngine {
       "Content-Type", "X-Requested-With", "X-Vault-AWS-IAM-Server-ID", "X-Vault-MFA", "X-Vault-No-Request-Forwarding",
       "X-Vault-Wrap-Format", "X-Vault-Wrap-TTL", "X-Vault-Policy-Override", "Authorization", "X-Vault-Token",
     ]
-    // A read returns the standard headers, too, and clients write them back.
+    // A read returns the default headers, too, and clients write them back.
     let additional = (try call[Fields.headers] ?? []).filter { name in !defaults.contains { $0 == name } }
     try state.cors.change { configuration in
       configuration = [

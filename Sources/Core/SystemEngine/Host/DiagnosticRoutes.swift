@@ -36,7 +36,7 @@ extension SystemEngine {
     guard session.token?.numberOfUses == 0 else {
       throw EngineError.invalid("the checks would use up a token with a limited number of uses")
     }
-    // The checks send requests with the token, which a held request does not keep.
+    // The checks send requests with the token, which a pending request does not keep.
     if session.inbound.token.isEmpty {
       throw EngineError.invalid("run `coffer doctor` instead of holding this request")
     }

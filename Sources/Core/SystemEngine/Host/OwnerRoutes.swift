@@ -9,7 +9,8 @@ private enum Fields {
     "path", "The API path of an object that the caller may change.", required: true)
 }
 
-/// Tells people that a change by hand would be undone by `config apply`.
+/// The routes that record which objects `config apply` manages, so that people can be warned that it would undo a
+/// manual change.
 extension SystemEngine {
   private static let maxOwners: Int = 20
 
@@ -53,14 +54,15 @@ extension SystemEngine {
     let session = try call.session
     let namespace = try call.namespace
     let asked = try call.required(Fields.path)
-    // A new group has no path yet at which the caller could have rights.
+    // A group that does not exist yet has no path on which the caller could have rights, so rights on `identity/group`
+    // count too.
     let ways: [String] = [asked] + (asked.hasPrefix("identity/group/name/") ? ["identity/group"] : [])
     guard
       try ways.contains(where: { way in
         try [Operation.read, .update, .delete].contains { try session.wouldAllow($0, path: way) }
       })
     else { return ["owner": .null] }
-    // Files know groups by their names.
+    // Configuration files refer to groups by name, so a path with a group's ID is converted to one with its name.
     let group = asked.after(prefix: "identity/group/id/").flatMap { namespace.identity.group(id: String($0)) }
     let path = group.map { "identity/group/name/" + $0.name } ?? asked
     let claims = try namespace.lineage.flatMap { home in

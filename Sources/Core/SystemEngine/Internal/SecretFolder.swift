@@ -43,7 +43,7 @@ extension SecretFolder {
   }
 }
 
-/// Reads about static secrets for a route that needs no policy of its own. Each answer is limited to what the caller
+/// Reads about static secrets for a route that needs no policy of its own. Each response is limited to what the caller
 /// could get from the engine, and none contains a value.
 struct SecretFolderReader {
   static let pageSize: Int = 1000

@@ -97,7 +97,7 @@ extension SystemEngine {
 
   private static func namespaces(_ call: Call) throws -> Reply {
     guard let token = try call.session.token else { throw EngineError.denied }
-    // Clients know this answer from servers that have only the root.
+    // Clients know this response from servers that have only the root.
     guard try call.active.state.namespaces.isInUse else { return .keys([""]) }
     return .data(["keys": .strings(try call.subtree.children(usableBy: token).map { $0.name + "/" }.sorted())])
   }

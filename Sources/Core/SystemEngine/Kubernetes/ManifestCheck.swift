@@ -26,8 +26,8 @@ private enum Fields {
   ]
 }
 
-/// Answers `coffer kubernetes check`, which runs in pipelines, also with unreviewed changes. So the caller's own role
-/// lists the Kubernetes roles about which it may ask. The answer tells neither policies nor roles nor secrets: only
+/// Serves `coffer kubernetes check`, which runs in pipelines, also with unreviewed changes. So the caller's own role
+/// lists the Kubernetes roles about which it may ask. The response tells neither policies nor roles nor secrets: only
 /// whether a request that the caller describes will work, and what to add if not.
 extension SystemEngine {
   private static let maxRequests = 1000

@@ -13,7 +13,7 @@ enum VaultTypes {
     "ldap", "mongodbatlas", "nomad", "openldap", "pki", "rabbitmq", "ssh", "terraform", "totp", "transform", "transit",
   ]
 
-  /// The error for a type that is not registered. If Vault has the type, it says so, because the name is no typo.
+  /// The error for a type that is not registered. If Vault has the type, it says so, because the name is not a typo.
   static func notRegistered(_ name: String, _ mountClass: MountClass) -> EngineError {
     let explanation =
       switch mountClass {

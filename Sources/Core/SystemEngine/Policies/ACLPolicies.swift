@@ -87,7 +87,7 @@ extension SystemEngine {
     return Reply(.data(.null), warnings: warnings)
   }
 
-  /// For editors. An invalid policy is an answer here, not an error.
+  /// For editors. An invalid policy gets a normal response here, not an error.
   private static func check(_ call: Call) throws -> Reply {
     let text = try call[Fields.policy] ?? ""
     let policy: Policy

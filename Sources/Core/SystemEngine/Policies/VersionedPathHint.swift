@@ -3,7 +3,7 @@ internal import EngineAPI
 internal import Kernel
 internal import Primitives
 
-/// Explains the most common mistake in policies: a path of KV version 2 as `kv get` spells it, without `data/`.
+/// Explains the most common error in policies: a path of KV version 2 as `kv get` spells it, without `data/`.
 struct VersionedPathHint {
   /// Longer paths are not typed by people, and would be costly to compare with each rule.
   private static let maxPathBytes: Int = 1024
@@ -30,7 +30,7 @@ struct VersionedPathHint {
       + "for lists."
   }
 
-  /// Nil if neither the request nor a rule has the mistake, or if the caller may not see the mount.
+  /// Nil if neither the request nor a rule has this error, or if the caller may not see the mount.
   func text(forRefusalBy set: PolicySet, _ call: Call) throws -> String? {
     guard try SystemEngine.visibility(of: mount, call.session.token, call) != .hidden else { return nil }
     guard try Operation.allCases.contains(where: { try mount.supports($0, at: rest) }) else {

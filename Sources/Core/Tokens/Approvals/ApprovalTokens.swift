@@ -8,7 +8,7 @@ extension TokenEntry {
   /// Links its audit entries to the approval. Empty for an ordinary token.
   package var approvalID: String { purpose == nil ? "" : methodData["approval"]?.stringValue ?? "" }
 
-  /// For the token of a held request: the entity that has sent it.
+  /// For the token of a pending request: the entity that has sent it.
   package var requesterID: String? { purpose == .approval ? methodData["requester"]?.stringValue : nil }
 
   /// For temporary access to a namespace below the token's own: that namespace, and the policies in it.
@@ -18,7 +18,7 @@ extension TokenEntry {
     return (id, methodData["policies"]?.arrayValue?.compactMap(\.stringValue) ?? [])
   }
 
-  /// Lets a held request find the token again. A batch token is stored nowhere else, so this is the whole entry.
+  /// Lets a pending request find the token again. A batch token is stored nowhere else, so this is the whole entry.
   package var reference: String { String(decoding: TokenRecord.encode(self), as: UTF8.self) }
 
   fileprivate mutating func restrict(to purpose: Purpose, approvalID: String, for lifetime: TimeSpan) {
@@ -42,7 +42,7 @@ extension TokenStore {
     return found
   }
 
-  /// Creates the wrapping token of a held request. It has no limit of uses, because it outlasts early attempts.
+  /// Creates the wrapping token of a pending request. It has no limit of uses, because it outlasts early attempts.
   /// - Parameter writes: store the request in the same commit.
   package func issueForApproval(
     _ approvalID: String, of requesterID: String, in namespace: NamespaceID, path: String, ttl: TimeSpan,
@@ -58,7 +58,7 @@ extension TokenStore {
       approvalID: approvalID)
   }
 
-  /// Commits the batch only while the token of a held request exists.
+  /// Commits the batch only while the token of a pending request exists.
   /// - Parameter spends: deletes the token in the same commit.
   /// - Returns: false if the token is gone or a precondition fails; nothing was written.
   package func commit(_ batch: WriteBatch, whilePending entry: TokenEntry, spends: Bool) throws -> Bool {

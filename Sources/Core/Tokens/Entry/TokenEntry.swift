@@ -41,11 +41,11 @@ package struct TokenEntry: Sendable, Equatable {
   /// True if the entity is known to be rightful even for an orphan: it comes from `entity_alias`, or the token lost its
   /// parent by `revoke-orphan`.
   var keepsEntity = false
-  /// What an orphan cannot ask its ancestors. `TokenStore.hasVerifiedEntity` answers for all tokens.
+  /// What an orphan cannot ask its ancestors. `TokenStore.hasVerifiedEntity` works for all tokens.
   var isEntityVerified: Bool = false
   /// The entity that an operator has removed from the token; empty for none.
   var removedEntityID = ""
-  /// When the maker of the token logged in. `TokenStore.loginTime` answers for all tokens.
+  /// When the maker of the token logged in. `TokenStore.loginTime` works for all tokens.
   var inheritedLoginTime: Timestamp?
   package var type: TokenType
   /// The TTL that was granted last; zero for a token that does not expire.

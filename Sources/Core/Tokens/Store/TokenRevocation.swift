@@ -40,7 +40,7 @@ extension TokenStore {
     try eachOrigin(below: TokenPaths.origin(path, in: namespace)) { key in try revoke(key: key) }
   }
 
-  /// Deletes the remains of invalid tokens from storage: expired tokens that were missed, and tokens without their
+  /// Deletes what is left of invalid tokens from storage: expired tokens that were missed, and tokens without their
   /// parent. The root does this for all namespaces.
   func tidy(in namespace: NamespaceID, now: Timestamp) throws {
     var removed = 0

@@ -27,7 +27,7 @@ extension TokenStore {
     }
     var entry = entry
     if !entry.namespaceID.isRoot { entry.policies.removeAll { $0 == "root" } }
-    // Vault gives an orphan no entity by mistake.
+    // Vault never gives an orphan an entity unintentionally.
     entry.keepsEntity = !entry.entityID.isEmpty
     return creation(entry, try secrets())
   }

@@ -2,7 +2,7 @@ internal import Primitives
 internal import VaultRecords
 
 /// The tokens that clients of a Vault hold. Vault puts the actual token into an envelope: `hvs.`, followed by a
-/// protobuf message in base64. The envelope's signature proves nothing that the token itself does not.
+/// protobuf message in base64. Verifying the envelope's signature would add nothing to verifying the token itself.
 enum VaultTokenText {
   /// All envelopes begin like this, because their first field always has the value 1, and their second one 32 bytes.
   private static let beginning = "hvs.CAES"

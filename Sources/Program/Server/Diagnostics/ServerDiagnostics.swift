@@ -5,7 +5,7 @@ internal import Kernel
 internal import Primitives
 internal import WorkloadStatus
 
-/// Answers `sys/doctor` and `sys/kubernetes/` with the code of the commands.
+/// Serves `sys/doctor` and `sys/kubernetes/` with the code of the commands.
 struct ServerDiagnostics: Diagnostics {
   private static let doctorTimeLimit: TimeSpan = .seconds(45)
 

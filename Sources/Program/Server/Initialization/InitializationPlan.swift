@@ -19,7 +19,7 @@ struct InitializationPlan: Sendable {
   /// Nil if the node does not look for a lost cluster.
   var recovery: RecoveryPlan?
   let peers: [JoinTarget]
-  /// False if the peers are only the pods that a StatefulSet may have. Then they need not answer.
+  /// False if the peers are only the pods that a StatefulSet may have. Then they need not respond.
   let peersExist: Bool
 
   /// - Parameter joinTargets: from `retry_join`, or guessed.
@@ -35,7 +35,7 @@ struct InitializationPlan: Sendable {
 
     let configured = raft.retryJoin.isEmpty ? [] : joinTargets
     let named = settings.peers.filter { peer in !configured.contains { $0.address == peer } }.map { address in
-      // The question is public, and a forged answer cannot replace the permission.
+      // The request is public, and a forged response cannot replace the permission.
       var target = JoinTarget(address: address)
       target.isGuess = true
       target.certificate = configured.first?.certificate ?? ""

@@ -5,8 +5,8 @@ internal import Primitives
 internal import SelfInitialization
 internal import ServerLogging
 
-/// Founds the cluster and applies its first configuration while the server listens, so that its status can say what it
-/// waits for.
+/// Bootstraps the cluster and applies its first configuration while the server listens, so that its status can say what
+/// it waits for.
 final class InitializationThread: Sendable {
   private static let tick = TimeSpan.milliseconds(250)
   private static let stopTimeout = TimeSpan.seconds(3)
@@ -77,7 +77,7 @@ final class InitializationThread: Sendable {
     recovery?.reload()
     do {
       if case .waiting(let reason) = try bootstrapper.advance() { return .waiting(reason) }
-      // A permission that somebody has renewed by mistake is spent again.
+      // A permission that somebody has renewed accidentally is spent again.
       return .done(nextAfter: .minutes(10))
     } catch let failure as BootstrapFailure {
       return .failed(failure.summary, cause: failure.cause)

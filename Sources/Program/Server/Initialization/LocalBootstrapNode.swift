@@ -7,7 +7,7 @@ internal import Primitives
 internal import SelfInitialization
 internal import ServerConfiguration
 
-/// The node of this process, as the founder of a cluster sees it.
+/// The node of this process, as the bootstrapper of a cluster sees it.
 final class LocalBootstrapNode: BootstrapNode {
   private let node: Node
   private let plan: InitializationPlan

@@ -9,17 +9,18 @@ internal import ServerConfiguration
 internal import ServerLogging
 internal import SnapshotStorageAPI
 
-/// The stanza `disaster_recovery`, with what the rest of the configuration adds to it.
+/// The settings for disaster recovery: the stanza `disaster_recovery`, and what it needs from the rest of the server's
+/// configuration.
 struct RecoveryPlan: Sendable {
   var settings: DisasterRecoveryConfiguration
   let namespace: OwnNamespace
-  /// The name of its ConfigMap.
+  /// The name of the ConfigMap that records the one-time permission to initialise a cluster.
   let permission: String
   let keySecret: String?
   let nodes: Int
   let dataFolder: String
   let environment: StringMap<String>
-  /// Reads the stanza again.
+  /// Reads the stanza `disaster_recovery` from the configuration files again.
   var reload: @Sendable () -> DisasterRecoveryConfiguration? = { nil }
 
   var traces: ClusterTraces {
@@ -31,9 +32,10 @@ struct RecoveryPlan: Sendable {
   }
 }
 
-/// Looks for what is left of an earlier installation, and restores it.
+/// Looks for the snapshots, volumes and record that an earlier cluster has left, and restores its newest good snapshot.
 final class LostCluster: DisasterRecovery {
-  /// A node can wait for days, and providers bill each request.
+  /// The minimum pause before the bucket's snapshots are listed again or a failed restore is retried. A node can wait
+  /// for days, and providers bill each request.
   private static let pause: TimeSpan = .seconds(10)
   private static let credentialNames: [String] = ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"]
 
@@ -60,7 +62,8 @@ final class LostCluster: DisasterRecovery {
 
   private var plan: RecoveryPlan { current.withLock { $0 } }
 
-  /// Kubernetes restarts no pod of a StatefulSet while they all wait, so a corrected stanza must work without that.
+  /// Applies a changed stanza `disaster_recovery` without a restart, because Kubernetes restarts no pod of a
+  /// StatefulSet while all of them wait.
   func reload() {
     guard let settings = plan.reload(), settings != plan.settings else { return }
     current.withLock { $0.settings = settings }
@@ -138,8 +141,8 @@ final class LostCluster: DisasterRecovery {
       region: plan.settings.region, endpoint: plan.settings.endpoint)
   }
 
-  /// Read through the API, because the Secret can come after the pod. A saved Secret with the seal key can have them,
-  /// too, so that one Secret brings everything back.
+  /// Reads the bucket's credentials from their Secret, through the Kubernetes API because the Secret may be created
+  /// after the pod. The saved Secret with the seal key can contain them too, so that one Secret restores everything.
   private func credentials() throws -> StringMap<String> {
     let api = plan.namespace.api
     let name = plan.namespace.object(plan.settings.credentialsSecret)
@@ -159,7 +162,8 @@ final class LostCluster: DisasterRecovery {
         "this node does not begin an empty cluster, because the Secret \(name) with the bucket's keys is missing",
         cause: "it needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     }
-    // The pod that applies the configuration does not start without it.
+    // Recreate the Secret with the bucket's credentials, because the pod that applies the configuration does not start
+    // without it.
     var secret = KubernetesObject(.secret, name)
     secret["data"] = .object(JSONObject(saved.map { ("AWS_" + $0.key, .string(Base64.encode(Array($0.value.utf8)))) }))
     try api.createUnlessPresent(.secret, secret)

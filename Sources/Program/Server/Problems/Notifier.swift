@@ -6,9 +6,10 @@ internal import SecretMemory
 internal import ServerConfiguration
 internal import ServerProblems
 
-/// Tells the owner of each new and each ended problem, and calls the heartbeat while there is none.
+/// Notifies the server's owner of each problem that begins or ends, and calls the heartbeat URL while there is no
+/// problem.
 final class Notifier: Sendable {
-  /// One of the two URLs.
+  /// The delivery and retry state of either the notification URL or the heartbeat URL.
   private struct Channel {
     var next: Deadline?
     var failures: Int = 0
@@ -35,7 +36,7 @@ final class Notifier: Sendable {
     self.http = http
   }
 
-  /// Sends at most one message and one heartbeat. Call it every second, from one thread.
+  /// Sends at most one notification and one heartbeat. It must be called every second, always from the same thread.
   func work(for node: Node) {
     let list = node.problemList
     if let url = settings.url, messages.withLock({ $0.isDue }), let change = list.nextMessage(delay: settings.delay) {
@@ -43,7 +44,8 @@ final class Notifier: Sendable {
       if error == nil { list.noteDelivery(of: change) }
       messages.withLock { $0.note(error: error, pause: .zero) }
     }
-    // A failed heartbeat is a problem, too, but must not prevent the next one. Some accounts can never be proven.
+    // Three kinds of problems do not stop the heartbeat: a failed heartbeat, which must not prevent the next one, an
+    // unverified rotation, because some accounts can never be verified, and an accepted warning.
     if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }),
       list.problemsOfCluster(olderThan: settings.delay)?.allSatisfy({
         Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)
@@ -52,7 +54,8 @@ final class Notifier: Sendable {
       let error = send(nil, to: url)
       heartbeats.withLock { $0.note(error: error, pause: settings.heartbeatInterval) }
     }
-    // Nothing would try again after the problem has ended unsent.
+    // If a problem ended before its notification got through, nothing is left to retry, and the delivery error would
+    // never clear. So send a test notification.
     if messages.withLock({ $0.error != nil && $0.isDue }), list.nextMessage(delay: settings.delay) == nil {
       retest(node)
     }
@@ -87,8 +90,9 @@ final class Notifier: Sendable {
     }
   }
 
-  /// - Parameter message: nil for a heartbeat.
-  /// - Returns: the error.
+  /// Sends a notification or a heartbeat to a URL.
+  /// - Parameter message: the notification, or nil for a heartbeat.
+  /// - Returns: the text of the error, or nil if the receiver accepted the request.
   private func send(_ message: NotificationFormat.Message?, to url: SecretBytes) -> String? {
     var request = OutboundRequest(
       message == nil ? "GET" : "POST", url.withBytes { String(decoding: $0, as: UTF8.self) },

@@ -3,7 +3,8 @@ internal import Primitives
 internal import ServerLogging
 internal import ServerProblems
 
-/// Runs all checks regularly. Each group has its own thread, so that a disk that hangs hides no other problem.
+/// Runs all problem checks of the server regularly. Each group of checks has its own thread, so that a disk that hangs
+/// hides no other problem.
 final class ProblemWatch: Sendable {
   private static let timeout: TimeSpan = .minutes(2)
 
@@ -11,7 +12,7 @@ final class ProblemWatch: Sendable {
   private let process: ProcessChecks
   private let notifier: Notifier?
   private let isStopped: ConditionLocked<Bool> = ConditionLocked(false)
-  /// By when each group has to finish its next round.
+  /// The time by which each group of checks must finish its next round, or be reported as hanging.
   private let deadlines: Locked<StringMap<Deadline>> = Locked([:])
 
   init(node: Node, process: ProcessChecks, notifier: Notifier?) {

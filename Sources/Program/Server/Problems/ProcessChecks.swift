@@ -4,7 +4,8 @@ internal import Kernel
 internal import Primitives
 internal import ServerProblems
 
-/// The checks of what only the process knows: its listeners, its data volume and its configuration files.
+/// The problem checks for what only the server process knows: its listeners' certificates, its data volume and its
+/// configuration files.
 final class ProcessChecks: Sendable {
   private static let pauseBetweenReadings: TimeSpan = .minutes(1)
 
@@ -33,7 +34,8 @@ final class ProcessChecks: Sendable {
   }
 
   func checkCertificates() {
-    // A clock that has jumped ahead is another problem.
+    // Judge certificates by the node's settled time, because a clock that has jumped ahead is reported as a separate
+    // problem.
     let now = node.time.settled
     let certificates = server.certificates
     let expired = certificates.filter { $0.end.hasExpired(at: now) }.map(\.listener)
@@ -52,7 +54,7 @@ final class ProcessChecks: Sendable {
     node.problemList.run(.volume) {
       var volume = statvfs()
       guard statvfs(dataFolder, &volume) == 0 else {
-        // The storage reports a folder that is gone.
+        // A missing data folder is not reported here, because the storage check reports it.
         return errno == ENOENT ? .partial([]) : .failed("cannot examine \(dataFolder): \(SystemError.text(errno))")
       }
       if volume.f_flag & UInt(ST_RDONLY) != 0 {
@@ -69,7 +71,8 @@ final class ProcessChecks: Sendable {
     }
   }
 
-  /// A wrong file shows only at the next start otherwise, which may be a year later, and at night.
+  /// Checks each minute that the server could start with its configuration files. Otherwise an invalid file would show
+  /// only at the next start, which may be a year later, and at night.
   func checkConfiguration() {
     let isKnown = !node.problemList.problems { $0 == .configuration }.isEmpty
     let isDue = nextReading.withLock { next in

@@ -4,7 +4,7 @@ internal import JSONText
 internal import Primitives
 internal import RaftStore
 
-/// `coffer operator recover`: repairs a cluster whose nodes cannot help themselves, from their data folders.
+/// `coffer operator recover`: repairs a cluster that cannot recover by itself, by working on its nodes' data folders.
 struct RecoverCommand: Command {
   private static let alone = Flag<Bool>(
     "alone", "Let the node continue without the others, which are lost. They can join again as new nodes.")

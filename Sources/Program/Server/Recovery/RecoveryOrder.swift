@@ -6,25 +6,29 @@ internal import Primitives
 internal import RaftStore
 internal import ServerLogging
 
-/// A change of a data folder. In a pod, the server cannot be stopped, so the order waits in the folder for its next
-/// start.
+/// A change that `coffer operator recover` makes to a node's data folder.
+///
+/// On a stopped node, the change is made at once. In a pod the server cannot be stopped, so the order is left as a file
+/// in the data folder. The next start deletes that file, and then performs the order unless it has expired.
 struct RecoveryOrder {
   enum Change: String {
     case alone, address, rejoin, salvage
   }
 
-  /// Later, the other nodes may be back, and this one would begin a second cluster.
+  /// How long a recovery order waits for the server's restart. Later, the other nodes may be back, and this node would
+  /// start a second cluster.
   static let lifetime: TimeSpan = .minutes(15)
 
   let change: Change
-  /// `NAME=HOST:PORT`.
+  /// The new cluster addresses of members that have moved, each as `NAME=HOST:PORT`.
   let addresses: [String]
-  /// The position of another node.
+  /// The newest log position among the other nodes, as `TERM:INDEX`. A node with older data may not continue alone.
   let newest: String?
 
   private static func path(_ folder: String) -> String { folder + "/recovery-order.json" }
 
-  /// - Returns: lines for the operator.
+  /// Applies the recovery order to the data folder of a stopped node.
+  /// - Returns: the lines to show to the operator.
   func perform(in folder: String) throws(CommandFailure) -> [String] {
     let node = try checkedNode(folder)
     do throws(StoppedNode.Failure) {
@@ -42,7 +46,8 @@ struct RecoveryOrder {
     } catch { throw .local("Error changing the data folder: \(error)") }
   }
 
-  /// Nil if the data is damaged, and the order is for that.
+  /// Reads the node's data folder, and checks that the order applies to it. Returns nil if the data is damaged and the
+  /// order (rejoin or salvage) is meant for damaged data.
   private func checkedNode(_ folder: String) throws(CommandFailure) -> StoppedNode? {
     let node: StoppedNode
     do throws(StoppedNode.Failure) { node = try StoppedNode(folder: folder) } catch {
@@ -62,7 +67,8 @@ struct RecoveryOrder {
   // MARK: Beside a running server
 
   func leave(in folder: String, now: Timestamp) throws(CommandFailure) {
-    // Only the start has the folder to itself, and can find all damage.
+    // A salvage order is not checked in advance, because only a starting server has the data folder to itself and can
+    // find all damage.
     if change != .salvage, let node = try checkedNode(folder), change != .rejoin {
       do throws(StoppedNode.Failure) { _ = try members(node) } catch {
         throw .local("Error changing the data folder: \(error)")
@@ -79,7 +85,8 @@ struct RecoveryOrder {
     StoppedNode.copyOwner(of: folder, to: Self.path(folder))
   }
 
-  /// Call it before the storage is opened. An order is tried once.
+  /// Performs the recovery order that waits in the data folder, if there is one. The server calls this before it opens
+  /// the storage. The order's file is deleted first, so each order is tried only once.
   static func performPending(in folder: String, now: Timestamp, log: Logger) throws {
     guard File.exists(path(folder)), !StoppedNode.isRunning(folder) else { return }
     let record = try? JSONParser.parse(try File.read(path(folder), upTo: 64 << 10))

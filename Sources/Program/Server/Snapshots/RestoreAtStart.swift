@@ -8,14 +8,14 @@ internal import ServerLogging
 internal import SnapshotStorageAPI
 internal import StorageAPI
 
-/// `server -restore`.
+/// Restores a snapshot into empty storage when the server starts, as `coffer server -restore` does.
 struct RestoreAtStart {
   var source: SnapshotSource
-  /// False to accept a snapshot whose values are damaged.
+  /// Whether the snapshot's values are verified. False (`-restore-damaged`) accepts a snapshot with damaged values.
   var verifies: Bool = true
 
-  /// Writes the snapshot into the storage. Does nothing if the storage or the node's cluster has data, so the flag can
-  /// stay in the command of a service.
+  /// Writes the snapshot into the storage. Does nothing if the storage or the node's cluster has data, so `-restore`
+  /// can stay in the command line of a service.
   func fill(_ node: Node, _ plan: ServerPlan, log: Logger) throws {
     guard try node.composition.store.list("", after: nil, limit: 1).isEmpty else {
       return log.info("the storage has data, so no snapshot is restored")

@@ -9,11 +9,13 @@ internal import SecretMemory
 internal import StaticSeal
 internal import YAML
 
-/// A person's copy of a static seal's key. People save the key without its ID, so it is tried with each.
+/// A person's copy of a static seal's key, usable as a seal. People save the key without its key ID, so it is tried
+/// with whatever ID the wrapped data names.
 struct SealKeyFile: Seal {
   let type: String = "static"
   private let key: SecretBytes
-  /// The keys of the bucket, if the file is a saved Secret that has them, as the variables of a restore.
+  /// The credentials of the snapshot bucket, as `COFFER_RESTORE_S3_*` variables. Empty unless the key file is a saved
+  /// Kubernetes Secret that contains them.
   private(set) var variables: StringMap<String> = [:]
 
   init(key: SecretBytes) throws(CommandFailure) {
@@ -23,7 +25,8 @@ struct SealKeyFile: Seal {
     }
   }
 
-  /// - Parameter path: of the key itself, or of the manifest of its Secret.
+  /// Reads a static seal's key from a file.
+  /// - Parameter path: a file with the key itself, or with the manifest of the key's Kubernetes Secret.
   init(path: String, _ environment: CommandEnvironment) throws(CommandFailure) {
     let bytes: [UInt8]
     do throws(FileError) { bytes = try environment.files.read(environment.expanded(path)).get() } catch {
@@ -55,7 +58,8 @@ struct SealKeyFile: Seal {
     }
   }
 
-  /// Shows the server that this copy exists, without sending it.
+  /// Has the server verify and record that this copy of the seal's key exists. Only an encrypted challenge is sent, not
+  /// the key.
   func verifyCopy(to client: APIClient, _ call: Invocation) throws(CommandFailure) {
     let path = "sys/verify-seal/key-copy"
     let failure = "Error verifying the key with the server"

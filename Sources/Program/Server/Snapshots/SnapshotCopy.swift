@@ -13,7 +13,7 @@ internal import SecretMemory
 internal import ServerLogging
 internal import ServerMetrics
 
-/// An unsealed node in memory with the data of a snapshot. It can call no other system.
+/// An unsealed in-memory node with the data of a snapshot, for drills and offline reads. It cannot call other systems.
 struct SnapshotCopy {
   private let node: Node
   private let token: SecretBytes
@@ -56,8 +56,8 @@ struct SnapshotCopy {
     return found
   }
 
-  /// Runs a program that reaches the copy at a socket which only this user can open.
-  /// - Returns: its exit status.
+  /// Runs a program that can reach the snapshot's in-memory copy at a Unix socket which only the current user can open.
+  /// - Returns: the program's exit status.
   func serve(_ words: [String], _ environment: CommandEnvironment) throws -> Int32 {
     let base =
       environment.variables["TMPDIR"].flatMap { $0.hasPrefix("/") && $0.utf8.count < 64 ? $0 : nil } ?? "/tmp"
@@ -70,7 +70,7 @@ struct SnapshotCopy {
     try server.start()
     defer { server.stop(grace: .zero) }
     var variables = environment.variables
-    // They would lead to the real server.
+    // Remove the agent and proxy variables, which would send the program to the real server instead of the copy.
     for name in ["AGENT_ADDR", "PROXY_ADDR", "HTTP_PROXY"] { variables["VAULT_" + name] = nil }
     variables["VAULT_ADDR"] = "unix://\(folder)/socket"
     variables["VAULT_TOKEN"] = tokenText

@@ -7,7 +7,8 @@ internal import ServerConfiguration
 internal import SnapshotStorageAPI
 internal import SystemEngine
 
-/// `coffer operator raft snapshot open`: a drill, and access to the secrets of a snapshot without a server.
+/// `coffer operator raft snapshot open`: tests that a snapshot can be restored (a drill), or gives access to its
+/// secrets without a server.
 struct SnapshotOpenCommand: Command, ForwardsFlags {
   private static let keyFile: Flag<String> = Flag(
     "key-file", "The key of the static seal, or the manifest of its Secret.")

@@ -10,7 +10,7 @@ internal import Primitives
 internal import RequestRetries
 internal import SnapshotStorageAPI
 
-/// A snapshot in a file, in a bucket or on a web server, or a folder of snapshots.
+/// The place from which a snapshot is read: a file, an object in a bucket, a web URL, or a folder of snapshots.
 struct SnapshotSource: Sendable {
   typealias Read = (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void
 
@@ -24,15 +24,15 @@ struct SnapshotSource: Sendable {
   static let endpoint: Flag<String> = Flag(
     "s3-endpoint", variable: "COFFER_RESTORE_S3_ENDPOINT", "URL of the service with that bucket, if it is not AWS.")
 
-  /// A path, or a URL with the scheme `file`, `s3`, `https` or `http`.
+  /// The location of the snapshot or folder: a path, or a URL with the scheme `file`, `s3`, `https` or `http`.
   let url: String
   let storages: SnapshotStorages
   let region: String
   let endpoint: String
-  /// Is told often what happens. An error ends the work.
+  /// Is called often with a description of the current step. If it throws, the download or restore is aborted.
   var progress: @Sendable (String) throws -> Void = { _ in }
 
-  /// The query of a signed URL is a secret.
+  /// The source's URL for messages and logs. The query is removed, because that of a signed URL is a secret.
   var shown: String { String(decoding: url.utf8.prefix { $0 != UInt8(ascii: "?") }, as: UTF8.self) }
 
   private var isOnWeb: Bool { url.hasPrefix("https://") || url.hasPrefix("http://") }
@@ -41,13 +41,14 @@ struct SnapshotSource: Sendable {
 
   // MARK: Folders
 
-  /// Nil if the source is one snapshot.
+  /// Returns the storage of the folder that the URL names, or nil if the URL names a single snapshot.
   func folder() throws -> (any SnapshotStorage)? {
     if let parts = pathInS3 {
       if url.hasSuffix(SnapshotName.ending) { return nil }
       let storage = try storages.folder(parts, region: region, endpoint: endpoint)
       if url.hasSuffix("/") || parts.count == 1 { return storage }
-      // A snapshot can have any name, and the right to read it does not include lists.
+      // An S3 URL without the usual ending may still name one snapshot, and the right to read it does not include
+      // listing. So it counts as a folder only if a listing works and finds snapshots.
       return (try? SnapshotFolder(storage).names())?.isEmpty == false ? storage : nil
     }
     guard !isOnWeb, let folder = File.resolved(path), let status = File.status(folder),
@@ -56,8 +57,9 @@ struct SnapshotSource: Sendable {
     return try LocalSnapshots.type.make(["path_prefix": .string(folder)])
   }
 
-  /// The newest snapshot that passes its checks. If a file cannot be downloaded, no older one takes its place.
-  /// - Parameter skipped: gets why a file was passed over.
+  /// Returns the newest snapshot in a folder that passes verification. A failed download is an error, and does not fall
+  /// back to an older snapshot.
+  /// - Parameter skipped: is called with the name of each file that is passed over, and the reason.
   func newest(
     in storage: any SnapshotStorage, keys: SnapshotKeys, needsKey: Bool, spool: SpoolFolder?, skipped: (String) -> Void
   ) throws -> Choice {
@@ -81,8 +83,9 @@ struct SnapshotSource: Sendable {
 
   func download(to spool: SpoolFolder) throws -> SpoolFile { try Self.download(to: spool, read) }
 
-  /// A snapshot is read several times, and must be the same each time.
-  /// - Parameter spool: nil for a server that has all its data in memory anyway.
+  /// Downloads a snapshot into a private copy, because it is read several times and must be the same each time.
+  /// - Parameter spool: the folder for the copy. Nil keeps the copy in memory, for a server that has all its data in
+  ///   memory anyway.
   private func copy(_ name: String, to spool: SpoolFolder?, _ read: @escaping Read) throws -> ByteSource {
     func counted(_ receive: (ArraySlice<UInt8>) throws -> Void) throws {
       var count = 0

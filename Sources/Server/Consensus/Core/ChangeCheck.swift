@@ -12,7 +12,7 @@ enum ChangeCheck {
   /// Why the leader must not make this change. Nil if it adds or removes one member, or changes the role of one.
   static func fault(from old: [Seat], to configuration: ClusterConfiguration, leader: NodeID) -> String? {
     let new = configuration.members.map { Seat(id: $0.id, isVoter: $0.role == .voter) }
-    // The library would go on counting it as a voter that answers.
+    // The library would go on counting it as a voter that responds.
     guard new.contains(Seat(id: leader, isVoter: true)) else { return "the leader must hand over before it leaves" }
     let (shorter, longer) = old.count < new.count ? (old, new) : (new, old)
     let isOneStep =

@@ -211,7 +211,7 @@ final class RaftCore {
       Self.withEntries(entries) { entries, _ in coffer_raft_receive(raft, now, &m, entries, update) }
     }
     if isOutdated, case .append(let append) = message {
-      // The library leaves the last entry of this answer undefined. A leader of the new term would believe it.
+      // The library leaves the last entry of this response undefined. A leader of the new term would believe it.
       let result = AppendResult(term: term, rejected: max(1, append.previous.index), last: 0, mayLead: true)
       update.messages = [Message(receiver: sender, content: .appendResult(result), entryCount: 0)]
     }

@@ -152,7 +152,7 @@ package struct LossNotice: Sendable, Equatable {
   }
 }
 
-/// The leader hands its office over to the receiver.
+/// The leader hands leadership over to the receiver.
 package struct TimeoutNow: Sendable, Equatable {
   package var term: UInt64
   package var last: LogPosition
@@ -174,8 +174,8 @@ package struct ConfirmationRound: Sendable, Equatable {
   }
 }
 
-/// The leader's answer to a follower that wants to serve reads. They see all acknowledged writes when the follower has
-/// applied this entry.
+/// The leader's response to a follower that wants to serve reads. They see all acknowledged writes when the follower
+/// has applied this entry.
 package struct ReadIndex: Sendable, Equatable {
   package var term: UInt64
   /// The number of the follower's request.

@@ -19,7 +19,7 @@ struct FollowerReads {
   private static let retryInterval: Milliseconds = 50
   private static let timeout: Milliseconds = 1000
 
-  /// - Parameter request: a random number. Otherwise, a late answer from before a restart of this node could match.
+  /// - Parameter request: a random number. Otherwise, a late response from before a restart of this node could match.
   init(after request: UInt64) { self.request = request }
 
   mutating func add(_ read: ReadID, at now: Milliseconds) {

@@ -19,7 +19,7 @@ struct LeaderState {
   var isReady = false
   var followers: [NodeID: Follower] = [:]
 
-  /// When to stop the attempt to hand the office over.
+  /// When to stop the attempt to hand leadership over.
   var handoverEnd: Milliseconds?
   /// The nodes that may take over. Nil for all.
   var successors: [NodeID]?

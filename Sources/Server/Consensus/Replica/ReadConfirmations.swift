@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Confirms that this node is still the leader, before reads rely on its state. A majority must answer in a round that
+/// Confirms that this node is still the leader, before reads rely on its state. A majority must respond in a round that
 /// began after the read arrived. One round serves all reads that wait.
 ///
 /// A round first goes only to the voters that completed the last one. The time decides who is asked, but never whether
@@ -10,7 +10,7 @@ struct ReadConfirmations {
   private var inRound: [ReadID] = []
   private var responses: Set<NodeID> = []
   private(set) var round: UInt64 = 0
-  /// When to ask all voters, because the first ones have not answered.
+  /// When to ask all voters, because the first ones have not responded.
   private(set) var deadline: Milliseconds?
   /// When a round begins with all voters again, to find the quickest ones.
   private var nextRace: Milliseconds = 0
@@ -37,7 +37,7 @@ struct ReadConfirmations {
     return voters.filter { $0 != own }
   }
 
-  /// - Returns: all voters whose answer is missing.
+  /// - Returns: all voters whose response is missing.
   mutating func widen(voters: [NodeID], own: NodeID) -> [NodeID] {
     deadline = nil
     return voters.filter { $0 != own && !responses.contains($0) }
@@ -51,7 +51,7 @@ struct ReadConfirmations {
     if round == self.round, isRunning { responses.insert(member) }
   }
 
-  /// The confirmed reads, if a majority of the voters has answered.
+  /// The confirmed reads, if a majority of the voters has responded.
   mutating func takeConfirmed(voters: [NodeID], own: NodeID) -> [ReadID] {
     guard isRunning, hasMajority(voters, own) else { return [] }
     defer {

@@ -4,7 +4,8 @@ internal import Primitives
 extension Replica {
   // MARK: On the follower
 
-  /// Asks the leader what is committed, and waits until this node has applied it. `confirmed` or `refused` answers.
+  /// Asks the leader what is committed, and waits until this node has applied it. The result is `confirmed` or
+  /// `refused`.
   package func confirmFollowerRead(_ read: ReadID, at now: Milliseconds) {
     guard core.state == .follower, core.leader != nil else { return emit(.refused([read])) }
     followerReads.add(read, at: now)
@@ -71,7 +72,7 @@ extension Replica {
     emit(.send(.readIndex(ReadIndex(term: core.term, number: request.number, position: committed)), to: follower))
   }
 
-  /// Answers the followers whose reads are confirmed.
+  /// Responds to the followers whose reads are confirmed.
   /// - Returns: the other reads, which are this node's own.
   func respondToFollowers(_ confirmed: [ReadID]) -> [ReadID] {
     if remoteReads.requests.isEmpty { return confirmed }

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Raft replaces a leader that is silent. These rules deal with nodes that answer, but store or commit nothing.
+/// Raft replaces a leader that is silent. These rules deal with nodes that respond, but store or commit nothing.
 extension Replica {
   struct Health {
     var isFull = false
@@ -55,7 +55,7 @@ extension Replica {
     leaderState.followers[member] = follower
   }
 
-  /// Whether the member answers and can store entries.
+  /// Whether the member responds and can store entries.
   func isWorking(_ member: NodeID, at now: Milliseconds) -> Bool {
     if member == id { return !disk.isBlocked }
     guard let follower = leaderState.followers[member], let response = follower.lastResponse else { return false }

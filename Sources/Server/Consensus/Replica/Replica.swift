@@ -31,7 +31,7 @@ package final class Replica {
   var confirmedReads: [(index: UInt64, reads: [ReadID])] = []
   var followerReads: FollowerReads
   var remoteReads = RemoteReads()
-  /// The newest entry that the leader has named as committed in an answer to this node.
+  /// The newest entry that the leader has named as committed in a response to this node.
   var announcedCommit = LogPosition.start
 
   /// False while the node is sealed: it votes, but does not lead.
@@ -234,7 +234,7 @@ package final class Replica {
     }
   }
 
-  /// The whole snapshot is durable beside the current state. `install` or `discardSnapshot` answers.
+  /// The whole snapshot is durable beside the current state. The response is `install` or `discardSnapshot`.
   package func snapshotReceived(_ snapshot: SnapshotPoint) {
     snapshotSource = nil
     // If the log has these entries, it can also have later ones that this node has acknowledged.
@@ -281,7 +281,7 @@ package final class Replica {
     try take(try core.submit(entries, at: now), at: now)
   }
 
-  /// Asks the other nodes whether this one is still the leader. `confirmed` or `refused` answers.
+  /// Asks the other nodes whether this one is still the leader. The result is `confirmed` or `refused`.
   package func confirmRead(_ read: ReadID, at now: Milliseconds) {
     guard leaderState.isReady else { return emit(.refused([read])) }
     reads.add(read)

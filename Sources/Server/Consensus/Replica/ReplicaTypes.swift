@@ -15,7 +15,7 @@ package struct ReplicaSettings: Sendable {
   package var leaderTimeout: Milliseconds = 2300
   /// Followers add up to this time, so that they do not all begin at once.
   package var leaderTimeoutSpread: Milliseconds = 200
-  /// How long a leader refuses writes while it waits for a successor. More patience must not prolong that.
+  /// How long a leader refuses writes while it waits for a successor. A longer `leaderTimeout` must not prolong that.
   package var handoverTimeout: Milliseconds = 4600
   package var entriesInFlight = 4096
   package var messageBytes = 1 << 20

@@ -36,7 +36,7 @@ struct APIFields {
   mutating func copyDurations(_ names: String...) { for name in names { copyDuration(name, as: name) } }
 
   mutating func copyDuration(_ name: String, as newName: String) {
-    // The API refuses what is no duration.
+    // The API refuses what is not a duration.
     guard let nanoseconds = record[name]?.int64Value else { return copy(name, as: newName) }
     fields[newName] = .string(
       nanoseconds % 1_000_000_000 == 0 ? "\(nanoseconds / 1_000_000_000)s" : "\(nanoseconds)ns")

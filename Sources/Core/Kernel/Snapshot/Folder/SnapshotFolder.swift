@@ -13,14 +13,15 @@ package struct SnapshotFolder {
 
   package init(_ storage: any SnapshotStorage) { self.storage = storage }
 
-  /// Without those of subfolders, which belong to other installations.
+  /// Returns the names of the snapshot files in the folder. Subfolders are left out, because they belong to other
+  /// installations.
   package func names() throws -> [String] {
     try storage.names(beginningWith: "").filter { $0.hasSuffix(SnapshotName.ending) && !$0.utf8.contains(0x2F) }
   }
 
-  /// The newest first.
-  /// - Parameter unreadable: gets the files that are left out.
-  /// - Throws: if there is none, or if several clusters have written them.
+  /// Returns the names of the snapshots that a restore should try, newest first.
+  /// - Parameter unreadable: is called for each damaged file that is left out.
+  /// - Throws: if the folder has no readable snapshot, or has snapshots of several clusters.
   package func candidates(
     _ keys: SnapshotKeys, unreadable: (_ name: String, DamagedSnapshot) -> Void
   ) throws -> [String] {
@@ -39,7 +40,8 @@ package struct SnapshotFolder {
         "the folder has snapshots of several clusters: \(list). Name one snapshot, or move the others away")
     }
     if entries.isEmpty { throw SnapshotStorageError("\(storage.url(of: "")) has no readable snapshot") }
-    // Those of a clock that was ahead are older than their names say.
+    // Snapshots dated more than a day in the future go last. A clock that was ahead named them, so they are older than
+    // their names say.
     let tomorrow = WallClock.system.now() + .hours(24)
     return (entries.filter { $0.time <= tomorrow } + entries.filter { $0.time > tomorrow }).map(\.name)
   }

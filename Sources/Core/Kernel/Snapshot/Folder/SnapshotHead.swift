@@ -3,15 +3,17 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 
-/// The beginning of a snapshot, which tells whose it is and what opens it. Its checksums are not verified.
+/// The beginning of a snapshot file, which tells which cluster wrote it and which keys open it. The snapshot's
+/// checksums are not verified.
 package struct SnapshotHead: Sendable {
   private struct Enough: Error {}
-  /// Nothing of the rest is kept, so this limits only the time.
+  /// The size limit for a snapshot whose head is read. Only three records are kept, so it limits time, not memory.
   private static let maxBytes: Int = 1 << 36
 
   private(set) var meta: JSONObject = [:]
   private var records: StringMap<[UInt8]> = [:]
 
+  /// Reads a snapshot until its cluster identity, keyring and seal configuration have been found.
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
   package init(_ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws {
     let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
@@ -34,19 +36,21 @@ package struct SnapshotHead: Sendable {
     records[StoragePaths.sealConfiguration].flatMap { try? SealConfiguration(bytes: $0) }
   }
 
-  /// The types of the seals that open it.
+  /// The types of the seals that can open the snapshot.
   package var sealTypes: [String] { sealConfiguration?.seals.map(\.type) ?? [] }
-  /// The most unseal keys that it needs; 0 if none open it.
+  /// The highest threshold among the snapshot's sets of unseal keys. Zero if unseal keys cannot open the snapshot.
   package var threshold: Int { sealConfiguration?.keySets.map(\.shares.threshold).max() ?? 0 }
 
   package func isOpened(by keys: SnapshotKeys) -> Bool {
     sealConfiguration.flatMap { try? keys.rootKey(of: $0) } != nil
   }
 
-  /// Whether the cluster with this keyring has written it. A keyring keeps its old keys, also after a rekeying.
+  /// Whether the cluster with the given keyring wrote the snapshot. This also works for old snapshots, because a
+  /// keyring keeps its old keys, even after a rekey.
   func isEncrypted(for check: CopyCheck) -> Bool { identity(check) != nil }
 
-  /// Nil if Coffer 0.2 has written it, and the keys do not open it.
+  /// Returns the ID of the cluster that wrote the snapshot. Snapshots of Coffer 0.2 have the ID only in encrypted form,
+  /// so for them the result is nil unless `keys` open the snapshot.
   /// - Throws: if a seal does not respond.
   func clusterID(_ keys: SnapshotKeys) throws -> String? {
     if let id = meta["ClusterID"]?.stringValue { return id }

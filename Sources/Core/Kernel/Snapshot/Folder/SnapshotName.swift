@@ -9,7 +9,7 @@ package struct SnapshotName: Sendable {
 
   let prefix: String
   let time: Timestamp
-  /// The tag of its cluster. Nil in the names of Coffer 0.2.
+  /// The tag of the cluster that wrote the snapshot: eight hex digits. Nil in file names from Coffer 0.2.
   package let cluster: String?
 
   init(prefix: String, time: Timestamp, cluster: String?) {
@@ -38,7 +38,8 @@ package struct SnapshotName: Sendable {
     return "\(prefix)-\(String(decoding: digits, as: UTF8.self))\(cluster ?? "")\(Self.ending)"
   }
 
-  /// The beginning of a cluster's ID. A migrated ID can be any text.
+  /// Returns a cluster's tag for snapshot names: the first eight hex digits of its ID. A migrated ID can be any text,
+  /// so an ID that begins otherwise is hashed.
   package static func tag(ofCluster id: String) -> String {
     let start = String(decoding: id.utf8.prefix(tagLength), as: UTF8.self)
     return isTag(start) ? start : Hex.encode(HashFunction.sha256.digest(of: id.utf8).prefix(tagLength / 2))

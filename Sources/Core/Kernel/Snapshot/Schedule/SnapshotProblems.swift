@@ -3,9 +3,9 @@ internal import Primitives
 internal import ServerProblems
 internal import SnapshotStorageAPI
 
-/// What keeps the schedules from leaving a snapshot that would restore the server.
+/// Finds the problems that keep the snapshot schedules from providing a snapshot that could restore the server.
 extension SnapshotScheduler {
-  /// How long a snapshot may take.
+  /// How long a scheduled snapshot may be overdue before that is a problem. It allows for the time a snapshot takes.
   private static let maxDelay: TimeSpan = .hours(1)
   private static let pauseBetweenLooks: TimeSpan = .hours(1)
 
@@ -31,7 +31,7 @@ extension SnapshotScheduler {
     _ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus
   ) throws -> [String] {
     var troubles: [String] = []
-    // An error without a failed attempt is about the deletion of old snapshots.
+    // If the schedule's status has an error but no failed attempt, the error is about deleting old snapshots.
     if status.consecutiveErrors == 0, !status.error.isEmpty { troubles.append(status.error) }
     if !status.otherClusters.isEmpty {
       troubles.append(
@@ -54,8 +54,8 @@ extension SnapshotScheduler {
     return troubles
   }
 
-  /// Looks whether the last snapshot is still there. A storage can lose it, or refuse the keys, long before the next
-  /// one.
+  /// Checks that a schedule's last snapshot is still in its folder. The storage can lose the file, or begin to refuse
+  /// the credentials, long before the next snapshot is due.
   func lookForLastSnapshot(_ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus) {
     guard let last = status.last, status.consecutiveErrors == 0 else { return }
     let now = composition.clock.now()

@@ -1,18 +1,24 @@
 internal import Primitives
 
-/// Decides which files of a folder a schedule deletes.
+/// Decides which files in its folder a snapshot schedule deletes.
+///
+/// Only snapshots with this cluster's tag, or verified to be its own, and with the schedule's prefix can expire. After
+/// a restore from an older snapshot, the newer ones are never deleted (`passedOver`), because they may have the only
+/// copy of some data. Of the rest, the newest `retain` are kept.
 struct SnapshotRetention {
-  /// Stands for the cluster of a file that has no tag in its name.
+  /// The cluster name that is reported for a snapshot of another cluster whose file name has no cluster tag.
   static let unknownCluster: String = "unknown"
 
   private(set) var expired: [String] = []
   private(set) var otherClusters: [String] = []
   private(set) var passedOver: [String] = []
 
+  /// Sorts a folder's snapshots into those that have expired, were passed over by a restore, or are of other clusters.
   /// - Parameters:
-  ///   - newest: the file that was stored last. If the clock was wrong before, older ones can have later names. Those
-  ///     go first, or they would take the places of newer ones for years.
-  ///   - isOwn: proves that this cluster has written a file without a tag. Nil if it is no snapshot.
+  ///   - newest: the snapshot that was stored last. If the clock was wrong before, older files can have later times in
+  ///     their names. Those are deleted first, or they would take the places of newer snapshots for years.
+  ///   - isOwn: verifies that this cluster wrote a file without a cluster tag. Returns nil if the file is not a
+  ///     snapshot.
   init(
     _ names: [String], newest: SnapshotName, retain: Int, previous: SnapshotScheduleStatus = SnapshotScheduleStatus(),
     isOwn: (String) throws -> Bool?
@@ -31,8 +37,9 @@ struct SnapshotRetention {
       }
     }
     own.sort { $0.time < $1.time }
-    // Unknown files have data that this server never had, except for the restored one. For earlier releases, that is
-    // the first.
+    // Snapshots that the schedule's status does not know have data that this server never had, so they are kept. The
+    // exception is the snapshot that was restored. Earlier releases did not record its time, so it is taken to be the
+    // oldest unknown one.
     func files(after start: Timestamp, before end: Timestamp) -> [SnapshotName] {
       own.filter { $0.time > start && $0.time < end && $0.time.seconds != previous.begun?.seconds }
     }

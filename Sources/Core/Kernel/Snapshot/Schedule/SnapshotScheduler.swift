@@ -15,7 +15,7 @@ package final class SnapshotScheduler: NodePart {
   private let mounts: MountTable
   private let events: EventPublisher
   let timer: SnapshotTimer
-  /// By URL, for files without a cluster in their name. Nil for those that are no snapshots.
+  /// By URL, for files without a cluster in their name. Nil for those that are not snapshots.
   private let ownership: Locked<StringMap<Bool?>> = Locked([:])
   let looks: Locked<StringMap<Look>> = Locked([:])
   let started: Timestamp

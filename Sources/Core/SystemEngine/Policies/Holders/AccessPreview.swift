@@ -18,7 +18,7 @@ private enum Fields {
     [name, policy, group].map(\.description) + [policies, members, subgroups].map(\.description)
 }
 
-/// Who would gain and who would lose capabilities by a change of a policy or of a group.
+/// The endpoint `sys/policies/preview`, which lists who would gain or lose capabilities if a policy or a group changed.
 enum AccessPreview {
   static let route: Route<SystemEngine> = Route(
     "policies/preview", traits: [.sudo, .keepsConfiguration], fields: Fields.all,

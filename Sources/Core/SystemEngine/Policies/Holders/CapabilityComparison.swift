@@ -4,17 +4,18 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 
-/// Compares what somebody may do before and after a change, at the paths of the rules that come or go.
+/// Compares somebody's capabilities before and after a change of policies, at the paths that the policies' rules name.
 struct CapabilityComparison {
-  /// The names of policies, for each way in which somebody is logged in.
+  /// The names of the policies granted to somebody, as one set for each way in which they are logged in.
   typealias GrantedPolicies = Set<StringSet>
 
-  /// Each path can appear in the row of each holder.
+  /// The maximum number of paths in one comparison. It limits the response, in which each path can appear once for each
+  /// policy holder.
   private static let maxPaths: Int = 500
 
   private let store: PolicyStore
   private let replacement: Policy?
-  /// Most holders share a few sets of policies.
+  /// A cache of comparisons by the policies before and after, because most holders share a few sets of policies.
   private var known: [[GrantedPolicies]: JSONObject] = [:]
 
   init(_ store: PolicyStore, replacing replacement: Policy? = nil) {
@@ -22,7 +23,7 @@ struct CapabilityComparison {
     self.replacement = replacement
   }
 
-  /// The fields `gains` and `loses`, each a list of paths with capabilities.
+  /// Returns the fields `gains` and `loses`, each a list of paths with the capabilities that are gained or lost there.
   mutating func difference(from before: GrantedPolicies, to after: GrantedPolicies) throws -> JSONObject {
     if let result = known[[before, after]] { return result }
     let old = try before.map { try policies($0, with: nil) }
@@ -51,7 +52,8 @@ struct CapabilityComparison {
     try names.sorted().compactMap { try $0 == replacement?.name ? replacement : store.policy($0) }
   }
 
-  /// A rule's path matches itself as a request. That of a template does not, so those are compared as they are written.
+  /// Returns a function that gives the capabilities of the logins at a rule's path. An ordinary path is evaluated as a
+  /// request path. A templated path would not match its own rule, so such rules are compared as they are written.
   private static func capabilities(of logins: [[Policy]], _ templates: StringSet) -> (_ path: String) -> StringSet {
     let compiled: [(acl: CompiledACL, templates: [RuleOutline])] = logins.map { policies in
       (CompiledACL(policies, subject: nil), policies.flatMap(\.outlines).filter { !$0.selectors.isEmpty })

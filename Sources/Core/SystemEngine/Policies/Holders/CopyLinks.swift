@@ -4,7 +4,8 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 
-/// The other secrets that have a value of a KV secret: its copies, its sources, and their other copies.
+/// Finds the other secrets that share a field's value with a KV secret: its copies, its sources, and the other copies
+/// of those sources.
 struct CopyLinks {
   private let call: Call
   private let namespace: Namespace

@@ -6,7 +6,7 @@ internal import Kernel
 internal import Primitives
 internal import Tokens
 
-/// Builds an answer about holders. It has a limited size, and says what it leaves out.
+/// Builds a response about holders. It has a limited size, and says what it leaves out.
 final class HolderReport {
   private static let maxRowsOfKind: Int = 2000
   private static let maxSources: Int = 20
@@ -130,7 +130,7 @@ final class HolderReport {
     do { return try session.nameFilter(.list, folder)?.shows(name) == false } catch { return true }
   }
 
-  /// A hidden holder keeps its row, so that the answer does not understate access.
+  /// A hidden holder keeps its row, so that the response does not understate access.
   private func description(of holder: PolicyHolder) -> JSONObject {
     if hides(holder) { return ["kind": .string(holder.kind.rawValue), "hidden": true] }
     var fields: JSONObject = [

@@ -12,7 +12,7 @@ private enum Fields {
   static let path: Field<String> = Field.string("path", "The API path, without /v1/.", required: true)
 }
 
-/// Who has which access. The answers tell about identities, roles and tokens of others, so they need `sudo`.
+/// Who has which access. The responses tell about identities, roles and tokens of others, so they need `sudo`.
 extension SystemEngine {
   private static let maxQuestionBytes: Int = 4096
 

@@ -75,7 +75,7 @@ struct PathAccess {
   }
 
   let actions: [PathAction]
-  /// True if the rules for the path do not tell the answer, so that only real tokens can be tried.
+  /// True if the rules for the path do not decide who has access, so that only real tokens can be tried.
   let needsTokens: Bool
   private let call: Call
   private let session: Session

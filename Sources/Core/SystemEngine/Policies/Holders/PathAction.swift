@@ -23,7 +23,7 @@ struct PathAction {
   let rights: PathRights
   private let operation: Operation
 
-  /// - Throws: if no request to the path does anything. An empty answer would look like a well protected secret.
+  /// - Throws: if no request to the path does anything. An empty response would look like a well protected secret.
   static func all(at path: String, _ call: Call) throws -> [PathAction] {
     let namespace = try call.namespace
     let session = try call.session

@@ -41,7 +41,7 @@ extension ClusterRuntime {
         refusal = nil
       } catch { refusal = error }
     }
-    // If a failure has already answered, this must not answer again.
+    // If a failure has already completed the call, it must not get a second response.
     if let refusal, running.withLock({ $0.commits.removeValue(forKey: number) }) != nil { throw refusal }
   }
 
@@ -49,7 +49,7 @@ extension ClusterRuntime {
 
   /// Returns when reads see all writes that were acknowledged before this call.
   /// - Parameter asLeader: whether the caller relies on this node being the leader, or on another one.
-  /// - Throws: if that is not so, or if the leader does not answer.
+  /// - Throws: if that is not so, or if the leader does not respond.
   func confirmReads(asLeader: Bool) throws(StoreError) {
     let (read, isFirst) = running.withLock { running -> (Confirmation, Bool) in
       if let read = running.openReads[asLeader] { return (read, false) }

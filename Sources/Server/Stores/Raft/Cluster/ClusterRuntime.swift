@@ -272,7 +272,7 @@ final class ClusterRuntime: Sendable {
     end()
   }
 
-  /// Answers all calls that wait.
+  /// Responds to all calls that wait.
   private func end() {
     let (commits, reads) = running.withLock { running -> ([CommitQueue.Completion], [Confirmation]) in
       running.machine = nil

@@ -51,7 +51,7 @@ package struct DataFolderState: Sendable {
   /// The position in the form that commands print and read.
   package var position: String { "\(last.term):\(last.index)" }
 
-  /// Nil if the text is no position.
+  /// Nil if the text is not a position.
   package static func position(_ text: String) -> LogPosition? {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map { UInt64($0) }
     guard parts.count == 2, let term = parts[0], let index = parts[1] else { return nil }

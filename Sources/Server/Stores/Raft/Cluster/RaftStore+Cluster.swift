@@ -226,7 +226,7 @@ extension RaftStore {
   /// leader. Without a cluster, this is always so.
   package func confirmReads() throws(StoreError) { try cluster.withLock { $0 }?.confirmReads(asLeader: true) }
 
-  /// The same on a node that is not the leader. Throws if the leader does not answer.
+  /// The same on a node that is not the leader. Throws if the leader does not respond.
   package func confirmFollowerReads() throws(StoreError) { try runtime().confirmReads(asLeader: false) }
 
   // MARK: Calls of other nodes

@@ -6,7 +6,7 @@ internal import StorageAPI
 /// stores them in parts beside the existing data. Then a small entry makes each node replace its data by the parts.
 /// If the leader fails before that, the data is unchanged, and the next leader deletes the parts.
 enum StagedContents {
-  /// The keys of the cluster's own records, which are no part of snapshots.
+  /// The keys of the cluster's own records, which are not part of snapshots.
   static let reserved = "raft/"
   static let folder = "raft/restore/"
   static let partBytes = 256 << 10

@@ -66,7 +66,7 @@ final class ElectionFile {
         writes = 2
       }
     } catch {
-      // After a failed sync, a later success would not prove that the data is on the disk.
+      // After a failed sync, a later success would not guarantee that the data is on the disk.
       if !error.isFull, !error.lacksDescriptor {
         failure = "\(error.text); the server refuses all writes until it is restarted"
       }

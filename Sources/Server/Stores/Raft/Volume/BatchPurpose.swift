@@ -16,7 +16,7 @@ enum BatchPurpose: Equatable {
   private static let markerBytes = 34
   /// The server's own records, which it also writes when it is unsealed.
   private static let ownPrefixes = ["core/", StagedContents.reserved]
-  /// The folders of a PKI mount with revoked certificates and their lists.
+  /// The folders of a PKI mount with revoked certificates and their CRLs.
   private static let revocationFolders = ["revoked", "lists"]
 
   /// - Parameter storedSize: the size of a key's value; nil if there is none.

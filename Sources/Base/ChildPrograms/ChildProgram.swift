@@ -4,17 +4,18 @@ internal import MemoryFiles
 package import Primitives
 internal import SecretMemory
 
-/// Runs a program to its end, and returns its standard output. This blocks the thread.
+/// Runs a child program to its end, and returns its standard output. The calling thread blocks meanwhile.
 ///
 /// Input and output are files in memory, so secrets in them never reach a disk. Unlike with pipes, it does not matter
 /// in which order the program reads and writes, and whether another process keeps them open.
 package struct ChildProgram: Sendable {
   package enum Failure: Error, Equatable, CustomStringConvertible {
-    /// With a value of `errno`.
+    /// The program could not be started. The associated value is the `errno`.
     case notStarted(Int32)
     case timeout
     case tooLong
-    /// A negative status is the number of a signal.
+    /// The program failed with this exit status and standard error. A negative status is the number of the signal that
+    /// ended the program.
     case exit(Int32, errors: [UInt8])
 
     package var description: String {
@@ -31,13 +32,15 @@ package struct ChildProgram: Sendable {
   package let words: [String]
   private let variables: StringMap<String>?
   package var input: [UInt8] = []
-  /// Its standard error is that of this process, instead of a part of the failure.
+  /// Whether the program writes to the standard error of this process, instead of into `Failure.exit`.
   package var showsErrors: Bool = false
-  /// It leads a process group, so the time limit also ends what it has started. It cannot read from the terminal then.
+  /// Whether the program leads its own process group, so that the timeout also kills the processes it has started. Such
+  /// a program cannot read from the terminal.
   package var hasOwnGroup: Bool = false
   package var maximumBytes: Int = .max
 
-  /// - Parameter words: the program, which is looked up in `PATH`, and its arguments.
+  /// Describes a program to run, without starting it.
+  /// - Parameter words: the program's name, which is looked up in `PATH`, and its arguments.
   package init(_ words: [String], variables: StringMap<String>? = nil) {
     self.words = words
     self.variables = variables
@@ -47,7 +50,7 @@ package struct ChildProgram: Sendable {
     guard let source = MemoryFile(SecretBytes(copying: input)), let output = MemoryFile(SecretBytes(copying: [])),
       let errors = MemoryFile(SecretBytes(copying: []))
     else { throw .notStarted(errno) }
-    // The files must exist until the program has opened them.
+    // The memory files for input and output must exist until the child program has opened them.
     defer { withExtendedLifetime((source, output, errors)) {} }
     var launch = ProgramLaunch(words, variables: variables)
     launch.redirections = [
@@ -71,7 +74,8 @@ package struct ChildProgram: Sendable {
     return Self.contents(output)
   }
 
-  /// - Returns: the status of waitpid(2).
+  /// Waits until the child ends. Throws if the child is still running and has exceeded the timeout or the output limit.
+  /// - Returns: the raw status from waitpid(2).
   private func wait(for child: pid_t, _ output: String, atMost limit: TimeSpan?) throws(Failure) -> Int32 {
     let end = limit.map { Deadline(after: $0) }
     let options = end == nil && maximumBytes == .max ? 0 : WNOHANG

@@ -42,7 +42,7 @@ package enum File {
     try file.commit(as: path)
   }
 
-  /// A missing file is no error.
+  /// A missing file is not an error.
   package static func remove(_ path: String) throws(FileFailure) {
     guard unlink(path) == 0 || errno == ENOENT else { throw FileFailure(.delete, path) }
   }

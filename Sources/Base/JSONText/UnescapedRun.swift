@@ -48,8 +48,8 @@ package enum UnescapedRun {
 
   private static func repeated(_ byte: UInt8) -> UInt64 { 0x0101_0101_0101_0101 &* UInt64(byte) }
 
-  /// Marks bytes below a limit of at most 0x80. Because of the borrow, bytes after the first match can be marked by
-  /// mistake.
+  /// Marks bytes below a limit of at most 0x80. Because of the borrow, bytes after the first match can be marked
+  /// wrongly.
   private static func below(_ limit: UInt8, _ word: UInt64) -> UInt64 {
     (word &- repeated(limit)) & ~word & repeated(0x80)
   }

@@ -1,11 +1,12 @@
-/// A point in time in any year that RFC 3339 can name. Certificates can end after the last `Timestamp`.
+/// A point in time in any year that RFC 3339 can express. Certificates need this type, because they can expire later
+/// than a `Timestamp` can represent.
 package struct DateTime: Sendable, Hashable, Comparable {
   /// The end of the year 9999, which means "never" in a certificate (RFC 5280, section 4.1.2.5).
   package static let last: DateTime = DateTime(seconds: 253_402_300_799)
 
-  /// Since the epoch.
+  /// The whole seconds since the Unix epoch.
   package let seconds: Int64
-  /// In nanoseconds.
+  /// The fraction of the second, in nanoseconds.
   package let fraction: Int64
 
   package init(seconds: Int64) {
@@ -24,7 +25,7 @@ package struct DateTime: Sendable, Hashable, Comparable {
   package var timestamp: Timestamp { Timestamp(seconds: seconds) + TimeSpan(nanoseconds: fraction) }
 
   package var rfc3339: String {
-    // The calendar repeats itself after 400 years.
+    // The calendar repeats every 400 years, so format an equivalent date near 1970 and then correct the year.
     let period: Int64 = 146_097 * 86_400
     let periods = CalendarDate.floorDivide(seconds + period / 2, period)
     let near = Timestamp(seconds: seconds - periods * period) + TimeSpan(nanoseconds: fraction)
@@ -32,7 +33,7 @@ package struct DateTime: Sendable, Hashable, Comparable {
     return String(repeating: "0", count: max(0, 4 - year.utf8.count)) + year + String(near.rfc3339.dropFirst(4))
   }
 
-  /// Parses RFC 3339 with any fraction and offset. Nil for anything else.
+  /// Parses an RFC 3339 time with any fraction of a second and any UTC offset. Returns nil for other text.
   package init?(rfc3339 text: String) {
     let bytes = Array(text.utf8)
     var at = 0

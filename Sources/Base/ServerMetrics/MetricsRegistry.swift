@@ -81,7 +81,7 @@ package final class MetricsRegistry: Sendable {
   private let naming: MetricsNaming
   private let started: Timestamp
   private let instruments = Locked(MetricSet())
-  /// Nil in programs that are no node of a cluster.
+  /// Nil in programs that are not a node of a cluster.
   private let clusterName = Locked<String?>(nil)
   /// What the charts of the web interface show.
   package let history = MetricHistory()

@@ -2,8 +2,8 @@ package import JSONText
 internal import Primitives
 package import SecretMemory
 
-/// What a program proves its identity with, for each auth method. Where it comes from (a file, a variable, a request
-/// to Kubernetes) is the caller's concern.
+/// What a program authenticates with, for each auth method. Where it comes from (a file, a variable, a request to
+/// Kubernetes) is the caller's concern.
 package enum LoginCredentials: Sendable, Equatable {
   case appRole(roleID: String, secretID: SecretBytes?)
   /// The client certificate goes with the connection. Without a name, the server tries all roles.

@@ -65,7 +65,7 @@ package struct TokenLifecycle: Sendable {
   /// Whether the last token can still be used.
   package func isLoggedIn(at now: Timestamp) -> Bool { hasToken && expiry.map { now < $0 } ?? true }
 
-  /// The next action. It is returned once; until its outcome is reported, the answer is to wait.
+  /// The next action. It is returned once; until its outcome is reported, the action is to wait.
   package mutating func next(at now: Timestamp) -> Action {
     if isBusy { return .wait(until: nil) }
     if let time = plan.time, time <= now {

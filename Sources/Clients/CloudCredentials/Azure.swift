@@ -102,7 +102,7 @@ extension AccessTokens {
   package static func azure(
     metadata: String, clientID: String, resource: String, http: any HTTPClient, clock: WallClock
   ) -> AccessTokens {
-    // The service answers with these statuses while it is updated.
+    // The service responds with these statuses while it is updated.
     AccessTokens(issuer: "Azure", transient: [404, 410], http: http, clock: clock) { _ throws(AccessTokenError) in
       identityRequest(
         metadata + "/metadata/identity/oauth2/token?api-version=2018-02-01", ("Metadata", "true"), clientID, resource)

@@ -23,7 +23,7 @@ package struct MySQLServer: Sendable {
   /// Empty for none.
   package var database = ""
   package var charset = "utf8mb4"
-  /// Whether a server may ask for the password itself instead of a proof.
+  /// Whether a server may ask for the password itself instead of a response to a challenge.
   package var allowsCleartextPassword = false
   package var encryption = Encryption.none
 

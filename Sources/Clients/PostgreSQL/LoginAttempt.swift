@@ -1,13 +1,13 @@
 internal import CPostgreSQL
 package import Primitives
 
-/// What a login says about its password.
+/// The result of logging in to PostgreSQL to find out whether a password is correct.
 package enum LoginAttempt: Sendable {
   case accepted
-  /// The server trusts the address or the certificate.
+  /// The login succeeded without the password, because the server trusts the client's address or certificate.
   case passwordNotUsed
   case wrongPassword
-  /// By `pg_hba.conf`, or because the role has no LOGIN.
+  /// The server refused the login because of `pg_hba.conf`, or because the role lacks the LOGIN attribute.
   case notAdmitted
   case failed(PostgreSQLError)
 
@@ -17,12 +17,13 @@ package enum LoginAttempt: Sendable {
       defer { PQfinish(handle) }
       self = PQconnectionUsedPassword(handle) == 1 ? .accepted : .passwordNotUsed
     } catch {
-      // libpq has no function for the SQLSTATE of a failed login. It lists one for each attempt, with TLS and without.
+      // libpq has no function for the SQLSTATE of a failed login, so search the error message. The message has one code
+      // for each connection attempt, with TLS and without.
       let words = StringSet(error.message.split(separator: " ").map(String.init))
       if words.contains("28P01") {
         self = .wrongPassword
       } else if words.contains("42501") {
-        // The right to connect to the database is checked after the password.
+        // PostgreSQL checks the right to connect to the database after the password, so the password was correct.
         self = .accepted
       } else {
         self = words.contains("28000") ? .notAdmitted : .failed(error)

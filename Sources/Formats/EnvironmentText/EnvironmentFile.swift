@@ -2,7 +2,7 @@ package import JSONText
 package import Primitives
 
 /// A file with environment variables (`.env`): lines with `NAME=value`. Shells and libraries disagree about details, so
-/// the reader refuses or notes what is in doubt.
+/// the reader refuses or notes what is ambiguous.
 ///
 /// The web interface has the same reader in `parts/secrets/env-file.js`. Both pass `Tests/Support/env-files.json`.
 package struct EnvironmentFile {

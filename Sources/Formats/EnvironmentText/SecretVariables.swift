@@ -1,14 +1,18 @@
 package import JSONText
 internal import Primitives
 
-/// All fields of a secret as environment variables. Whoever writes the secret chooses their names.
+/// All fields of a secret as environment variables.
+///
+/// Whoever writes the secret chooses the variables' names, and must not gain control of the program that gets them. So
+/// names such as `PATH` or `LD_PRELOAD` are refused.
 package struct SecretVariables {
-  /// It contains no value.
+  /// The reason why a field cannot become an environment variable. The text never contains the field's value.
   package struct Refusal: Error, CustomStringConvertible {
     package let description: String
   }
 
-  /// These make shells, loaders and interpreters run other code, or send requests elsewhere.
+  /// Variables that a secret may not set, because they make shells, loaders and interpreters run other code, or send
+  /// requests elsewhere.
   private static let protectedNames: StringSet = [
     "PATH", "HOME", "SHELL", "ENV", "IFS", "CDPATH", "FPATH", "ZDOTDIR", "SHELLOPTS", "BASHOPTS", "PROMPT_COMMAND",
     "PROMPT", "PS0", "PS1", "PS2", "PS3", "PS4", "MAILPATH", "MAILCHECK", "OPTIND", "RANDOM", "SRANDOM", "SECONDS",
@@ -26,7 +30,7 @@ package struct SecretVariables {
     "LD_", "DYLD_", "BASH_", "PERL5", "OPENSSL_", "GIT_CONFIG", "VAULT_", "BAO_", "COFFER_",
   ]
 
-  /// Sorted by name.
+  /// The environment variables, sorted by name.
   package private(set) var all: [(name: String, value: String)] = []
 
   package init(_ fields: JSONObject) throws(Refusal) {
@@ -48,12 +52,13 @@ package struct SecretVariables {
     }
   }
 
-  /// The fields in the data of a response. Those of version 2 of the KV engine are one level lower.
+  /// Returns a secret's fields from the `data` of a response. KV version 2 nests them in a second `data` object.
   package static func fields(in data: JSONObject) -> JSONObject {
     data["metadata"]?.objectValue != nil ? data["data"]?.objectValue ?? data : data
   }
 
-  /// For POSIX shells. Only in single quotes does no character depend on the locale or on the shell's options.
+  /// The variables as `export` commands for POSIX shells. Values are in single quotes, because only there does no
+  /// character's meaning depend on the locale or on the shell's options.
   package var exports: String {
     all.map { name, value in
       let bytes: [UInt8] = value.utf8.flatMap { $0 == UInt8(ascii: "'") ? Array(#"'\''"#.utf8) : [$0] }

@@ -26,7 +26,7 @@ package indirect enum Filter<Field: FilterField>: Sendable, Equatable {
   }
 }
 
-/// What a kind of filter can compare. The raw values are the names in its text.
+/// The fields that one kind of filter can compare. The raw values are the fields' names in a filter expression.
 package protocol FilterField: Sendable, Equatable, CaseIterable, RawRepresentable<String> {
   associatedtype Subject
 
@@ -37,7 +37,7 @@ package protocol FilterField: Sendable, Equatable, CaseIterable, RawRepresentabl
 package struct FilterLimits: Sendable {
   let bytes: Int
   let depth: Int
-  /// In values without quotes.
+  /// Whether unquoted values in a filter expression may contain control characters.
   let allowsControlCharacters: Bool
 
   package init(bytes: Int, depth: Int, allowsControlCharacters: Bool = false) {

@@ -345,7 +345,7 @@ struct HCLScanner {
         _ = read()
         throw error("heredoc not terminated")
       }
-      // The line ends of the editor are no part of the value.
+      // The line ends of the editor are not part of the value.
       lines.append(line.last == "\r" ? line.dropLast() : line)
       _ = read()
     }

@@ -59,7 +59,7 @@ extension JSONObject {
   }
 
   /// A list of texts. Records of old versions have a single text with another name instead. Nil if a part of the list
-  /// is no text: to skip it could lift a restriction.
+  /// is not a text: to skip it could lift a restriction.
   package func vaultTexts(_ name: String, older: String) -> [String]? {
     if let value = self[name], !value.isNull, value.arrayValue?.isEmpty != true {
       guard let values = value.arrayValue, values.allSatisfy({ $0.stringValue != nil }) else { return nil }

@@ -6,7 +6,7 @@ package enum DNSFailure: Error, Sendable, Equatable, CustomStringConvertible {
   case noSuchName
   /// The name exists, but has no records of this type.
   case noRecords
-  /// No name server answered in time.
+  /// No name server responded in time.
   case timeout
   case unreachable
   /// The response code of the name server, such as 2 for "server failure" and 5 for "refused".
@@ -42,7 +42,7 @@ package struct DNSResolver: Sendable {
   private let attempts: Int
 
   /// - Parameters:
-  ///   - servers: asked in turn until one answers.
+  ///   - servers: asked in turn until one responds.
   ///   - attempts: how often each server is asked.
   package init(
     servers: [SocketAddress], transport: any DNSTransport = NetworkDNSTransport(), random: RandomSource = .system,

@@ -30,7 +30,7 @@ package final class ProbeEndpoints: Sendable {
 
   /// - Parameters:
   ///   - address: `host:port`; without it, there are no endpoints.
-  ///   - metrics: nil to answer only the probes.
+  ///   - metrics: nil to respond only to the probes.
   package init(address: String, metrics: MetricsRegistry?, isReady: @escaping @Sendable () -> Bool) throws {
     guard !address.isEmpty, let colon = address.lastIndex(of: ":"),
       let port = Int(address[address.utf8.index(after: colon)...])

@@ -1,7 +1,7 @@
 package import HTTPClientAPI
 package import Primitives
 
-/// Repeats requests that failed for a reason that passes, with growing pauses.
+/// Repeats requests that failed with a transient error, with growing pauses.
 package struct Retries: Sendable {
   /// For a request that a client waits for.
   package static let brief = Retries(attempts: 3, firstPause: .milliseconds(100), timeout: .seconds(3))

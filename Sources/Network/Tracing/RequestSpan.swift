@@ -58,7 +58,7 @@ struct PlacedSpan: Sendable {
           + [["key": "http.response.status_code", "value": ["intValue": .string(String(span.status))]]]),
     ]
     if !parent.isEmpty { object["parentSpanId"] = .string(parent) }
-    // Refusals are no errors of the server.
+    // Refusals are not errors of the server.
     if span.status >= 500 { object["status"] = ["code": .int(Self.errorCode)] }
     return .object(object)
   }

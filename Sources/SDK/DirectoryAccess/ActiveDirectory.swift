@@ -1,7 +1,7 @@
 package import LDAPClient
 internal import Primitives
 
-/// What Active Directory says about itself in its root entry (MS-ADTS, section 3.1.1.3.2).
+/// Recognises Active Directory and reads its settings, starting from the root DSE (MS-ADTS, section 3.1.1.3.2).
 package struct ActiveDirectory {
   private static let domainCapability: String = "1.2.840.113556.1.4.800"
   private static let lightweightCapability: String = "1.2.840.113556.1.4.1851"
@@ -9,7 +9,7 @@ package struct ActiveDirectory {
   private let session: any DirectorySession
   private let isDomain: Bool
 
-  /// Nil for another kind of directory.
+  /// Returns nil if the server is neither an Active Directory domain controller nor AD LDS.
   package init?(_ session: any DirectorySession) throws(LDAPError) {
     let capabilities = try session.entry("", attribute: "supportedCapabilities")?.texts ?? []
     self.session = session
@@ -17,7 +17,8 @@ package struct ActiveDirectory {
     guard isDomain || capabilities.contains(Self.lightweightCapability) else { return nil }
   }
 
-  /// Otherwise `userPassword` is an ordinary attribute, which users can read. The switch is `fUserPwdSupport`.
+  /// Whether Active Directory treats `userPassword` as the login password, which its `fUserPwdSupport` flag controls.
+  /// If not, `userPassword` is an ordinary attribute that users can read.
   package func logsInWithUserPassword() throws(LDAPError) -> Bool {
     let name = "CN=Directory Service,CN=Windows NT,CN=Services," + (try root("configurationNamingContext"))
     switch try session.entry(name, attribute: "dSHeuristics")?.values.first?.dropFirst(8).first {
@@ -26,7 +27,7 @@ package struct ActiveDirectory {
     }
   }
 
-  /// The entry that logs in as `name@domain` or `DOMAIN\name`.
+  /// Returns the distinguished name of the account that logs in as `name@domain` or `DOMAIN\name`.
   func entry(ofLogin login: String) throws(LDAPError) -> String? {
     let base = try root("defaultNamingContext")
     if let entry = try only("userPrincipalName", login, below: base) { return entry.name }
@@ -34,7 +35,8 @@ package struct ActiveDirectory {
     let parts = login.split(separator: isPrincipal ? Character("@") : "\\").map(String.init)
     guard parts.count == 2 else { return nil }
     let (name, domain): (String, String) = isPrincipal ? (parts[0], parts[1]) : (parts[1], parts[0])
-    // An account of a trusted domain can have the name of somebody else here.
+    // Require the login's domain to be this one: an account of a trusted domain can have the same name as a different
+    // local account.
     let own = DistinguishedName(base)
     if own?.attributes.map(\.value).joined(separator: ".").lowercased() != domain.lowercased() {
       let partitions = "CN=Partitions," + (try root("configurationNamingContext"))

@@ -4,7 +4,7 @@ package import Rotations
 package import SecretMemory
 
 extension DirectorySession {
-  /// Nil if the entry does not exist, or may not be read.
+  /// Reads one attribute of an LDAP entry. Returns nil if the entry does not exist, or may not be read.
   package func entry(_ name: String, attribute: String) throws(LDAPError) -> DirectoryEntry? {
     do throws(LDAPError) { return try search(DirectorySearch(name, .entry, attribute: attribute)).first } catch {
       if error.isWithoutResponse { throw error }
@@ -12,7 +12,7 @@ extension DirectorySession {
     }
   }
 
-  /// The name of an account's entry, whichever name it logs in with.
+  /// Returns the distinguished name of an account's entry, whichever form of name the account logs in with.
   package func entry(of account: DirectoryAccount) throws(LDAPError) -> String {
     if DistinguishedName(account.name) != nil { return account.name }
     guard let entry = try ActiveDirectory(self)?.entry(ofLogin: account.principal ?? account.name) else {
@@ -23,13 +23,14 @@ extension DirectorySession {
 
   func bind(_ account: DirectoryAccount, password: SecretBytes) throws(LDAPError) {
     do throws(LDAPError) { try bind(account.principal ?? account.name, password: password) } catch {
-      // Windows also takes the display name.
+      // Retry with the bare name, because Active Directory also accepts a display name for a bind.
       guard account.principal != nil, error.kind == .invalidCredentials else { throw error }
       try bind(account.name, password: password)
     }
   }
 
-  /// Proves a password at the server that has set it, since others may not know it yet. Ends the session's own login.
+  /// Verifies a password by binding to the server that has set it, since replicas may not know it yet. The bind ends
+  /// the session's previous login.
   package func verify(_ account: DirectoryAccount) -> Verification {
     do throws(LDAPError) { try bind(account, password: account.password) } catch {
       guard error.kind == .invalidCredentials, !error.isAboutAccount else { return .untried(error.description) }
@@ -38,7 +39,9 @@ extension DirectorySession {
     return .works
   }
 
-  /// - Parameter configured: Active Directory gets its own schema in any case.
+  /// Sets the password of an LDAP entry.
+  /// - Parameter configured: the configured password schema. It is ignored for Active Directory, which always gets its
+  ///   own schema.
   package func setPassword(
     _ password: SecretBytes, of entry: String, _ configured: PasswordSchema, isPhrase: Bool
   ) -> ChangeResult {

@@ -13,7 +13,7 @@ extension LDAPConfiguration {
     if call.has(Self.groupFilterField) { _ = try groupExample() }
   }
 
-  /// Why no directory understands the filter for groups. Vault stores such a filter with 204, so this is no refusal.
+  /// Why no directory understands the filter for groups. Vault stores such a filter with 204, so this is not a refusal.
   package var groupFilterWarning: String? {
     guard let filter = try? groupExample(), let reason = FilterSyntax.problem(in: filter) else { return nil }
     return "logins fail if they search for groups, because groupfilter is invalid: \(reason)"

@@ -1,9 +1,9 @@
 package import JSONText
 internal import Primitives
 
-/// A field of a KV secret, as `secret/shop#password`.
+/// The address of one field of a KV secret, written as `secret/shop#password`.
 package struct FieldAddress: Sendable, Equatable, CustomStringConvertible {
-  /// With the mount, and relative to the namespace.
+  /// The secret's path, including its mount and relative to the namespace.
   package let secret: String
   package let field: String
 
@@ -27,8 +27,10 @@ package struct FieldAddress: Sendable, Equatable, CustomStringConvertible {
   package static func == (a: FieldAddress, b: FieldAddress) -> Bool { a.secret == b.secret && a.field == b.field }
 }
 
-/// A field that is kept equal to another one. Both secrets have a mark in their custom metadata. Whoever may write that
-/// can forge a mark, so only declarations decide where a value is written.
+/// A field of a KV secret that is kept equal to another field.
+///
+/// Both secrets have a mark in their custom metadata. Anyone who may write that metadata can forge a mark, so only the
+/// copies declared in the configuration decide where a value is written.
 package struct FieldCopy: Sendable, Equatable {
   package typealias Mark = (name: String, value: String)
 
@@ -48,14 +50,14 @@ package struct FieldCopy: Sendable, Equatable {
 
   package static func isMark(_ name: String) -> Bool { name.hasPrefix(atSource) || name.hasPrefix(atTarget) }
 
-  /// The copies of the secret's fields.
+  /// Returns the copies that have a field of `secret` as their source, according to the marks in its metadata.
   package static func from(_ secret: String, metadata: JSONValue?) -> [FieldCopy] {
     marks(atSource, metadata).compactMap { name, value in
       FieldAddress(name).map { FieldCopy(source: FieldAddress(secret: secret, field: value), target: $0) }
     }
   }
 
-  /// The secret's fields that are copies.
+  /// Returns the copies that have a field of `secret` as their target, according to the marks in its metadata.
   package static func into(_ secret: String, metadata: JSONValue?) -> [FieldCopy] {
     marks(atTarget, metadata).compactMap { name, value in
       FieldAddress(value).map { FieldCopy(source: $0, target: FieldAddress(secret: secret, field: name)) }

@@ -1,8 +1,10 @@
 package import EngineAPI
 internal import Primitives
 
-/// The roles of a mount that share an account with another one, or with the engine. The search reads all roles, so its
-/// result is kept until one changes.
+/// A cache of the roles of a mount that share an account with another role, or with the engine itself.
+///
+/// The search for conflicts reads all roles, so its result is kept until a role changes. A counter of changes keeps the
+/// result of a search that overlapped with a change out of the cache.
 package final class AccountConflicts: Sendable {
   private let state: Locked<(changes: Int, found: [EngineProblem]?)> = Locked((0, nil))
 

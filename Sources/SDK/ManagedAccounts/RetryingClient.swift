@@ -2,7 +2,7 @@ package import HTTPClientAPI
 internal import Primitives
 internal import RequestRetries
 
-/// Repeats the requests of an engine that fail for a reason that passes.
+/// Repeats the requests of an engine that fail with a transient error.
 package struct RetryingClient: HTTPClient {
   private let http: any HTTPClient
   private let isIdempotent: @Sendable (OutboundRequest) -> Bool

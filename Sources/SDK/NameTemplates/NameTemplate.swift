@@ -7,7 +7,7 @@ package import Primitives
 /// Example: `{{.RoleName | truncate 8 | uppercase}}-{{random 20}}`. Lengths are in bytes, but no character is split.
 package struct NameTemplate: Sendable {
   private static let name = "name"
-  /// What can only be a mistake in a name.
+  /// What can only be an error in a name.
   private static let refused: TemplateFeatures = [
     .blocks, .wholeData, .structures, .fractions, .binaryText, .likelyErrors,
   ]

@@ -1,27 +1,30 @@
 internal import Primitives
 
-/// One run of the protocol that replaces a credential of another system: record, change, prove, publish, wait, revoke.
-/// It has no I/O. A `RotationTarget` performs its steps, and can stop at any of them: the stage in its journal tells
-/// the next run where to go on.
+/// The state machine for one run of the protocol that replaces a credential of another system: record, change, verify,
+/// publish, wait, revoke.
+///
+/// The machine has no I/O. A `RotationTarget` performs its steps, and can be interrupted at any of them. Each change to
+/// the other system is recorded in a journal first, so the journal's stage tells the next run where to resume.
 package struct Rotation: Sendable {
-  /// The raw values are stored.
+  /// How far an unfinished rotation has come. The raw values are stored in journals, so they must not change.
   package enum Stage: String, Sendable, CaseIterable {
-    /// The other system may have created a key that nobody knows.
+    /// A new key is being requested, so the other system may have created one that is not in the journal.
     case creating
-    /// The journal has the new value, which may work.
+    /// The journal has the new credential, which may or may not work in the other system yet.
     case recorded
-    /// The new key has failed, and may be revoked already. It must never be published.
+    /// The new key has failed verification, and may be revoked already. It must never be published.
     case discarding
-    /// Consumers get the new value, and the old one waits for its revocation.
+    /// Consumers get the new credential, and the old one waits for its revocation.
     case published
   }
 
   package enum Kind: Sendable, Equatable {
-    /// A chosen value that a third account sets. It can be set again, so it is published also if it cannot be tried.
+    /// A password that a separate account, such as an administrator, sets. It can always be set again, so it is
+    /// published even if it cannot be verified.
     case password
-    /// A chosen value that is needed to set the next one.
+    /// A password that an account changes itself, so the current one is needed to set the next one.
     case ownPassword
-    /// The other system creates the value.
+    /// A key that the other system generates, such as an access key.
     case key(canRevoke: Bool)
   }
 
@@ -38,29 +41,30 @@ package struct Rotation: Sendable {
 
   package enum Outcome: Sendable, Equatable {
     case rotated
-    /// The other system has accepted the new value, and consumers get it. It could not be tried.
+    /// The other system has accepted the new password and consumers get it, but it could not be verified.
     case unverified(String)
-    /// For the end of the grace period.
+    /// The rotation waits for the end of the grace period before it revokes the old credential.
     case waiting
-    /// The old value stays, and the journal is empty.
+    /// The rotation failed and was rolled back: the old credential stays in use, and the journal is empty.
     case undone(String)
-    /// The journal has both values, for the next run.
+    /// The rotation stopped midway. Both credentials are kept, so that the next run can resume from the journal.
     case unfinished(String)
   }
 
   package private(set) var step: Step
   private let kind: Kind
   private let revokesOld: Bool
-  /// Whether an earlier attempt may have changed the other system.
+  /// Whether this run resumes an earlier rotation, which may already have changed the other system.
   private let isResumed: Bool
   private var hasChosenAgain: Bool = false
   private var change: ChangeResult?
   private var verificationOfNew: Verification?
   private var revocation: ChangeResult?
-  /// What the run ends with once the journal is empty.
+  /// The outcome that the run ends with once the journal is empty.
   private var result: Outcome = .rotated
 
-  /// - Parameter stage: that of the journal. Nil begins a new rotation.
+  /// Begins or resumes a rotation.
+  /// - Parameter stage: the stage in the journal of an unfinished rotation, or nil to begin a new one.
   package init(_ kind: Kind, revokesOld: Bool = false, resuming stage: Stage?) {
     self.kind = kind
     self.revokesOld = revokesOld
@@ -78,7 +82,7 @@ package struct Rotation: Sendable {
     }
   }
 
-  /// After a step that only writes to the journal or the store.
+  /// Advances the state machine after a step that only writes to the journal or the store.
   package mutating func stored() {
     switch (step, kind) {
     case (.record(.creating), _): step = .create
@@ -132,24 +136,25 @@ package struct Rotation: Sendable {
     if value == .old { return decide(oldWorks: verification == .works) }
     verificationOfNew = verification
     switch (kind, verification) {
-    // The interrupted change may have had several statements.
+    // Apply a working password again: the interrupted change may have run only some of its statements.
     case (.password, .works) where change == nil: step = .apply
     case (_, .works): step = .publish(unverifiedReason: nil)
     case (.key(canRevoke: true), .wrong(let reason)):
       step = .record(.discarding)
       result = .undone("the new key did not work, and is revoked: \(reason)")
     case (.key, _): step = .end(.unfinished("the new value is not proven to work: \(verification.reason)"))
-    // The other system may still execute the interrupted request, so the same value is set again.
+    // The other system may still execute the interrupted request, so the same password is set again.
     default: step = change == nil ? .apply : .verify(.old)
     }
   }
 
-  /// The new password has not worked.
+  /// Chooses the next step after a login with the new password has failed, given whether the old one still works.
   private mutating func decide(oldWorks: Bool) {
     guard let change, let verification = verificationOfNew else { return }
     guard change == .accepted else {
       if oldWorks, verification.isRefusal { return undo(change.reason) }
-      // Systems with a history refuse the password that they have. Only another one then leaves no doubt.
+      // A system with a password history refuses the password that it already has, so the refusal is ambiguous. Only
+      // setting a different password shows which one is valid.
       step = kind == .password ? .chooseAgain : .end(.unfinished(change.reason))
       return
     }

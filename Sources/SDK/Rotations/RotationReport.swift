@@ -3,13 +3,15 @@ package import EngineAPI
 internal import JSONText
 package import Primitives
 
-/// What is wrong with the rotation of one credential. It is stored, so that it ends by a repair and not by a restart.
+/// The problems with the rotation of one credential. They are stored, so that only a repair clears them, and not a
+/// restart of the server.
 package struct RotationReport: Sendable {
   private struct Stored: Record, Equatable {
     var name: String = ""
-    /// By the kind of problem.
+    /// The error messages, keyed by the kind of problem.
     var reasons: StringMap<String> = [:]
-    /// When a client must have gone on. One that was killed reports nothing.
+    /// The deadline for the rotating client's next step. A killed client reports nothing, so a missed deadline counts
+    /// as an interrupted rotation.
     var nextStep: Timestamp?
 
     func reason(_ kind: EngineProblem.Kind, now: Timestamp?) -> String? {
@@ -27,7 +29,7 @@ package struct RotationReport: Sendable {
   }
 
   private static let folder: String = "rotation-reports/"
-  /// The list of problems shows fewer.
+  /// The maximum number of reports to read for the server's list of problems, which shows fewer than that.
   private static let maxListed: Int = 100
 
   private let context: MountContext
@@ -35,9 +37,10 @@ package struct RotationReport: Sendable {
   private let path: String
   private let stored: StoredRecord<Stored>
 
+  /// Opens the report of one credential.
   /// - Parameters:
-  ///   - name: in the list of problems.
-  ///   - path: whoever may read it gets the events.
+  ///   - name: the credential's name in the server's list of problems.
+  ///   - path: the API path of the report's events. Whoever may read that path gets them.
   package init(_ context: MountContext, name: String, path: String) {
     self.context = context
     self.name = name
@@ -58,7 +61,7 @@ package struct RotationReport: Sendable {
     try stored.get()?.reason(kind, now: context.clock.now())
   }
 
-  /// Nil ends a problem.
+  /// Sets the error message for each given kind of problem. A nil message clears that problem.
   package func set(_ reasons: KeyValuePairs<EngineProblem.Kind, String?>, in transaction: inout Transaction) throws {
     try change(in: &transaction) { for (kind, reason) in reasons { $0.reasons[kind.rawValue] = reason } }
   }
@@ -77,12 +80,13 @@ package struct RotationReport: Sendable {
 
   package func delete(in transaction: inout Transaction) { transaction.delete(stored.key) }
 
-  /// Reasons stay out of events, because they quote the other system.
+  /// Sends an event about a rotation problem. The event omits the error message, which quotes the other system.
   package func announce(_ kind: EngineProblem.Kind) {
     context.report(ChangeEvent("rotation/" + kind.rawValue, path: path, isModified: false, metadata: ["name": name]))
   }
 
-  /// Call it after each run. The target ends problems in the commits that publish and forget.
+  /// Stores or announces the problem in the outcome of a rotation, and must be called after each run. Clearing problems
+  /// is left to the `RotationTarget`, in the transactions of `publish` and `forget`.
   package func note(_ outcome: Rotation.Outcome) throws {
     switch outcome {
     case .rotated, .waiting: break
@@ -97,7 +101,7 @@ package struct RotationReport: Sendable {
 }
 
 extension Rotation.Outcome {
-  /// For the response.
+  /// The warnings for the API response to a rotation: one if the new password is unverified, and otherwise none.
   package var warnings: [String] {
     guard case .unverified(let reason) = self else { return [] }
     return ["The new password is unproven: it was accepted, but the server cannot log in with it: \(reason)"]

@@ -1,18 +1,20 @@
 internal import Primitives
 
-/// What another system has made of a request for a change. Reasons never contain a credential.
+/// The result of asking another system to create, change or revoke a credential. Reasons never contain a credential.
 package enum ChangeResult: Sendable, Equatable {
   case accepted
   case refused(String)
   case notFound(String)
-  /// Nothing has changed, and a later attempt may succeed.
+  /// The request has changed nothing, and a later attempt may succeed.
   case unavailable(String)
-  /// It may have taken effect, or still do so.
+  /// The result is unknown: the request may have taken effect, or may still do so.
   case unknown(String)
 
-  /// - Parameter verification: of the revoked value, afterwards.
+  /// Whether this result of a revocation request shows that the credential is really revoked.
+  /// - Parameter verification: the result of trying the credential after the request.
   package func confirmsRevocation(_ verification: Verification) -> Bool {
-    // "Not found" follows a revocation whose answer was lost, but also one with a wrong address.
+    // "Not found" can mean that an earlier revocation succeeded and its response was lost, but also that the request
+    // went to a wrong address. So the credential must also be rejected as wrong.
     if case .notFound = self {
       verification.isWrong
     } else {
@@ -28,15 +30,16 @@ package enum ChangeResult: Sendable, Equatable {
   }
 }
 
-/// The result of using a credential.
+/// The result of trying a credential, for example by a login, to see whether it works.
 package enum Verification: Sendable, Equatable {
   case works
   case wrong(String)
-  /// The other system does not say whether the credential is wrong, or the account may not log in from here.
+  /// The login was refused, but the other system does not say whether the credential is wrong or the account may not
+  /// log in from here.
   case denied(String)
   case untried(String)
 
-  /// Not even later, as for a value that is not known.
+  /// The credential cannot be tried, now or later, for example because its value is not known.
   case impossible
 
   package var reason: String {

@@ -1,25 +1,26 @@
 internal import Primitives
 
-/// A credential with its journal, its store and its system. A thrown error ends the run as a crash would.
+/// Performs the steps of a `Rotation` for one credential: on its journal, on the store that consumers read, and on the
+/// system that accepts the credential. A thrown error ends the run as a crash would.
 package protocol RotationTarget {
-  /// Writes the stage and the new value durably.
+  /// Writes the stage and the new credential durably to the rotation's journal.
   mutating func record(_ stage: Rotation.Stage) throws
   mutating func verify(_ value: Rotation.Value) throws -> Verification
-  /// Gives consumers the new value. In the same write, the journal becomes empty, or `published` if the old value is to
-  /// be revoked.
+  /// Gives consumers the new credential. The same write must empty the journal, or set its stage to `published` if the
+  /// old credential is still to be revoked.
   mutating func publish(unverifiedReason: String?) throws
-  /// Empties the journal.
+  /// Empties the journal, which ends the rotation.
   mutating func forget() throws
 
-  // For passwords.
+  // Only rotations of passwords use the next two steps.
   mutating func apply() throws -> ChangeResult
   mutating func chooseAgain() throws
 
-  // For keys.
+  // Only rotations of keys use the remaining steps.
   mutating func create() throws -> ChangeResult
-  /// Revokes the key of an interrupted creation, or else reports durably that there may be one.
+  /// Revokes the key that an interrupted creation may have left behind, or else reports durably that one may exist.
   mutating func sweep() throws -> ChangeResult
-  /// False if the grace period lasts, and a later run has to go on.
+  /// Returns whether the old key's grace period is over. If it is not, a later run has to resume the rotation.
   mutating func awaitGrace() throws -> Bool
   mutating func revoke(_ value: Rotation.Value) throws -> ChangeResult
 }

@@ -31,7 +31,7 @@ extension SnapshotStorage {
 /// Why a storage failed. Messages are for operators and contain no secrets.
 package struct SnapshotStorageError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
-  /// The storage has answered that it has no such thing.
+  /// The storage has responded that it has no such thing.
   package let isMissing: Bool
 
   package init(_ description: String, isMissing: Bool = false) {

@@ -38,7 +38,7 @@ package final class CertificateFolder: Sendable {
     return try text(name + ".pem")
   }
 
-  /// An authority that may sign certificates and revocation lists.
+  /// An authority that may sign certificates and CRLs.
   @discardableResult
   package func authority(
     _ name: String, _ subject: String, by issuer: String? = nil, _ extensions: [String] = []
@@ -48,7 +48,7 @@ package final class CertificateFolder: Sendable {
       ["basicConstraints=critical,CA:true", "keyUsage=critical,keyCertSign,cRLSign"] + extensions)
   }
 
-  /// Revokes certificates and returns the authority's list of them, in PEM.
+  /// Revokes certificates and returns the authority's CRL, in PEM.
   package func crl(of authority: String, revoking names: [String], extensions: String = "") throws -> String {
     try write(
       "ca.cnf",

@@ -15,7 +15,7 @@ package final class SimulatedVault: @unchecked Sendable {
   package var isForbidden = false
   /// No role admits the account.
   package var refusesLogins = false
-  /// Answers in place of the server, as a proxy does; nil to pass the request on.
+  /// Responds in place of the server, as a proxy does; nil to pass the request on.
   package var proxy: (ServerRequest) -> Result<ServerResponse, ServerError>? = { _ in nil }
   package private(set) var logins = 0
   package private(set) var certificates = 0

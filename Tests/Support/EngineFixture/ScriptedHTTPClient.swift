@@ -1,7 +1,7 @@
 package import HTTPClientAPI
 package import Primitives
 
-/// An HTTP client for tests of whatever calls other systems: it answers from a script and records the requests.
+/// An HTTP client for tests of whatever calls other systems: it responds from a script and records the requests.
 ///
 ///     let http = ScriptedHTTPClient([
 ///       .init("GET", "https://issuer.example/keys", .json(#"{"keys":[]}"#)),
@@ -40,7 +40,7 @@ package final class ScriptedHTTPClient: HTTPClient {
   }
 
   private let state: Locked<State>
-  /// Answers what is not in the script.
+  /// Responds to requests that are not in the script.
   private let fallback: Respond?
 
   /// Expects these requests in this order.
@@ -49,7 +49,7 @@ package final class ScriptedHTTPClient: HTTPClient {
     fallback = nil
   }
 
-  /// Answers each request with the closure's result.
+  /// Responds to each request with the closure's result.
   package init(_ respond: @escaping Respond) {
     state = Locked(State())
     fallback = respond

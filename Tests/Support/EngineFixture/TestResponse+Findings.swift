@@ -2,8 +2,8 @@ internal import JSONText
 package import Primitives
 
 extension TestResponse {
-  /// What a check of logins returned: name, and result with what was found. Nil if the answer is none of a check, or if
-  /// `ok` is wrong.
+  /// What a check of logins returned: name, and result with what was found. Nil if the response is not that of a check,
+  /// or if `ok` is wrong.
   package var findings: StringMap<[String]>? {
     guard let list = data?["findings"]?.arrayValue else { return nil }
     var findings: StringMap<[String]> = [:]

@@ -5,7 +5,7 @@ package struct AWSError: Error, Sendable, Equatable, CustomStringConvertible {
   package enum Kind: Sendable, Equatable {
     /// Not reachable, overloaded, or with an error of its own: the same request can succeed later.
     case unavailable
-    /// The service answered that it does not do this.
+    /// The service responded that it refuses the request.
     case refused
   }
 

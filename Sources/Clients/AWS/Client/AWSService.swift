@@ -26,7 +26,7 @@ package struct AWSService: Sendable {
     self.clock = clock
   }
 
-  /// Signs and sends the request, again if it fails for a reason that passes. Returns the response whatever its status.
+  /// Signs and sends the request, again if it fails with a transient error. Returns the response whatever its status.
   package func send(_ request: OutboundRequest) throws(AWSError) -> OutboundResponse {
     do {
       return try retries.send(isIdempotent: request.isIdempotent, failure: Self.transientFailure) {
@@ -54,7 +54,7 @@ package struct AWSService: Sendable {
     "EC2ThrottledException", "LimitExceededException", "BandwidthLimitExceeded", "PriorRequestNotComplete",
   ]
 
-  /// Many services of AWS use status 400 for failures that pass, and S3 can even report one after status 200.
+  /// Many services of AWS use status 400 for transient failures, and S3 can even report one after status 200.
   package static func transientFailure(_ response: OutboundResponse) -> Retries.Failure? {
     let code = errorCode(response) ?? ""
     if throttlingCodes.contains(code) { return .notBegun }

@@ -14,8 +14,8 @@ package struct RequestSigner: Sendable {
     self.service = service
   }
 
-  /// The request with the header fields that prove who sends it. The signature covers all fields that the request has
-  /// now, its URL and its body.
+  /// The request with the header fields that authenticate its sender. The signature covers all fields that the request
+  /// has now, its URL and its body.
   package func sign(
     _ request: OutboundRequest, with keys: AWSKeys, at now: Timestamp
   ) throws(HTTPClientError) -> OutboundRequest {

@@ -102,9 +102,9 @@ package struct APIClient {
     try secret(APIRequest("DELETE", path, query: query))
   }
 
-  /// Sends and reads the envelope. A 404 that still carries data or warnings is an answer, such as the metadata of a
-  /// deleted version. Where `absentIsNil`, the server's other 404s mean that nothing is there. Those of a proxy, its
-  /// redirects and its empty pages are errors.
+  /// Sends and reads the envelope. A 404 that still carries data or warnings is a valid response, such as the metadata
+  /// of a deleted version. Where `absentIsNil`, the server's other 404s mean that nothing is there. Those of a proxy,
+  /// its redirects and its empty pages are errors.
   package func secret(_ request: APIRequest, absentIsNil: Bool = false) throws(APIError) -> Secret? {
     let (response, url) = try exchange(request)
     if response.status == 404, absentIsNil {
@@ -120,7 +120,7 @@ package struct APIClient {
     return secret
   }
 
-  /// Sends and reads an answer that is a JSON object without the envelope.
+  /// Sends and reads a response that is a JSON object without the envelope.
   package func object(_ request: APIRequest) throws(APIError) -> JSONObject {
     let response = try raw(request)
     let parsed: JSONValue
@@ -131,7 +131,8 @@ package struct APIClient {
     return object
   }
 
-  /// The answer as it came; refusals are errors. If there is a sink, it gets the body, for as long as the server sends.
+  /// The response as it came; refusals are errors. If there is a sink, it gets the body, for as long as the server
+  /// sends.
   package func raw(_ request: APIRequest, sink: BodySink? = nil) throws(APIError) -> OutboundResponse {
     let (response, url) = try exchange(request, sink: sink)
     try check(response, request, url)

@@ -2,7 +2,7 @@ package import HTTPClientAPI
 internal import JSONText
 internal import Primitives
 
-/// An answer that refuses, with what it said.
+/// A response that refuses a request, with its errors.
 package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertible {
   package let method: String
   package let url: String
@@ -53,9 +53,9 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
 /// Why a call of the API brought nothing.
 package enum APIError: Error, Sendable, CustomStringConvertible {
   case refused(ResponseError)
-  /// No answer came.
+  /// No response came.
   case unreachable(method: String, url: String, HTTPClientError)
-  /// An answer that makes no sense.
+  /// A response that makes no sense.
   case malformed(String)
   /// Nothing was sent; the request was asked for in words.
   case shown(String)

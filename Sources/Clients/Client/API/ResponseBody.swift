@@ -2,7 +2,7 @@ package import JSONText
 internal import Primitives
 
 /// What the body of a response tells about its sender. Proxies, gateways and login pages use the same statuses as the
-/// server, but not its forms. All clients of the API decide with this type what a response proves.
+/// server, but not its forms. All clients of the API decide with this type what a response confirms.
 package enum ResponseBody: Sendable, Equatable {
   /// The envelope around data, a login or warnings.
   case envelope(JSONObject)
@@ -62,7 +62,7 @@ package enum ResponseBody: Sendable, Equatable {
     }
   }
 
-  /// Nil for an envelope without IDs. The operator reads from servers that send those, but they prove no write.
+  /// Nil for an envelope without IDs. The operator reads from servers that send those, but they do not confirm a write.
   var secret: Secret? {
     guard case .envelope(let json) = self, (json["request_id"] ?? json["lease_id"])?.stringValue != nil else {
       return nil

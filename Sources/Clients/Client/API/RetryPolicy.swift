@@ -1,7 +1,7 @@
 package import HTTPClientAPI
 package import Primitives
 
-/// Which answers are worth asking again for, and how long to wait in between.
+/// Which responses are worth a retry, and how long to wait in between.
 package struct RetryPolicy: Sendable {
   /// How often at most, after the first time.
   package var limit = 2

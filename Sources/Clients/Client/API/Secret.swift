@@ -1,7 +1,7 @@
 package import JSONText
 internal import Primitives
 
-/// What the API answers with: an envelope around data, a token or a wrapping token.
+/// What the API responds with: an envelope around data, a token or a wrapping token.
 package struct Secret: Sendable {
   package struct Auth: Sendable {
     package var clientToken: String
@@ -19,7 +19,7 @@ package struct Secret: Sendable {
     /// 0 for no limit.
     package var numberOfUses: Int64 = 0
 
-    /// A token that is known without an answer that brought it.
+    /// A token that is known without a response that brought it.
     package init(clientToken: String) {
       self.init(
         clientToken: clientToken, accessor: "", policies: [], tokenPolicies: [], identityPolicies: [], metadata: nil,
@@ -65,13 +65,13 @@ package struct Secret: Sendable {
   package var auth: Auth?
   package var wrapInfo: WrapInfo?
   package var mountType = ""
-  /// False for an answer that has none of these members, and has become the data as a whole.
+  /// False for a response that has none of these members, and has become the data as a whole.
   package private(set) var hasEnvelope = true
 
   package init() {}
 
-  /// Reads an answer's body. An object without any member of the envelope becomes the data as a whole, which is how
-  /// answers of the older system endpoints are read; one that holds nothing but errors is no secret.
+  /// Reads a response's body. An object without any member of the envelope becomes the data as a whole, which is how
+  /// responses of the older system endpoints are read; one that has nothing but errors is not a secret.
   package init?(body: [UInt8]) throws(APIError) {
     guard !body.allSatisfy({ $0 <= 0x20 }) else { return nil }
     let parsed: JSONValue

@@ -2,7 +2,7 @@ internal import HTTPClientAPI
 internal import Primitives
 
 /// Requests whose result decides what is written next, or what is reported as done. An object that seems absent is
-/// created again with an old password, so only the server's own answer counts.
+/// created again with an old password, so only the server's own response counts.
 extension APIClient {
   /// What the server's error for an unknown path means.
   package enum UnknownPath: Sendable {
@@ -28,15 +28,15 @@ extension APIClient {
     try stored(path, query: [("list", "true")], unknownPath: unknownPath)
   }
 
-  /// Sends a request to which the server always answers with an envelope.
+  /// Sends a request to which the server always responds with an envelope.
   @discardableResult
   package func sendVerified(_ request: APIRequest) throws(APIError) -> Secret {
     guard let secret = try accepted(request) else { throw Self.foreignResponse(request) }
     return secret
   }
 
-  /// Sends a request to which the server can answer without content. Nil for such an answer. It proves nothing, so the
-  /// caller has to read what it has written.
+  /// Sends a request to which the server can respond without content. Nil for such a response. It confirms nothing, so
+  /// the caller has to read what it has written.
   @discardableResult
   package func accepted(_ request: APIRequest) throws(APIError) -> Secret? {
     let response = try raw(request)

@@ -2,8 +2,8 @@ internal import HTTPClientAPI
 internal import Primitives
 
 extension HTTPClient {
-  /// Like `stream`, but the envelope of a held request becomes the body of the response. The headers arrive here only at
-  /// the end, so whatever begins like an envelope waits until then, or until it is too long for one.
+  /// Like `stream`, but the envelope of a pending request becomes the body of the response. The headers arrive here
+  /// only at the end, so whatever begins like an envelope waits until then, or until it is too long for one.
   func streamUnlessPending(
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
   ) throws(HTTPClientError) -> OutboundResponse {

@@ -6,7 +6,7 @@ internal import SecretMemory
 /// The requests of one login that wait for approval, for programs that repeat what has failed. Each repetition would
 /// call the approvers again, so it only asks for the result of the first request.
 package final class PendingRequests: Sendable {
-  /// The least time between a request that was not approved and the next one.
+  /// The minimum time between a request that was not approved and the next one.
   private static let pause: TimeSpan = .hours(1)
   /// The operator looks at a resource again when it has written its Secret. That must not call the approvers.
   private static let reuse: TimeSpan = .seconds(30)

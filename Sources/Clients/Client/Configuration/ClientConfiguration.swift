@@ -15,7 +15,7 @@ package struct ClientConfiguration: Sendable {
   package var closesConnections = false
   /// Sent with every request, as given.
   package var headers: [(name: String, value: String)] = []
-  /// How long a wrapped answer is to live, as the header carries it; empty where answers are not to be wrapped.
+  /// How long a wrapped response is to live, as the header carries it; empty where responses are not to be wrapped.
   package var wrapTTL = ""
   package var multiFactor: [String] = []
   package var overridesPolicy = false

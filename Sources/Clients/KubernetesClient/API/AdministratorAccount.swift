@@ -3,7 +3,7 @@ internal import Primitives
 /// The ServiceAccount with which `coffer kubernetes login` logs in. Whoever gets one of its tokens is an administrator.
 package enum AdministratorAccount {
   package static let name = "admin"
-  /// The beginning of its namespace, which is also the audience of its tokens. It is no setting, so the operator and
+  /// The beginning of its namespace, which is also the audience of its tokens. It is not a setting, so the operator and
   /// the injector also protect the accounts of other installations.
   package static let namespacePrefix = "coffer-login-"
 

@@ -1,7 +1,8 @@
 internal import Primitives
 
 extension KubernetesAPI {
-  /// The object gets no owner and no label of Helm or Argo CD, so it stays when they remove the installation.
+  /// Creates a Kubernetes object unless one with its name exists. The object gets no owner reference and no label of
+  /// Helm or Argo CD, so it survives when those tools remove the installation.
   package func createUnlessPresent(_ type: ResourceType, _ object: KubernetesObject) throws(KubernetesError) {
     var object = object
     object.labels = ["app.kubernetes.io/managed-by": "coffer"]

@@ -18,7 +18,7 @@ package protocol ClusterCredential: Sendable {
   /// The credential for the next request.
   func current() throws(KubernetesError) -> PresentedCredential
 
-  /// The API server answered 401 to this credential.
+  /// The API server responded with 401 to this credential.
   /// - Returns: whether `current` may return another one now.
   func wasRefused(_ credential: PresentedCredential) -> Bool
 }

@@ -7,20 +7,21 @@ package import SecretMemory
 package struct CertificateAuthority: Sendable {
   package enum ValidationError: Error, Sendable, Equatable {
     case certificate
-    /// The text is not a private key in PEM, or the key has a passphrase.
+    /// The private key is not valid PEM, or has a passphrase.
     case privateKey
     /// The private key does not match the certificate.
     case keyMismatch
-    /// The certificate is not allowed to sign certificates.
+    /// The certificate is not a CA certificate, so it may not sign other certificates.
     case notAnAuthority
   }
 
   private let certificate: Certificate
   private let key: SigningKey
 
+  /// Loads a certificate authority, and checks that the key matches and that the certificate may sign others.
   /// - Parameters:
-  ///   - certificate: PEM; the first certificate is used.
-  ///   - privateKey: PEM in PKCS #8 or the traditional format, without a passphrase.
+  ///   - certificate: PEM text, of which the first certificate is used.
+  ///   - privateKey: PEM text in PKCS #8 or the traditional format, without a passphrase.
   package init(certificate: String, privateKey: SecretBytes) throws(ValidationError) {
     defer { ERR_clear_error() }
     guard let block = PEM.first(in: certificate), block.label == "CERTIFICATE",

@@ -2,12 +2,13 @@ package import Cryptography
 package import Primitives
 package import SecretMemory
 
-/// A certificate that no authority has signed, with its P-256 key. It is for peers that know exactly this certificate.
+/// A self-signed certificate with its P-256 private key, for peers that pin exactly this certificate.
 package struct SelfSignedCertificate: Sendable {
   package let der: [UInt8]
-  /// PEM.
+  /// The certificate's private key, in PEM.
   package let key: SecretBytes
 
+  /// Generates a key and a self-signed TLS server certificate for it.
   /// - Parameter name: the DNS name in the certificate.
   package init(name: String, validityDays: Int64, random: RandomSource) throws(CryptographyError) {
     guard let names = AlternativeNames(servers: [name]) else { throw .library }

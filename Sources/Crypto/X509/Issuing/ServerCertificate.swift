@@ -7,15 +7,16 @@ internal import SecretMemory
 package struct ServerCertificate: Sendable {
   package let authorityPEM: [UInt8]
   package let certificatePEM: [UInt8]
-  /// PKCS #8.
+  /// The server's private key, as PKCS #8 in PEM.
   package let keyPEM: [UInt8]
 
   private static let validityDays: Int64 = 30
 
+  /// Generates a new certificate authority, and a server certificate that it signs.
   /// - Parameters:
-  ///   - names: host names and IP addresses, at least one.
-  ///   - title: begins the common names. Some clients find an authority only by its name, so different authorities that
-  ///     are trusted at the same time need different titles.
+  ///   - names: the server's host names and IP addresses, at least one.
+  ///   - title: the prefix of both common names. Some clients find an authority only by its name, so different
+  ///     authorities that are trusted at the same time need different titles.
   /// - Throws: `CryptographyError.library`, also if a certificate cannot contain the names.
   package init(
     names: [String], title: String = "Coffer development", now: Timestamp = WallClock.system.now(),

@@ -3,13 +3,15 @@ package import Cryptography
 internal import Primitives
 package import SecretMemory
 
-/// A private key that a user brings. Unlike an `AsymmetricKey`, it can be of any kind that OpenSSL signs with.
+/// A private key that a user supplies for signing certificates. Unlike an `AsymmetricKey`, it can be of any kind that
+/// OpenSSL signs with.
 ///
-/// Unchecked because the library's structure is only read.
+/// `Sendable` is unchecked because OpenSSL's key structure is only read.
 package final class SigningKey: @unchecked Sendable {
   let pointer: OpaquePointer
 
-  /// - Parameter text: PKCS #8 or the traditional format, without a passphrase.
+  /// Parses a private key in PEM, or returns nil if OpenSSL cannot read it.
+  /// - Parameter text: the key in PKCS #8 or the traditional format, without a passphrase.
   package init?(pem text: SecretBytes) {
     defer { ERR_clear_error() }
     guard let key = text.withBytes({ coffer_private_key($0.baseAddress, $0.count) }) else { return nil }
@@ -23,11 +25,11 @@ package final class SigningKey: @unchecked Sendable {
     return der
   }
 
-  /// The certificate in PEM.
-  /// - Parameter hash: Ed25519 and ML-DSA do not use it.
+  /// Signs a certificate, and returns it in PEM.
+  /// - Parameter hash: the hash function of the signature. Ed25519 and ML-DSA keys do not use it.
   package func sign(_ content: CertificateContent, hash: HashFunction) throws(CryptographyError) -> String {
     defer { ERR_clear_error() }
-    // OpenSSL replaces the algorithm and the signature.
+    // The draft's algorithm and signature are placeholders, which OpenSSL replaces when it signs.
     let draft = DER.sequence(content.der(.ed25519), SignatureAlgorithm.ed25519.identifier, DER.bits([0]))
     let issued = draft.withUnsafeBufferPointer { der -> OpaquePointer? in
       var position = der.baseAddress

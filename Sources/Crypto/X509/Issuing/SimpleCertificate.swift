@@ -14,8 +14,8 @@ extension CertificateContent {
       publicKey: publicKey, extensions: [])
   }
 
-  /// A self-issued certificate for TLS. It is valid from a minute ago, because clocks differ.
-  /// - Parameter server: its names, or nil for an authority.
+  /// Describes a self-issued certificate for TLS. Its validity starts a minute ago, to allow for clock skew.
+  /// - Parameter server: the names of a server certificate, or nil for a CA certificate.
   package init(
     commonName: String, publicKey: [UInt8], server: AlternativeNames?, days: Int64,
     now: Timestamp = WallClock.system.now(), random: RandomSource
@@ -35,7 +35,8 @@ extension CertificateContent {
 }
 
 extension AlternativeNames {
-  /// Nil unless each is an IP address or has only the characters of host names.
+  /// Sorts server names into IP addresses and DNS names. Returns nil if a name is neither an IP address nor made of the
+  /// characters of host names.
   package init?(servers: [String]) {
     self.init()
     for name in servers {

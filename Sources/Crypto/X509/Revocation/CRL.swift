@@ -2,7 +2,7 @@ internal import COpenSSL
 internal import Cryptography
 package import Primitives
 
-/// A list of revoked certificates (CRL, RFC 5280, section 5).
+/// A CRL, which names revoked certificates (RFC 5280, section 5).
 ///
 /// Unchecked because the library locks the only part that it changes, the order of the entries.
 package final class CRL: @unchecked Sendable {
@@ -11,7 +11,7 @@ package final class CRL: @unchecked Sendable {
   package let der: [UInt8]
   package let issuer: DistinguishedName
   package let thisUpdate: Timestamp
-  /// When the issuer publishes the next list at the latest; nil if the list does not say.
+  /// When the issuer publishes the next CRL at the latest; nil if this CRL does not say.
   package let nextUpdate: Timestamp?
 
   package init(der: [UInt8]) throws(MalformedStructure) {
@@ -89,14 +89,14 @@ package final class CRL: @unchecked Sendable {
     return entries
   }
 
-  /// Whether the list names the certificate: its serial number, and its issuer, since each issuer has its own numbers.
+  /// Whether the CRL names the certificate: its serial number, and its issuer, since each issuer has its own numbers.
   package func revokes(_ certificate: Certificate) -> Bool {
     var entry: OpaquePointer?
     // 2 means that the certificate was only on hold, and is not any more.
     return X509_CRL_get0_by_cert(pointer, &entry, certificate.pointer) == 1
   }
 
-  /// Whether both are about the same certificates: a delta or a partition cannot stand for a complete list.
+  /// Whether both CRLs are about the same certificates: a delta or a partition cannot stand for a complete CRL.
   package func hasScope(of other: CRL) -> Bool {
     issuer == other.issuer && (value(NID_delta_crl) == nil) == (other.value(NID_delta_crl) == nil)
       && value(NID_issuing_distribution_point) == other.value(NID_issuing_distribution_point)
@@ -116,7 +116,7 @@ package final class CRL: @unchecked Sendable {
     }
   }
 
-  /// Whether the authority signed this list.
+  /// Whether the authority signed this CRL.
   package func isSigned(by authority: Certificate) -> Bool {
     defer { ERR_clear_error() }
     guard let key = X509_get0_pubkey(authority.pointer) else { return false }

@@ -1,14 +1,14 @@
 package import Cryptography
 package import Primitives
 
-/// Builds and signs a revocation list (RFC 5280, section 5).
+/// Builds and signs a CRL (RFC 5280, section 5).
 ///
-/// Entries are kept in DER, so a list with a million of them needs no more memory than its text.
+/// Entries are kept in DER, so a CRL with a million of them needs no more memory than its text.
 package struct CRLBuilder: Sendable {
   package var number: UInt64
   package var thisUpdate: Timestamp
   package var nextUpdate: Timestamp
-  /// The number of the complete list that this one adds to. Nil for a complete list.
+  /// The number of the complete CRL that this delta CRL adds to. Nil for a complete CRL.
   package var baseNumber: UInt64?
   private var entries: [UInt8] = []
 
@@ -19,7 +19,7 @@ package struct CRLBuilder: Sendable {
     self.baseNumber = baseNumber
   }
 
-  /// An entry of the list in DER.
+  /// An entry of the CRL in DER.
   package static func entry(
     _ serial: SerialNumber, at time: Timestamp, extensions: [CertificateExtension] = []
   ) -> [UInt8] {
@@ -30,7 +30,7 @@ package struct CRLBuilder: Sendable {
   /// - Parameter entries: one or more, as `entry` returns them.
   package mutating func add(_ entries: some Sequence<UInt8>) { self.entries += entries }
 
-  /// The whole list in DER.
+  /// The whole CRL in DER.
   /// - Parameters:
   ///   - issuer: its certificate. Name and key identifier are copied from it byte by byte.
   ///   - extensions: further ones.
@@ -49,7 +49,7 @@ package struct CRLBuilder: Sendable {
     }
     let contents = DER.sequence(
       DER.integer(1), algorithm.identifier, issuer.subject.der, DER.time(thisUpdate), DER.time(nextUpdate),
-      // A list without entries leaves the field out.
+      // A CRL without entries leaves the field out.
       entries.isEmpty ? [] : DER.value(.sequence, entries),
       DER.explicit(0, DER.sequence(of: (extensions + more).map(\.der))))
     return try key.signed(contents, algorithm)

@@ -2,7 +2,7 @@ internal import COpenSSL
 package import Cryptography
 internal import Primitives
 
-/// Asks a responder for the status of one certificate (RFC 6960). Without a nonce, so that responders can answer from
+/// Asks a responder for the status of one certificate (RFC 6960). Without a nonce, so that responders can respond from
 /// their cache (RFC 5019).
 package struct OCSPRequest: Sendable {
   package static let contentType = "application/ocsp-request"

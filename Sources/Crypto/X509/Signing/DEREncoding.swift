@@ -3,7 +3,7 @@ package import Primitives
 
 /// Encodes values in DER (X.690).
 extension DER {
-  /// Tags of the universal class that certificates, requests and revocation lists use.
+  /// Tags of the universal class that certificates, requests and CRLs use.
   package enum Tag: UInt8, Sendable {
     case boolean = 0x01
     case integer = 0x02

@@ -1,7 +1,7 @@
 package import Cryptography
 internal import Primitives
 
-/// How certificates, requests, revocation lists and OCSP responses are signed (RFC 5280, section 4.1.1.2).
+/// How certificates, requests, CRLs and OCSP responses are signed (RFC 5280, section 4.1.1.2).
 package enum SignatureAlgorithm: Sendable, Hashable {
   case ecdsa(HashFunction)
   case rsa(HashFunction)
@@ -95,8 +95,8 @@ extension AsymmetricKey {
     }
   }
 
-  /// The signed structure of X.509: the content, the algorithm and the signature. Certificates, requests and
-  /// revocation lists all have this form.
+  /// The signed structure of X.509: the content, the algorithm and the signature. Certificates, requests and CRLs all
+  /// have this form.
   /// - Parameter content: in DER. It contains the same algorithm, except in a request.
   package func signed(_ content: [UInt8], _ algorithm: SignatureAlgorithm) throws(CryptographyError) -> [UInt8] {
     DER.sequence(content, algorithm.identifier, DER.bits(try signature(of: content, algorithm)))

@@ -69,12 +69,12 @@ extension CertificateExtension {
     CertificateExtension(type: TypeID.crlDistributionPoints, value: distributionPoints(urls))
   }
 
-  /// Where clients find lists of the changes since the last complete list.
+  /// Where clients find delta CRLs, which have the changes since the last complete CRL.
   package static func freshestCRL(_ urls: [String]) -> CertificateExtension {
     CertificateExtension(type: TypeID.freshestCRL, value: distributionPoints(urls))
   }
 
-  /// One point for each URL, since the names of one point must lead to the same list.
+  /// One point for each URL, since the names of one point must lead to the same CRL.
   private static func distributionPoints(_ urls: [String]) -> [UInt8] {
     DER.sequence(
       of: urls.map { url in

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Go's `printf`: mistakes are part of the output, such as `%!d(string=x)`, and never an error.
+/// Go's `printf`: errors are part of the output, such as `%!d(string=x)`, and are never thrown.
 struct FormatString {
   /// Larger widths and precisions are not numbers for Go.
   private static let maxNumber = 1_000_000

@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// Splits a template into tokens. A fault ends the tokens with one that says what is wrong, so that the parser reports
-/// an earlier mistake first.
+/// an earlier error first.
 struct Lexer {
   private let source: [UInt8]
   private let left: [UInt8]

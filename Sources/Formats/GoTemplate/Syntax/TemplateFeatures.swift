@@ -14,8 +14,8 @@ package struct TemplateFeatures: OptionSet, Sendable {
   package static let fractions = TemplateFeatures(rawValue: 8)
   /// Literals that are not UTF-8.
   package static let binaryText = TemplateFeatures(rawValue: 16)
-  /// What Go accepts, but what always is or hides a mistake: a value after an undeclared variable, a pipe without a
-  /// next command, or arguments of a value.
+  /// What Go accepts, but what always is or hides an error: a value after an undeclared variable, a pipe without a next
+  /// command, or arguments of a value.
   package static let likelyErrors = TemplateFeatures(rawValue: 32)
 }
 

@@ -82,7 +82,7 @@ package enum TimeLayout {
       } else {
         out.append(first)
         rest = rest.dropFirst()
-        // The year of "_2006" is no padded day.
+        // The year of "_2006" is not a padded day.
         if first == UInt8(ascii: "_"), rest.starts(with: "2006".utf8) {
           out += moment.text(.year).utf8
           rest = rest.dropFirst(4)

@@ -1,7 +1,7 @@
 internal import GoTemplate
 internal import Primitives
 
-/// How Sprig takes any value for a number. What is no number counts as 0.
+/// How Sprig takes any value for a number. What is not a number counts as 0.
 extension TemplateValue {
   var asInteger: Int64 {
     switch underlying {

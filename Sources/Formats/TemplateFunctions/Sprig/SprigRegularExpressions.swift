@@ -99,7 +99,7 @@ extension RegularExpression {
     return matches
   }
 
-  /// - Parameter isLiteral: `$1` in the replacement is no group.
+  /// - Parameter isLiteral: `$1` in the replacement is not a group.
   func replacing(
     in text: ByteString, with replacement: ByteString, isLiteral: Bool, _ call: FunctionCall
   ) throws(TemplateError) -> ByteString {

@@ -29,7 +29,7 @@ extension TemplateValue {
     return try printed(call.execution)
   }
 
-  /// The texts of a list without its nils. A value that is no list counts as a list with one element.
+  /// The texts of a list without its nils. A value that is not a list counts as a list with one element.
   func strings(_ call: FunctionCall) throws(TemplateError) -> [ByteString] {
     guard let elements else { return isNull ? [] : [try string(call)] }
     try call.execution.allocate(bytes: elements.count * 8)

@@ -7,7 +7,7 @@ package struct DNSResponse: Sendable, Equatable {
     case success
     /// The name does not exist.
     case noSuchName
-    /// The server could not or would not answer, with its response code.
+    /// The server failed or refused the query, with this response code.
     case failure(UInt8)
   }
 

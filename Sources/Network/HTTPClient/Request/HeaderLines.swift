@@ -23,7 +23,7 @@ enum HeaderLines {
     }
     if let host, !names.contains("host") { lines.append("Host: \(host)") }
     if !names.contains("content-type") { lines.append("Content-Type:") }
-    // libcurl would wait up to a second for servers that do not answer 100 Continue.
+    // libcurl would wait up to a second for servers that do not respond with 100 Continue.
     lines.append("Expect:")
     return lines
   }

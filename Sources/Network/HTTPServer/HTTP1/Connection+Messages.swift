@@ -13,7 +13,7 @@ final class MessageConnection {
     self.isChunked = isChunked
   }
 
-  /// A client that does not answer so many pings is gone.
+  /// A client that does not respond to so many pings is gone.
   static let maxOutstandingPings = 3
 
   var isAbandoned: Bool { reader != nil && feed.outstandingPings >= Self.maxOutstandingPings }
@@ -97,7 +97,7 @@ extension Connection {
     if stream.isChunked { ResponseEncoder.appendChunk(part, to: &worker.output) } else { worker.output += part }
   }
 
-  /// Reads and answers the client's frames. False if the client has disconnected.
+  /// Reads the client's frames and responds to them. False if the client has disconnected.
   private func receiveFrames(_ stream: MessageConnection, _ worker: Worker) -> Bool {
     if !leftover.isEmpty {
       let bytes = leftover

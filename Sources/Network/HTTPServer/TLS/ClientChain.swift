@@ -1,10 +1,13 @@
 internal import COpenSSL
 internal import Primitives
 
-/// The certificates that a client has sent. OpenSSL's tickets have only the first, so the others are added to them:
-/// each in base64, with commas between.
+/// Keeps the certificate chain of a TLS client available when its session is resumed.
+///
+/// OpenSSL's session tickets contain only the client's own certificate. So the rest of the chain is added to each
+/// ticket as application data: each certificate in base64, separated by commas.
 enum ClientChain {
-  /// A ticket has at most 64 KiB. With a longer chain, it has only this mark, and resumes nothing.
+  /// The size limit for a chain in a session ticket, which has at most 64 KiB. For a longer chain, the ticket has only
+  /// the marker `tooLong`, and cannot resume a session.
   private static let maxBytes: Int = 16 << 10
   private static let tooLong: String = "!"
 

@@ -154,7 +154,7 @@ final class TLSContext: @unchecked Sendable {
       }
       SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)
     } else if !settings.disableClientCertificates {
-      // The handshake still proves that the client has the key. Auth methods verify the certificate later.
+      // The handshake still verifies that the client has the key. Auth methods verify the certificate later.
       SSL_CTX_set_verify(context, SSL_VERIFY_PEER) { _, _ in 1 }
     }
   }

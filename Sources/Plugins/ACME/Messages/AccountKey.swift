@@ -35,6 +35,6 @@ package struct AccountKey: Sendable {
     return JSONObject(members: whole.members.filter { names.contains($0.name) })
   }
 
-  /// What the client publishes to prove that it controls an identifier (RFC 8555, section 8.1).
+  /// What the client publishes so that the server can validate that it controls an identifier (RFC 8555, section 8.1).
   package static func authorization(token: String, thumbprint: String) -> String { token + "." + thumbprint }
 }

@@ -1,7 +1,7 @@
 package import JSONText
 package import Primitives
 
-/// Whether an account controls an identifier (RFC 8555, section 7.1.4), and the ways to prove it.
+/// Whether an account controls an identifier (RFC 8555, section 7.1.4), and the ways to validate that.
 package struct Authorization: Sendable, Equatable {
   package enum Status: String, Sendable { case pending, valid, invalid, expired, deactivated }
 
@@ -9,7 +9,7 @@ package struct Authorization: Sendable, Equatable {
   package let identifier: ACMEIdentifier
   package private(set) var status = Status.pending
   package private(set) var challenges: [Challenge]
-  /// For a pending authorisation, the client has this long to prove it.
+  /// For a pending authorisation, the client has this long to complete a challenge.
   package private(set) var expires: Timestamp
 
   private static let pendingLifetime = TimeSpan.hours(24)
@@ -30,7 +30,7 @@ package struct Authorization: Sendable, Equatable {
     (status == .pending || status == .valid) && now >= expires ? .expired : status
   }
 
-  /// The client says that the proof is ready.
+  /// The client says that the challenge is ready for validation.
   /// - Returns: whether the server has to check it now. False if it is already doing so.
   package mutating func accept(_ kind: Challenge.Kind, now: Timestamp) throws(ACMEProblem) -> Bool {
     guard let index = challenges.firstIndex(where: { $0.kind == kind }) else {
@@ -53,8 +53,8 @@ package struct Authorization: Sendable, Equatable {
     for index in challenges.indices { challenges[index].status = .invalid }
   }
 
-  /// The server has checked the proof.
-  /// - Parameter problem: nil if it is correct.
+  /// The server has finished the validation of a challenge.
+  /// - Parameter problem: nil if the validation succeeded.
   package mutating func finish(_ kind: Challenge.Kind, _ problem: ACMEProblem?, now: Timestamp) {
     guard let index = challenges.firstIndex(where: { $0.kind == kind }), challenges[index].status == .processing,
       status == .pending
@@ -72,7 +72,7 @@ package struct Authorization: Sendable, Equatable {
   }
 }
 
-/// One way to prove that an account controls an identifier (RFC 8555, section 8; RFC 8737).
+/// One way to validate that an account controls an identifier (RFC 8555, section 8; RFC 8737).
 package struct Challenge: Sendable, Equatable {
   /// In the order in which clients get them.
   package enum Kind: String, Sendable, CaseIterable {
@@ -80,7 +80,7 @@ package struct Challenge: Sendable, Equatable {
     case dns = "dns-01"
     case tlsALPN = "tls-alpn-01"
 
-    /// Only a DNS record proves that a client controls all names below a domain. Addresses have no records.
+    /// Only a DNS record can validate that a client controls all names below a domain. Addresses have no records.
     func canValidate(_ identifier: ACMEIdentifier) -> Bool {
       switch self {
       case .http: !identifier.isWildcard

@@ -2,7 +2,7 @@ package import DNSClient
 package import HTTPClientAPI
 internal import Primitives
 
-/// Checks the proofs of clients. Each check has time limits, and can take as long as they allow.
+/// Validates the challenges of ACME clients. Each validation has time limits, and can take as long as they allow.
 package struct ChallengeValidator: Sendable {
   let resolver: DNSResolver
   let http: any HTTPClient

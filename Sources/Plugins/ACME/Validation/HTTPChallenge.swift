@@ -40,7 +40,8 @@ extension ChallengeValidator {
       var request = OutboundRequest(
         "GET", "\(target.isSecure ? "https" : "http")://\(socket)\(target.path)",
         headers: [("Host", target.hostHeader), ("Accept", "*/*")])
-      // The client proves that it controls the name now, and has no certificate yet (RFC 8555, section 8.3).
+      // The client's control of the name is only now being validated, so it has no certificate yet (RFC 8555, section
+      // 8.3).
       request.tls.skipsVerification = true
       request.tls.serverName = SocketAddress.address(target.host) == nil ? target.host : ""
       request.proxy = .none

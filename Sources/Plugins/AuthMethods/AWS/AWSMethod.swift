@@ -6,7 +6,7 @@ internal import StorageAPI
 /// The auth method for users, roles and machines of AWS.
 ///
 /// A user or role signs a GetCallerIdentity request but does not send it (the type `iam`). The server sends it to AWS,
-/// which answers who the client is. A machine shows a document about itself that AWS has signed (`ec2`).
+/// which responds with the client's identity. A machine shows a document about itself that AWS has signed (`ec2`).
 package enum AWSLogins {
   package static func type(_ aws: AWSAccess) -> EngineType {
     EngineType(name: "aws", mountClass: .auth, version: "v1.0.0+builtin.coffer") {

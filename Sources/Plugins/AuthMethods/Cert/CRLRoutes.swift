@@ -26,7 +26,7 @@ extension CertMethod {
   func readCRL(_ call: Call) throws -> Reply {
     let name = Self.name(call)
     guard let stored = try stored(name) else { throw Self.missing(name) }
-    // A list for several issuers can contain a number twice.
+    // A CRL for several issuers can contain a number twice.
     let serials = Set(try ([stored.crl] + stored.unverified).flatMap { try $0.serialNumbers() }).map {
       JSONObject.Member(name: $0.description, value: .object([:]))
     }
@@ -92,7 +92,7 @@ extension CertMethod {
       .filter { $0.isAuthority && $0.subject == crl.issuer }
   }
 
-  /// Clients send the intermediates that sign lists.
+  /// Clients send the intermediates that sign CRLs.
   func noteAuthorities(of verified: [Certificate], for crls: [StoredCRL]) {
     for authority in verified
     where crls.contains(where: { $0.url != nil && $0.signer == nil && $0.crl.issuer == authority.subject }) {
@@ -102,20 +102,20 @@ extension CertMethod {
 
   func problems() throws -> [EngineProblem] {
     try storage.list(Self.crlFolder).compactMap { name in
-      // A refresh is due at the end of a list, and takes a moment.
+      // A refresh is due when a CRL expires, and takes a moment.
       let hasEnded = try stored(name)?.hasEnded(at: context.clock.now() - Self.retryInterval) ?? false
       let error = refreshErrors.withLock { $0[name] } ?? (hasEnded ? "the CRL has expired" : nil)
       return error.map { EngineProblem(.connection, of: "crls/" + name, error: $0) }
     }
   }
 
-  /// Fetches lists again that are due.
+  /// Fetches the CRLs again that are due.
   /// - Returns: when the next one is due.
   func refreshCRLs(_ now: Timestamp) throws -> Timestamp? {
     var next: Timestamp?
     for name in try storage.list(Self.crlFolder) {
       guard let stored = try stored(name), let url = stored.url, var due = stored.refresh else { continue }
-      // The second case is a list that was fetched while the clock was ahead.
+      // The second case is a CRL that was fetched while the clock was ahead.
       if due <= now || stored.fetched.isAhead(of: now) {
         due = try refresh(name, url, now) ?? now + Self.retryInterval
       }
@@ -124,14 +124,14 @@ extension CertMethod {
     return next
   }
 
-  /// Nil if the old list stays because there is no new one.
+  /// Nil if the old CRL stays because there is no new one.
   private func refresh(_ name: String, _ url: String, _ now: Timestamp) throws -> Timestamp? {
     let key = Self.crlFolder + name
     do {
       let new = try fetch(url, now).crl
       let known = try authorities(of: new)
       let next: Timestamp? = try storage.transaction { transaction in
-        // Somebody may have deleted or replaced the list in the meantime.
+        // Somebody may have deleted or replaced the CRL in the meantime.
         guard var current = try transaction.get(key).map(StoredCRL.init), current.url == url else {
           return now
         }

@@ -9,7 +9,7 @@ package enum Cert {
   }
 }
 
-/// One mount. Names of roles and revocation lists are stored in lower case.
+/// One mount. Names of roles and CRLs are stored in lower case.
 struct CertMethod: Engine {
   static let names: NameForm = .lowercased
 
@@ -19,7 +19,7 @@ struct CertMethod: Engine {
   let decodedRoles = DecodedRecords<CertRole>()
   let decodedCRLs = DecodedRecords<StoredCRL>()
   let seenAuthorities: Locked<[Certificate]> = Locked([])
-  /// By the name of the list.
+  /// The errors of failed refreshes, by the name of the CRL.
   let refreshErrors: Locked<StringMap<String>> = Locked([:])
   var storage: StorageView { context.storage }
   var roles: StoredCollection<CertRole> { StoredCollection(storage, "role/", cache: decodedRoles) }

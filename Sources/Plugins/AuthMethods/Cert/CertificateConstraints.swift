@@ -91,7 +91,7 @@ struct CertificateConstraints: RecordValue {
   private static func matches(extension constraint: String, _ certificate: Certificate) -> Bool {
     let isHex = constraint.hasPrefix("hex:")
     let rest = isHex ? String(constraint.dropFirst(4)) : constraint
-    // A constraint without a pattern is a mistake, and must not let everybody in.
+    // A constraint without a pattern is an error, and must not let everybody in.
     guard let colon = rest.utf8.firstIndex(of: UInt8(ascii: ":")) else { return false }
     let type = String(rest[..<colon])
     let pattern = String(rest[rest.utf8.index(after: colon)...])

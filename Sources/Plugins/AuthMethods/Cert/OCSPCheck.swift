@@ -54,7 +54,7 @@ extension CertMethod {
 
     var problems: [String] = []
     var isGood = false
-    // With a variant of the issuer's certificate, a client could spoil the question or the check of the answer.
+    // With a variant of the issuer's certificate, a client could spoil the OCSP request or the check of the response.
     let isIssuerTrusted = chain.count > 1 || settings.authorities.all.contains(issuer)
     var outages = 0
     let deadline = Deadline(after: Self.totalTime)

@@ -4,23 +4,28 @@ internal import Primitives
 internal import StorageAPI
 internal import X509
 
-/// A revocation list as stored, with the URL that it came from.
+/// A CRL as the cert auth method stores it, with the URL that it came from.
+///
+/// A fetched update replaces the stored CRL only if it is newer and its signature is verified. While the issuer's
+/// certificate is unknown, updates are kept beside the stored CRL, so a forged one cannot lift a revocation.
 struct StoredCRL: Sendable {
   private(set) var crl: CRL
-  /// Later lists whose signature could not be checked, because the issuer's certificate was not known. They can only
+  /// Newer CRLs whose signature could not be verified, because the issuer's certificate was not known. They can only
   /// add revocations.
   private(set) var unverified: [CRL] = []
-  /// Of `list`. A role may have only the root above it.
+  /// The CA certificate that signed `crl`, once it is known. It is stored because a role may contain only the root
+  /// above that CA.
   private(set) var signer: Certificate?
-  /// Nil for lists that a request contained.
+  /// The URL from which the CRL is fetched. Nil if the CRL itself was uploaded in a request.
   let url: String?
   private(set) var fetched: Timestamp
 
-  /// Issuers publish lists early, for example after an urgent revocation.
+  /// The longest time between two fetches of a CRL. Issuers may publish before `nextUpdate`, for example after an
+  /// urgent revocation.
   private static let longestInterval = TimeSpan.hours(1)
 
   private static let maxUnverified: Int = 8
-  /// For how long a fetched list counts after its end, so that its owner can react to the problem.
+  /// How long a fetched CRL is still accepted after it has expired, so that its owner can react to the problem.
   private static let graceTime: TimeSpan = .hours(24)
 
   init(crl: CRL, url: String?, fetched: Timestamp) {
@@ -51,7 +56,7 @@ struct StoredCRL: Sendable {
     return JSONText(record).bytes
   }
 
-  /// When to fetch the list again; nil if it has no URL.
+  /// When to fetch the CRL again; nil if it has no URL.
   var refresh: Timestamp? {
     guard url != nil else { return nil }
     let latest = fetched + Self.longestInterval
@@ -66,13 +71,15 @@ struct StoredCRL: Sendable {
     return hasEnded(at: now - Self.graceTime) && certificate.issuer == crl.issuer ? .unknown : .passed
   }
 
-  /// A list from a request stays as its operator has written it.
+  /// Whether a fetched CRL and all its unverified updates have expired. An uploaded CRL never counts as expired: it
+  /// stays as the operator wrote it.
   func hasEnded(at time: Timestamp) -> Bool {
     url != nil && ([crl] + unverified).allSatisfy { $0.nextUpdate.map { $0 < time } ?? false }
   }
 
-  /// Lists usually come over plain HTTP, so somebody on the way could send one without revocations.
-  /// - Parameter authorities: trusted certificates with the name of the list's issuer.
+  /// Checks a newly fetched CRL and adopts it. CRLs usually come over plain HTTP, so an attacker on the network could
+  /// send one without revocations.
+  /// - Parameter authorities: the trusted certificates whose subject is the CRL's issuer.
   mutating func take(_ new: CRL, authorities: [Certificate], at now: Timestamp) throws(EngineError) {
     guard new.hasScope(of: crl) else {
       throw .invalid("the CRL is of another issuer, or not of the same certificates")
@@ -87,7 +94,8 @@ struct StoredCRL: Sendable {
       crl = new
       unverified = unverified.filter { $0.isNewer(than: new) && $0.isSigned(by: signer) }
     } else if new.der != crl.der {
-      // A reason, a repeated number or the name of another issuer (2.5.29.29) could lift a revocation.
+      // Drop an older unverified CRL only if the new one repeats all its entries exactly. A changed reason code, a
+      // duplicate serial number or the name of another issuer (extension 2.5.29.29) could lift a revocation.
       let entries = Dictionary(((try? new.entries()) ?? []).map { ($0.serial, $0) }) { first, _ in first }
       let isPlain =
         entries.count == (try? new.serialNumbers().count)

@@ -6,7 +6,7 @@ internal import Primitives
 internal import Rotations
 internal import XMLText
 
-/// Requests to IAM and STS, which take forms and answer with XML.
+/// Requests to IAM and STS, which take forms and respond with XML.
 struct QueryService: Sendable {
   enum Kind: String, Sendable {
     case users = "iam"

@@ -18,8 +18,8 @@ package enum PKI {
 /// - `roles/NAME`: a role;
 /// - `certificates/SERIAL`: an issued certificate, in DER. Serial numbers have hyphens;
 /// - `revoked/SERIAL`: when a certificate was revoked;
-/// - `lists/AUTHORITY/`: the index of a revocation list, and its last number;
-/// - `config/crl`: the settings of the lists;
+/// - `lists/AUTHORITY/`: the index of a CRL, and its last number;
+/// - `config/crl`: the settings of the CRLs;
 /// - `config/auto-tidy`: the schedule for tidying;
 /// - `config/acme` and `acme/`: see `ACMEKeys`.
 final class PKIMount: Engine {

@@ -13,7 +13,7 @@ struct ConnectionRecord: Record {
   var password: SecretBytes = SecretBytes(copying: [])
   /// Empty for 36 letters and digits.
   var passwordPolicy = ""
-  /// Empty for `standardTemplate`.
+  /// Empty for `defaultTemplate`.
   var usernameTemplate = ""
 
   static let schema: RecordSchema<Self> = RecordSchema("the connection to RabbitMQ") { connection in

@@ -39,7 +39,7 @@ struct MultipartUpload {
       let headers: [(name: String, value: String)] = [("Content-Type", "application/xml")]
       response = XMLDocument(try bucket.send("POST", key, query: query, body: Array(body.utf8), headers: headers).body)
     } catch let error as SnapshotStorageError where error.isMissing {
-      // A request whose answer was lost can have completed the upload. The caller reads the object back.
+      // A request whose response was lost can have completed the upload. The caller reads the object back.
       return try bucket.download(key) { _ in false }
     }
     if response.isMalformed { throw SnapshotStorageError("the bucket answered the upload with malformed XML") }

@@ -20,7 +20,7 @@ package struct NamespaceID: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// The namespace that a token, an accessor or a lease ID claims by its end. This tells where to look for the object,
-  /// and proves nothing.
+  /// and is not verified.
   package init(suffixOf text: String) {
     var text = text
     let dot: Int? = text.withUTF8 { $0[max(0, $0.count - 7)...].lastIndex(of: UInt8(ascii: ".")) }

@@ -123,7 +123,7 @@ package final class SchemaBuilder<R: Record> {
   }
 }
 
-/// Plain errors for usual mistakes.
+/// Clear compiler messages for common errors in a schema.
 extension SchemaBuilder {
   @available(*, unavailable, message: "a field needs a help text after its name")
   package func field<Value: RequestValue>(

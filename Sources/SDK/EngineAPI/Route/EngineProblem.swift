@@ -1,8 +1,8 @@
 internal import Primitives
 
-/// Something of a mount that does not work, for the server's list of problems.
+/// A fault in a mount, such as a failed rotation or a broken connection, for the server's list of problems.
 package struct EngineProblem: Sendable, Equatable {
-  /// The raw values are stored, and are in the types of events.
+  /// The kind of problem. The raw values are stored and appear in event types, so they must not change.
   package enum Kind: String, Sendable, CaseIterable {
     case rotation = "failed"
     case connection
@@ -11,7 +11,7 @@ package struct EngineProblem: Sendable, Equatable {
   }
 
   package let kind: Kind
-  /// Of the role, account or connection.
+  /// The name of the role, account or connection that has the problem.
   package let name: String
   package let error: String
 

@@ -71,9 +71,9 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let probe: RouteTraits = RouteTraits(rawValue: 1 << 27)
   /// Works in a namespace that is locked.
   package static let whileLocked: RouteTraits = RouteTraits(rawValue: 1 << 28)
-  /// The handler can have the request held for approval, so its audit entries get the ID of that.
+  /// The handler can leave the request pending for approval, so its audit entries get the pending request's ID.
   package static let beginsApproval: RouteTraits = RouteTraits(rawValue: 1 << 37)
-  /// The field `accessor` names a held request, whose ID the audit entries get.
+  /// The field `accessor` names a pending request, whose ID the audit entries get.
   package static let namesApproval: RouteTraits = RouteTraits(rawValue: 1 << 38)
   /// Also admits the tokens of descendants. They have no rights here, so it may only show them the way to their own.
   package static let tokensFromBelow: RouteTraits = RouteTraits(rawValue: 1 << 29)
@@ -120,7 +120,7 @@ package struct Route<E: Engine>: Sendable {
   /// the body names. A `deny` for one of them refuses the request. It runs before the request is authorised, so it must
   /// change nothing.
   package var otherPaths: OtherPaths?
-  /// The route's own check of the caller. It runs before the handler, and for answers about access. It changes nothing.
+  /// The route's own check of the caller. It runs before the handler, and for queries about access. It changes nothing.
   let permits: (@Sendable (Call) throws -> Bool)?
   package internal(set) var traits: RouteTraits
   package internal(set) var fields: [FieldDescription]

@@ -48,7 +48,7 @@ package struct StorageView: Sendable {
   /// again, so `body` must have no side effects, such as another transaction. Throws the conflict after 64 retries.
   package func transaction<R>(_ body: (inout Transaction) throws -> R) throws -> R {
     if let result = try attempt(times: 2, body) { return result }
-    // Of many writers of one key, only one wins each time, and some would never win. So they take turns.
+    // Of many writers of one key, only one wins each time, and some would never win. So they queue at a mutex.
     let result = try contended.withLock { _ in try attempt(times: 63, body) }
     guard let result else { throw StoreError.conflict }
     return result

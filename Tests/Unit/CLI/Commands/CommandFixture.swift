@@ -42,7 +42,7 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
     return self
   }
 
-  /// Answers requests that are not the next one expected, instead of reporting them.
+  /// Responds to requests that are not the next one expected, instead of reporting them.
   @discardableResult
   func onOthers(_ status: Int, _ body: String) -> CommandFixture {
     responseToOthers = OutboundResponse(status: status, body: Array(body.utf8))

@@ -4,7 +4,7 @@ import Primitives
 import Testing
 import X509
 
-/// A certificate with its key, and the server's answer about it.
+/// A certificate with its key, and the server's response about it.
 private struct Authority {
   let key: AsymmetricKey
   let certificate: Certificate

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Client
 
-/// Answers in this order, and then with errors.
+/// Responds in this order, and then with errors.
 private func script(_ responses: OutboundResponse..., error: HTTPClientError.Kind = .tls) -> ScriptedHTTPClient {
   let left = Locked(responses)
   return ScriptedHTTPClient { _ throws(HTTPClientError) in

@@ -134,7 +134,7 @@ private func refusal(_ text: String) -> String {
         == AccessDecision(hasSudo: true, grantingPolicies: [.root], isRoot: true))
     #expect(acl.resultantACL["root"] == true)
     #expect(acl.resultantACL["exact_paths"] == nil)
-    // With other policies, root has no effect, so that a mistake elsewhere does not allow everything.
+    // With other policies, root has no effect, so that an error elsewhere does not allow everything.
     let mixed = CompiledACL([.root, try Policy(name: "p", text: #"path "a" { policy = "read" }"#)], subject: nil)
     #expect(!mixed.isRoot)
     #expect(mixed.capabilities("b") == ["deny"])

@@ -34,7 +34,8 @@ import Testing
     }
   }
 
-  /// Problems come and go while messages are on their way or get lost, and the server restarts.
+  /// The recipient of notifications ends up knowing exactly the current problems, although problems come and go,
+  /// messages are delayed or lost, and the server restarts.
   @Test(arguments: 0..<200) func theOwnerEndsUpKnowingTheTruth(seed: UInt64) {
     var state = seed
     func pick(_ count: Int) -> Int {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import X509
 
-/// Signs lists and OCSP responses, and lets our own readers and the `openssl` command check them.
+/// Signs CRLs and OCSP responses, and lets our own readers and the `openssl` command check them.
 @Suite struct RevocationSigningTests {
   let folder: CertificateFolder
   let now = WallClock.system.now()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import DNSClient
 
-/// Answers without a network, and counts the queries.
+/// Responds without a network, and counts the queries.
 private final class ScriptedTransport: DNSTransport {
   typealias Response = @Sendable (_ question: [UInt8], _ server: SocketAddress, _ overTCP: Bool) -> [UInt8]?
   private let response: Response

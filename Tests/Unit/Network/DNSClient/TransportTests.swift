@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSClient
 
-/// A name server on loopback that answers one query: over UDP with a truncated response, and over TCP in two parts.
+/// A name server on loopback that responds to one query: over UDP with a truncated response, and over TCP in two parts.
 private final class LoopbackServer: Sendable {
   let address: SocketAddress
   private let datagrams: Int32
@@ -72,7 +72,7 @@ private final class LoopbackServer: Sendable {
   }
 
   @Test func stopsWaiting() throws {
-    // Nobody answers there: the socket is bound and never read.
+    // Nobody responds there: the socket is bound and never read.
     let server = try LoopbackServer()
     let resolver = DNSResolver(servers: [server.address], attemptLimit: .milliseconds(20), attempts: 1)
     #expect(throws: DNSFailure.timeout) { try resolver.texts(of: "example.com") }

@@ -6,7 +6,7 @@ import Primitives
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct ProxyTests {
-  /// The proxy answers itself. The host does not exist, so nobody else could.
+  /// The proxy responds itself. The host does not exist, so nobody else could.
   @Test func plainRequestsGoToTheProxy() throws {
     let proxy = try LiveServer { .text("\($0.headers["host"] ?? "") \($0.path)") }
     let client = CurlHTTPClient(variables: ["HTTP_PROXY": "127.0.0.1:\(proxy.port)", "NO_PROXY": "b.invalid"])

@@ -8,7 +8,7 @@ import Testing
   private let client = CurlHTTPClient(variables: [:])
   private let received = Locked(0)
 
-  /// Answers only the first request of each connection.
+  /// Responds only to the first request of each connection.
   private func server(beforeClosing: @escaping @Sendable () -> Void = {}) throws -> SocketServer {
     try SocketServer { [received] peer in
       guard peer.head() != nil else { return }

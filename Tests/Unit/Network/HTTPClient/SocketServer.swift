@@ -57,7 +57,7 @@ final class SocketServer: Sendable {
   private let hasThread: Bool
   private let isOpen = Locked(true)
 
-  /// - Parameter serve: nil accepts nobody: connections are made, and nothing ever answers.
+  /// - Parameter serve: nil accepts nobody: connections are made, and nothing ever responds.
   init(_ serve: (@Sendable (Peer) -> Void)?) throws {
     descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     hasThread = serve != nil

@@ -2,7 +2,8 @@ import Primitives
 import Rotations
 import Testing
 
-/// A store, a journal and another system. Credentials are numbers.
+/// A model of everything that a rotation touches: the store, the journal and the other system, with injected faults.
+/// Credentials are numbers.
 private struct World: RotationTarget {
   enum Fault: CaseIterable { case stopsBefore, stopsAfter, requestLost, answerLost, away, refused, withoutEffect }
   struct Stop: Error {}
@@ -20,7 +21,7 @@ private struct World: RotationTarget {
   var isUnproven = false
   var isGraceOver = false
   var last = 0
-  /// In the memory of a run.
+  /// The new credential as the current run has it in memory. A later run knows it only from the journal.
   var new = -1
 
   var isKey: Bool { kind == .key(canRevoke: true) }
@@ -118,7 +119,7 @@ private struct World: RotationTarget {
 }
 
 struct RotationProtocolTests {
-  /// Each fault at each step, and then each fault at each step of the repair.
+  /// Injects each fault at each step of a rotation, combined with each second fault at each step of the recovery.
   @Test(arguments: [
     (Rotation.Kind.password, false, true), (.password, true, true), (.password, false, false), (.password, true, false),
     (.ownPassword, false, true), (.ownPassword, true, true), (.key(canRevoke: true), false, true),
@@ -130,7 +131,8 @@ struct RotationProtocolTests {
         world.faults = [first.0: first.1, second.0: second.1]
         _ = world.run()
         for _ in 0..<4 where world.journal != nil { _ = world.run() }
-        // Nobody can notice a system that lies while it cannot be asked.
+        // If the other system accepts a change without applying it, and no login can verify the password, the rotation
+        // cannot notice. A wrong stored password is then allowed, if it is marked as unverified.
         let hasLied = world.faults.values.contains(.withoutEffect)
         let isRight = world.valid.contains(world.stored) || hasLied && world.isUnproven
         if world.journal == nil, isRight, world.valid.count - 1 <= world.reportedLosses { continue }

@@ -60,7 +60,7 @@ private final class Leader {
 @Suite struct AdmissionTests {
   private let member = Member(id: 5, name: "second", address: "h:1", certificate: "AAAA", role: .learner)
 
-  /// Otherwise, strangers could get the whole storage.
+  /// Otherwise, unauthenticated clients could get the whole storage.
   @Test func onlyNodesWithTheRootKeyAreAdmitted() throws {
     let leader = try Leader()
     let wrongKey = SecretBytes(copying: [UInt8](repeating: 8, count: 32))

@@ -44,7 +44,7 @@ import Testing
     #expect(requests.count == 2)
   }
 
-  /// A leader that another one has replaced must not answer.
+  /// A leader that another one has replaced must not respond.
   @Test func deposedLeadersConfirmNothing() throws {
     let group = try ReplicaGroup()
     let old = try group.waitForLeader()

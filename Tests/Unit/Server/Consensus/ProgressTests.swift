@@ -3,7 +3,7 @@ import Testing
 
 @testable import Consensus
 
-/// Nodes that answer, but store or commit nothing.
+/// Nodes that respond, but store or commit nothing.
 @Suite struct ProgressTests {
   @Test(arguments: [false, true]) func aLeaderThatCannotStoreHandsOver(isFull: Bool) throws {
     let group = try ReplicaGroup()

@@ -41,7 +41,7 @@ private final class World: BootstrapNode {
     var hasValidFiles = true
     var initializations = 0
     var restores = 0
-    /// Nil if the bucket does not answer.
+    /// Nil if the bucket does not respond.
     var earlierClusters: EarlierClusters? = EarlierClusters()
   }
 

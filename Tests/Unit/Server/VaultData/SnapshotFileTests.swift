@@ -51,7 +51,7 @@ import Testing
     for index in 0..<200 {
       var bytes = good
       bytes[Int(random.below(UInt64(bytes.count)))] ^= UInt8(1 + random.below(255))
-      // Only a change outside of the contents, such as the time in the head of the file, is no damage.
+      // Only a change outside of the contents, such as the time in the head of the file, is not damage.
       if let source = try? open(bytes, "d\(index)") {
         #expect(try source.value("path/3") == [UInt8](repeating: 3, count: 50))
       }

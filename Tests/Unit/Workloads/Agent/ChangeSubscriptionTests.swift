@@ -56,7 +56,7 @@ import WorkloadAccess
     #expect(effects == (hadStream ? [.checkToken] : []))
   }
 
-  /// The answer can be older than the change.
+  /// The response can be older than the change.
   @Test func aChangeDuringARequestCausesAnotherOneASecondLater() {
     var timer = SecretTimer(SecretTimer.Settings(), random: .seeded(1), start: start)
     _ = timer.next(at: start)

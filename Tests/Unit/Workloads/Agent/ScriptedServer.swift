@@ -8,7 +8,7 @@ import ServerLogging
 
 @testable import Agent
 
-/// A server that answers by path, and counts the requests.
+/// A server that responds by path, and counts the requests.
 final class ScriptedServer: Sendable {
   typealias Response = @Sendable (OutboundRequest) -> OutboundResponse
 

@@ -89,7 +89,7 @@ import Testing
     #expect(actions(&runner, start) == [.render(0), .render(1)])
   }
 
-  /// The answer came after the template was rendered without it.
+  /// The response came after the template was rendered without it.
   @Test func anAnswerDuringARenderingIsNotLost() {
     var runner = runner(2)
     _ = actions(&runner, start)

@@ -5,13 +5,14 @@ import ServerLogging
 
 @testable import Agent
 
-/// The agent with two templates, through random faults. A template's command stands for the restart.
+/// Simulates the agent with two templates under random faults. A template's command stands for the restart of the
+/// application.
 final class AgentHistory: @unchecked Sendable {
-  // Unchecked because `Lockstep` lets only one thread run.
+  // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   private struct File {
     let origin: Origin
     var value: String?
-    /// What the program has read at its last command.
+    /// The value that the application read from the file when the template's command last ran.
     var loaded: String?
   }
 
@@ -33,7 +34,8 @@ final class AgentHistory: @unchecked Sendable {
 
   init(seed: UInt64) throws {
     history = History(seed: seed)
-    // The agent's reports are less frequent, and its failed requests pause for longer.
+    // The agent needs longer than the operator to notice a silent stream and to recover from a seal: its watches report
+    // less often, and it pauses for longer after a failed request.
     (history.silenceLimit, history.sealGrace) = (24, 15)
     folder.write("id", "shop")
     var text = """
@@ -94,7 +96,7 @@ final class AgentHistory: @unchecked Sendable {
     return true
   }
 
-  /// Of each file, since its last command.
+  /// How often each rendered file has changed since its template's command last ran.
   private var changes = [0, 0]
 
   private func look(at index: Int) {
@@ -134,7 +136,7 @@ final class AgentHistory: @unchecked Sendable {
 
   private func fault() {
     switch history.below(8) {
-    // What the agent owes ends with its process.
+    // Kill the agent only when no command is due, because a killed agent forgets the commands that it still has to run.
     case 0 where changes == [0, 0]:
       history.note("killed")
       kill()

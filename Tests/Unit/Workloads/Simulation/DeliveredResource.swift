@@ -7,12 +7,13 @@ import Reconciliation
 import ResourceDefinitions
 import VaultSecrets
 
-/// A resource in a history of the operator, with its Secret, its workload, and what the invariants need to know.
+/// A custom resource in a simulation of the operator, with its Secret, its workload, and the state that the checks of
+/// the invariants need.
 final class DeliveredResource {
   enum Kind {
     case vault(Origin)
     case external(Origin)
-    /// A generated password in a Secret, or in the store.
+    /// A generated password, which an ExternalSecret writes to a Secret or a PushSecret writes to the server.
     case password, push
 
     static let all: [Kind] =
@@ -28,17 +29,18 @@ final class DeliveredResource {
   let type: ResourceType
   let createsSecret: Bool
   private let cluster: SimulatedCluster
-  /// What the Secret had last, and what the pods of the last restart have.
+  /// The value last written to the Secret, and the value that the pods of the last restart have.
   var written: String?
   var started: String?
-  /// What old pods have, during a rollout.
+  /// The values that old pods still use during a rollout.
   var retiring: [String] = []
   var changes = 0
   var restarts = 0
   var rolloutEnd = 0
-  /// The generated value that must stay.
+  /// The generated password, which the operator must neither lose nor replace.
   var generated: String?
-  /// The value in the Secret, unless somebody has given it up.
+  /// The value in the Secret, which the operator may overwrite only if the server has it too. Nil after a user has
+  /// given it up by deleting or releasing the Secret.
   var stored: String?
   var mustHaveSecret = false
 
@@ -127,7 +129,7 @@ final class DeliveredResource {
     }
   }
 
-  /// The seconds between two looks of the operator.
+  /// The seconds between two periodic checks of this resource by the operator.
   var interval: Int {
     type == ResourceType.vaultPKISecret || (type == .externalSecret && origin == .lease) ? 60 : Int(History.interval)
   }

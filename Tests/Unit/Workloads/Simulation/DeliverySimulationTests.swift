@@ -1,17 +1,19 @@
 import Glibc
 import Testing
 
-/// Random histories in virtual time, against models of Coffer and of the API server. The invariants:
+/// Runs the operator and the agent through random histories in virtual time, against models of Coffer and of the
+/// Kubernetes API server. The invariants are:
 ///
 /// 1. If a resource is ready, its Secret has a current and valid credential. A change may take five seconds, or the
-///    interval where the server reports none. The same holds for the agent's files.
+///    refresh interval if the server sends no event for it. The same is true of the agent's files.
 /// 2. No value that exists nowhere else is lost, and no credential is revoked while pods use it.
 /// 3. Each change of content restarts a workload once, and nothing else does.
-/// 4. When the faults stop, all resources become ready, and no lease without a holder stays.
+/// 4. When the faults stop, all resources become ready, and no unused lease remains.
 @Suite struct DeliverySimulationTests {
   private static func setting(_ name: String) -> UInt64? { getenv(name).flatMap { UInt64(String(cString: $0)) } }
 
-  /// `COFFER_HISTORIES` is their number, and `COFFER_FIRST_HISTORY` the first seed.
+  /// The seeds of the simulated histories. `COFFER_HISTORIES` sets their number, and `COFFER_FIRST_HISTORY` the first
+  /// seed.
   private static let seeds: Range<UInt64> = {
     let first = setting("COFFER_FIRST_HISTORY") ?? 0
     return first..<first + (setting("COFFER_HISTORIES") ?? (getenv("COFFER_ALL_ROUNDS") == nil ? 100 : 10_000))

@@ -1,7 +1,7 @@
 import JSONText
 import Primitives
 
-/// Where a workload's secret comes from. Each has the field `value`.
+/// The kinds of source for a workload's secret in the simulation. Every source has the field `value`.
 enum Origin: CaseIterable {
   case kv, unreported, staticRole, lease, certificate, leasedCertificate
 
@@ -18,26 +18,26 @@ enum Origin: CaseIterable {
   }
 }
 
-/// What the histories of the operator and of the agent have in common: virtual time, the faults of the server, and the
-/// bounds within which a change must arrive.
+/// What the simulations of the operator and of the agent have in common: virtual time, the faults of the server, and
+/// the time limits within which a change must reach a workload.
 final class History: @unchecked Sendable {
-  // Unchecked because `Lockstep` lets only one thread run.
+  // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   struct Violation: Error, CustomStringConvertible { let description: String }
 
-  /// That resources and templates name.
+  /// The refresh interval, in seconds, that the simulated resources and templates are configured with.
   static let interval: Int64 = 20
   static let faultySeconds = 40
 
   let random: RandomSource
   let server: ModelServer
-  /// Of the client's time of day.
+  /// How far the client's wall clock is off from the server's time.
   var clockError = TimeSpan.zero
   private(set) var second = 0
   private var violation: String?
   private var log: [String] = []
   private var snapshot: ModelServer.Storage?
   private var repairs: [(second: Int, repair: () -> Void)] = []
-  /// Until then, a disturbance excuses an outdated secret.
+  /// The simulated second until which a disturbance excuses an outdated secret.
   private var excused = 0
   private var lastDisturbance = 0
   private var outdatedSince: StringMap<Int> = [:]
@@ -59,9 +59,10 @@ final class History: @unchecked Sendable {
     if !condition, violation == nil { violation = "\(second): \(text())" }
   }
 
-  /// Plays the faults, and then calm seconds until `unsettled` returns nil.
+  /// Simulates a period of random faults, and then fault-free seconds until `unsettled` returns nil. Throws if an
+  /// invariant is violated.
   func play(fault: () throws -> Void, settle: () -> Void, unsettled: () -> String?) throws {
-    // All leases without a holder have ended by then, unless they are long.
+    // By the second `calm`, all unused leases have expired, unless this history has long TTLs.
     let calm = Self.faultySeconds + 15 + (min(server.leaseTTL, server.tokenTTL) < 100 ? 40 : 0)
     while violation == nil, second < calm || unsettled() != nil {
       second += 1
@@ -77,10 +78,11 @@ final class History: @unchecked Sendable {
     }
   }
 
-  // MARK: Bounds
+  // MARK: Time limits for the delivery of changes
 
-  /// Something lasts for a few seconds.
-  /// - Parameter grace: how long afterwards secrets may still be outdated; nil if it is no excuse.
+  /// Starts a fault that lasts for one to ten simulated seconds, and schedules its end.
+  /// - Parameter grace: for how many seconds after the fault secrets may still be outdated; nil if the fault does not
+  ///   excuse outdated secrets.
   func disturb(_ name: String, grace: Int?, begin: () -> Void, end: @escaping () -> Void) {
     let last = second + 1 + below(10)
     note("\(name) until \(last)")
@@ -92,12 +94,12 @@ final class History: @unchecked Sendable {
 
   func excuse(for seconds: Int) { excused = max(excused, second + seconds) }
 
-  /// Whether clients have had the time to replace what ends now.
+  /// Whether the last disturbance is so long ago that clients have had time to replace a credential that expires now.
   var hasBeenCalm: Bool { second > max(excused, lastDisturbance) + 15 }
 
-  /// Invariant 1. Call it each second.
-  /// - Parameter interval: in which the holder looks by itself.
-  /// - Parameter isReported: whether the server tells it of the change.
+  /// Checks invariant 1, that a delivered secret is not outdated for too long. Call it in each simulated second.
+  /// - Parameter interval: the seconds between the client's own periodic reads of the secret.
+  /// - Parameter isReported: whether the server sends the client an event when the secret changes.
   func check(_ name: String, isRight: Bool, interval: Int, isReported: Bool) {
     let since = isRight ? nil : outdatedSince[name] ?? second
     outdatedSince[name] = since
@@ -107,10 +109,11 @@ final class History: @unchecked Sendable {
 
   // MARK: Faults of the server
 
-  /// - Parameter pending: the credentials that workloads have.
+  /// Injects one random fault or change at the server, or a jump of the client's clock.
+  /// - Parameter pending: the credentials that workloads currently have, which the fault may revoke.
   func serverFault(pending: [String]) {
     func does(_ name: String, _ body: () -> Void) {
-      // Nobody can change a sealed server.
+      // Skip the change while the server is sealed, because a sealed server accepts none.
       if server.isSealed { return }
       note(name)
       body()
@@ -162,7 +165,7 @@ final class History: @unchecked Sendable {
     }
   }
 
-  /// How long the client needs to notice a silent stream, and to recover after a seal.
+  /// The seconds that the client may need to notice a silent event stream, and to recover after an unseal.
   var silenceLimit = 8
   var sealGrace = 5
   private(set) var hasRestored = false

@@ -1,13 +1,15 @@
 import Primitives
 import WorkloadAccess
 
-/// Lets the threads of streams run one at a time, and only while the simulation waits. So a seed decides everything.
+/// Runs the threads of event streams one at a time, and only while the simulation's own thread waits. So the random
+/// seed alone determines a simulation's course.
 final class Lockstep: Sendable {
   typealias Gate = ConditionLocked<Bool>
 
   private let isBusy = ConditionLocked(false)
 
-  /// Tasks run on the thread of their caller.
+  /// Background work for the simulated client: tasks run on their caller's thread, and each stream gets a thread that
+  /// runs in lockstep.
   var background: BackgroundWork {
     BackgroundWork(
       startTask: { _ in false },
@@ -22,7 +24,7 @@ final class Lockstep: Sendable {
       })
   }
 
-  /// On the thread of a stream: waits for `resume`.
+  /// Suspends the calling stream thread and hands control back to the simulation, until `resume` opens the gate.
   func park(at gate: Gate) {
     isBusy.update { $0 = false }
     _ = gate.wait { isOpen -> Bool? in
@@ -31,7 +33,7 @@ final class Lockstep: Sendable {
     }
   }
 
-  /// Returns when the thread waits again, or has ended.
+  /// Lets the stream thread that is parked at the gate run, and returns when it has parked again or ended.
   func resume(_ gate: Gate) {
     isBusy.update { $0 = true }
     gate.update { $0 = true }

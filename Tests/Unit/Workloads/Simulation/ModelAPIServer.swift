@@ -6,21 +6,21 @@ import Reconciliation
 
 @testable import KubernetesOperator
 
-/// The API server as one operator process sees it: with failures, refusals and late watches.
+/// A model of the Kubernetes API server as one operator process sees it, with failures, refusals and delayed watches.
 final class ModelAPIServer: KubernetesAPI, WatchSource, EventSink, @unchecked Sendable {
-  // Unchecked because `Lockstep` lets only one thread run.
+  // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   private struct Running: RunningWatch { func stop() {} }
 
   private let cluster: SimulatedCluster
   private let random: RandomSource
   private var watches: [(scope: WatchScope, receive: (WatchEvent) -> Void)] = []
   var isAlive = true
-  /// In per cent. Half of the failed writes take effect.
+  /// The percentage of requests that fail. Half of the failed writes take effect anyway.
   var failureRate: UInt64 = 0
-  /// An admission webhook refuses the Secrets of applications.
+  /// Whether a simulated admission webhook refuses writes of the applications' Secrets.
   var refusesSecrets = false
   var holdsWatches = false
-  /// The process dies after so many further writes.
+  /// The number of further writes after which the operator process dies. Nil for no limit.
   var writesLeft: Int?
   var died: () -> Void = {}
   var wrote: (ResourceType, KubernetesObject) -> Void = { _, _ in }
@@ -42,7 +42,7 @@ final class ModelAPIServer: KubernetesAPI, WatchSource, EventSink, @unchecked Se
     return Running()
   }
 
-  /// Returns whether there were changes.
+  /// Delivers the queued changes of objects to the operator's watches, and returns whether there were any.
   func deliver() -> Bool {
     let changes = holdsWatches ? [] : cluster.takeChanges()
     for change in changes {

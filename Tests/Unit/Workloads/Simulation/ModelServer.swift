@@ -1,27 +1,27 @@
 import JSONText
 import Primitives
 
-/// A model of Coffer: tokens, leases that end with them, KV, a static role and certificates.
+/// A model of the Coffer server: tokens, leases that end with their token, KV secrets, a static role and certificates.
 final class ModelServer: @unchecked Sendable {
-  // Unchecked because `Lockstep` lets only one thread run.
+  // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   struct Grant {
     var end: Timestamp
     let maximum: Timestamp
-    /// The token of a lease.
+    /// For a lease, the token that owns it. Empty if the grant is itself a token.
     var owner = ""
     var serial = ""
   }
 
-  /// What a snapshot has.
+  /// The part of the server's state that a snapshot saves and a restore brings back.
   struct Storage {
     var secrets: StringMap<(version: Int64, fields: JSONObject)> = [:]
     var marked: StringSet = []
     var tokens: StringMap<Grant> = [:]
     var leases: StringMap<Grant> = [:]
     var password = (value: "first", rotated: Timestamp(seconds: 1_700_000_000))
-    /// Of an engine without events.
+    /// The value of a secret in an engine that sends no change events.
     var unreported = "first" { didSet { states.append(unreported) } }
-    /// All values that were ever stored.
+    /// Every value that the KV secret or the secret without events has had, in order.
     var states = ["first"]
   }
 
@@ -32,14 +32,14 @@ final class ModelServer: @unchecked Sendable {
   var storage = Storage()
   var isSealed = false { didSet { if isSealed { watches.cut() } } }
   let watches: ModelWatches
-  /// How long tokens and leases last without a renewal. Their maximum is twice that.
+  /// The seconds that tokens and leases last without a renewal. Their maximum TTL is twice as long.
   let tokenTTL: Int64
   let leaseTTL: Int64
   /// Called before a client revokes a lease or a certificate.
   var willRevoke: (String) -> Void = { _ in }
   /// Called before a lease ends because its token has expired.
   var willExpire: (String) -> Void = { _ in }
-  /// The last requests, for the report of a violation.
+  /// The most recent requests, which are printed when an invariant is violated.
   private(set) var requests: [String] = []
   private var certificates: StringMap<(end: Timestamp, isRevoked: Bool)> = [:]
   private var count = 0
@@ -103,7 +103,7 @@ final class ModelServer: @unchecked Sendable {
     watches.cut()
   }
 
-  /// The database names its users after their leases.
+  /// Whether a database user can still log in. In this model, a user's name is the ID of its lease.
   func isValid(user: String) -> Bool { storage.leases[user].map { $0.end > now } ?? false }
   func isValid(serial: String) -> Bool { certificates[serial].map { !$0.isRevoked && $0.end > now } ?? false }
 
@@ -131,7 +131,7 @@ final class ModelServer: @unchecked Sendable {
       revoke(token: token)
       return data([:])
     case "sys/data-state":
-      // An equal write repeats an old value, so the last one does not identify the data.
+      // A write can repeat an old value, so identify the state by the last new value and not by the last write.
       let state = storage.states.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }.last ?? ""
       return data(["state": .string(state), "included": .strings(storage.states)])
     case _ where path.hasPrefix("sys/leases/"): return lease(path, body["lease_id"]?.stringValue ?? "", token)

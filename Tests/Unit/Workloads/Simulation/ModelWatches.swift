@@ -2,7 +2,7 @@ import HTTPClientAPI
 import JSONText
 import Primitives
 
-/// The open watches of a `ModelServer`.
+/// The open watches of a `ModelServer`: the streams on which it tells clients of changed secrets and ended leases.
 final class ModelWatches {
   private final class Watch {
     let token: String
@@ -13,7 +13,7 @@ final class ModelWatches {
     var unread: [UInt8] = [UInt8(ascii: "\n")]
     var lastReport: Timestamp?
     var isCut = false
-    /// The connection is lost, and neither side gets an error.
+    /// Whether the watch's connection is lost without either side getting an error.
     var isSilent = false
 
     init(_ request: OutboundRequest, token: String) {
@@ -39,7 +39,7 @@ final class ModelWatches {
     }
   }
 
-  /// False for a server without events.
+  /// Whether the simulated server supports watches. False models a server without change events.
   let isEnabled: Bool
   let threads = Lockstep()
   private var open: [Watch] = []
@@ -63,20 +63,20 @@ final class ModelWatches {
     }
   }
 
-  /// Ends the threads of all streams. Their clients must be unable to open others.
+  /// Ends the threads of all streams. The caller must first make their clients unable to open new streams.
   func close() {
     for watch in open { watch.isCut = true }
     _ = deliver()
   }
 
-  /// Lets the clients read. Returns whether one had anything.
+  /// Runs each stream that has unread data or has ended, and returns whether there was such a stream.
   func deliver() -> Bool {
     let due = open.filter { !$0.unread.isEmpty || $0.isCut || $0.isObsolete() }
     for watch in due { threads.resume(watch.gate) }
     return !due.isEmpty
   }
 
-  /// On the thread of a stream.
+  /// Serves one watch request until the watch ends. Must be called on the stream's own thread.
   func serve(_ request: OutboundRequest, token: String, receive: (ArraySlice<UInt8>) -> Bool) {
     let watch = Watch(request, token: token)
     watch.report()
@@ -90,9 +90,9 @@ final class ModelWatches {
   }
 }
 
-/// The connection of one process to a `ModelServer`.
+/// The HTTP client through which one simulated operator or agent process reaches a `ModelServer`.
 final class ModelConnection: HTTPClient, @unchecked Sendable {
-  // Unchecked because `Lockstep` lets only one thread run.
+  // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   private let server: ModelServer
   var isAlive = true
 

@@ -12,7 +12,7 @@ import VaultSecrets
 
 @testable import KubernetesOperator
 
-/// The operator with its real logins and streams, and two resources, through random faults.
+/// Simulates the operator, with its real code for logins and event streams, managing two resources under random faults.
 final class OperatorHistory {
   private static let login = ObjectName(namespace: "shop", name: "login")
 
@@ -22,9 +22,9 @@ final class OperatorHistory {
   private var process: (runtime: OperatorRuntime, api: ModelAPIServer, http: ModelConnection)?
   private var restartDue = 0
   private var conditions = (failureRate: UInt64(0), refusesSecrets: false, holdsWatches: false)
-  /// Every credential that was in a Secret.
+  /// Every credential that the operator has ever written to a Secret.
   private var delivered: StringSet = []
-  /// A fault can have come between a new lease and its revocation.
+  /// Whether an unused lease is excusable, because a fault may have struck between its creation and its revocation.
   private var mayLeak = false
   private var server: ModelServer { history.server }
 
@@ -69,7 +69,7 @@ final class OperatorHistory {
     try history.play(fault: fault, settle: settle, unsettled: unsettled)
   }
 
-  // MARK: The operator
+  // MARK: Starting, killing and running the operator
 
   private func start() {
     let settings = VaultSecretsSettings(
@@ -119,7 +119,7 @@ final class OperatorHistory {
     for resource in resources { check(resource) }
   }
 
-  // MARK: Invariants
+  // MARK: Checks of the invariants
 
   private func wrote(_ type: ResourceType, _ object: KubernetesObject) {
     guard let resource = resources.first(where: { $0.name == object.name }) else { return }
@@ -195,7 +195,7 @@ final class OperatorHistory {
         return "\(name) keeps old ones"
       }
     }
-    // Replaced leases expire, and so do those that a crash or a restore has left.
+    // Look for leaked leases. Replaced leases may stay until they expire, as may those left by a crash or a restore.
     let pending = resources.compactMap(\.value)
     let left = server.storage.leases.first { id, grant in
       let isOld = grant.maximum - server.now < .seconds(server.leaseTTL - 30) && grant.end - server.now > .seconds(30)
@@ -204,14 +204,15 @@ final class OperatorHistory {
     return left.map { "the lease \($0.key) has no holder" }
   }
 
-  // MARK: Faults
+  // MARK: Injection of faults
 
   private func fault() throws {
     switch history.below(10) {
     case 0..<5:
       let pushed = server.storage.secrets[DeliveredResource.pushedPath]?.fields
       history.serverFault(pending: resources.compactMap(\.value))
-      // An administrator has asked for the restore.
+      // If a restore has changed the pushed password, that is not a loss by the operator: an administrator asked for
+      // it.
       if pushed != server.storage.secrets[DeliveredResource.pushedPath]?.fields {
         for resource in resources where resource.type == .pushSecret { resource.generated = nil }
       }
@@ -221,7 +222,8 @@ final class OperatorHistory {
   }
 
   private func clusterFault() {
-    // The first data of a Secret that others have created is no change, so only its status tells that there was some.
+    // Inject no cluster fault until the operator has first filled each Secret that others created. That first write
+    // does not count as a change, so only the resource's status records that it happened.
     if resources.contains(where: { !$0.createsSecret && $0.written == nil }) { return }
     switch history.below(5) {
     case 0:
@@ -260,7 +262,7 @@ final class OperatorHistory {
       try? cluster.delete(.secret, name)
       (resource.mustHaveSecret, resource.generated, resource.stored) = (false, nil, nil)
       guard !resource.createsSecret else { return }
-      // As a chart does that is installed again.
+      // Create the Secret again without data, as the reinstallation of a Helm chart does.
       _ = try? cluster.create(.secret, KubernetesObject(.secret, name))
       resource.changes += 1
       history.excuse(for: 30)

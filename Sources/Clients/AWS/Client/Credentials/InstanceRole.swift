@@ -35,7 +35,7 @@ struct InstanceRole: Sendable {
     return try RoleDocument.read(try get(Self.path + PercentEncoding.encode(role)), from: "the metadata service")
   }
 
-  /// Nil if the service has only version 1, or if its answer may not travel as far as this container.
+  /// Nil if the service has only version 1, or if its response may not travel as far as this container.
   private func session() throws(AWSError) -> String? {
     var request = OutboundRequest(
       "PUT", address.withoutTrailingSlash + "/latest/api/token",

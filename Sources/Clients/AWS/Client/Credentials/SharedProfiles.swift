@@ -62,7 +62,7 @@ struct SharedProfiles {
     return String(text.dropFirst().dropLast())
   }
 
-  /// Nil for sections that are no profiles.
+  /// Nil for sections that are not profiles.
   private static func profile(inSection section: String, _ file: File) -> String? {
     if file == .credentials || section == "default" { return section }
     let word = "profile"

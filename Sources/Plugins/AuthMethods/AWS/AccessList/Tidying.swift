@@ -27,7 +27,7 @@ struct TidySettings: Record {
   static let bufferField: Field<TimeSpan> = .duration(
     "safety_buffer", "How long entries remain after they have expired.")
 
-  /// Nil for the standard buffer of the list. Stored settings always have one.
+  /// Nil for the default buffer of the list. Stored settings always have one.
   var buffer: TimeSpan?
   var isDisabled: Bool = false
 

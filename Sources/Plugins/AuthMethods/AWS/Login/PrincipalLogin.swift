@@ -37,7 +37,7 @@ extension AWSMethod {
     return Reply(.login(grant))
   }
 
-  /// Who signed the request, as AWS answers.
+  /// Who signed the request, according to the response of AWS.
   private func caller(_ request: OutboundRequest, _ retries: Retries) throws(EngineError) -> AWSPrincipal {
     let response: OutboundResponse
     do throws(HTTPClientError) {

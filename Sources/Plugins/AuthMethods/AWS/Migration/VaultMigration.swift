@@ -106,7 +106,7 @@ extension IdentityConfiguration {
     self.init()
     if let alias = record["iam_alias"]?.stringValue.flatMap(Alias.init) { self.alias = alias }
     if let alias = record["ec2_alias"]?.stringValue.flatMap(MachineAlias.init) { machineAlias = alias }
-    // Null means the standard names.
+    // Null means the default names.
     if let names = record["iam_auth_metadata_handler"]?["auth_metadata"]?.arrayValue {
       metadata = names.compactMap(\.stringValue)
     }

@@ -18,7 +18,7 @@ struct GCPConfiguration: Sendable {
   }
 
   static let defaultMetadata = ["project_id", "role", "service_account_email"]
-  /// The server has to ask Google for the ID of an account, so it is not among the standard ones.
+  /// The server has to ask Google for the ID of an account, so it is not among the default ones.
   static let metadataNames = defaultMetadata + [accountID]
   static let accountID = "service_account_id"
   /// In Vault's order.
@@ -37,7 +37,7 @@ struct GCPConfiguration: Sendable {
   var credentials: SecretBytes?
   var details = OwnCredentialSettings()
 
-  /// The URL of a custom endpoint. The scheme is optional. A name without a dot is a mistake rather than a host.
+  /// The URL of a custom endpoint. The scheme is optional. A name without a dot is an error rather than a host.
   static func url(_ endpoint: String) -> String {
     (endpoint.contains("://") || !endpoint.contains(".") ? endpoint : "https://" + endpoint).withoutTrailingSlash
   }

@@ -25,7 +25,7 @@ struct BrowserLogin: Sendable {
   let role: String
   /// As the provider knows it.
   let redirectURI: String
-  /// In the ID token, it proves that the token belongs to this login.
+  /// In the ID token, it lets the server verify that the token belongs to this login.
   let nonce: String
   /// The secret behind the PKCE challenge (RFC 7636).
   let codeVerifier: String

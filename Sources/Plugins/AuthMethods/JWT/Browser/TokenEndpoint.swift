@@ -120,7 +120,7 @@ struct TokenEndpoint {
     let object = (try? JSONParser.parse(response.body))?.objectValue
     if let code = object?["error"]?.stringValue {
       let details = object?["error_description"]?.stringValue.map { ": " + $0 } ?? ""
-      // An outage is no verdict on the request.
+      // An outage is not a verdict on the request.
       return .failure(
         Failure(code: status < 500 ? code : "", status: status, description: "the provider reported \(code)\(details)"))
     }

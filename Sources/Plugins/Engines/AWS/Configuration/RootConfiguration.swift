@@ -26,7 +26,7 @@ struct RootConfiguration: Record {
   var fallbackRegions: [String] = []
   var maxRetries: Int64 = -1
   var details = OwnCredentialSettings()
-  /// Empty for `standardTemplate`.
+  /// Empty for `defaultTemplate`.
   var usernameTemplate = ""
 
   static let schema: RecordSchema<Self> = RecordSchema("config/root") { config in

@@ -5,13 +5,14 @@ internal import Rotations
 internal import SecretMemory
 internal import XMLText
 
-/// The journal of an unfinished rotation.
+/// The stored journal of an unfinished rotation of an AWS access key, from which a later run resumes.
 struct KeyJournal: Record {
   var stage: Rotation.Stage = .creating
   var began: Timestamp = Timestamp(seconds: 0)
-  /// Nil for the engine's own key. A new role is stored when its first key works.
+  /// The static role whose key is rotated, or nil for the engine's own key. A new role exists only in the journal until
+  /// its first key works.
   var role: StaticRole?
-  /// The user's keys at the beginning. Nil if the engine may not list them.
+  /// The IDs of the IAM user's access keys before the rotation began. Nil if the engine may not list them.
   var earlierKeys: [String]?
   var oldKeyID: String = ""
   var keyID: String = ""
@@ -30,7 +31,7 @@ struct KeyJournal: Record {
 
 /// The steps of a rotation for an access key: the engine's own, or that of a static role.
 struct KeyRotation: RotationTarget {
-  /// IAM needs some seconds to know a new key everywhere.
+  /// The time allowed for a new access key to become valid everywhere, because IAM is eventually consistent.
   private static let propagation: TimeSpan = .minutes(2)
 
   private let mount: AWSMount
@@ -49,14 +50,17 @@ struct KeyRotation: RotationTarget {
     users = try mount.service(.users)
   }
 
-  /// Without a name, requests are about the user that asks.
+  /// The `UserName` parameter of IAM requests. It is omitted for the engine's own key, because IAM then uses the user
+  /// that signs the request.
   private var user: QueryService.Parameters { journal.role.map { [("UserName", $0.username)] } ?? [] }
   private var report: RotationReport { mount.report(of: name) }
 
-  /// - Returns: `rotated`; `undone` for an earlier rotation; `waiting` in the background, for IAM.
-  /// - Throws: `AccountError` otherwise.
+  /// Runs or resumes the rotation of the access key.
+  /// - Returns: `rotated` on success, `undone` if a resumed rotation was rolled back, or `waiting` if a background run
+  ///   must wait for IAM to propagate the new key.
+  /// - Throws: `AccountError` for any other outcome.
   mutating func run(isResumed: Bool) throws -> Rotation.Outcome {
-    // The old key of a role stays until the next rotation needs its place.
+    // A static role's old key is not revoked now. It stays until the next rotation needs its slot in IAM.
     let rotation = Rotation(
       .key(canRevoke: true), revokesOld: journal.role == nil, resuming: isResumed ? journal.stage : nil)
     let outcome: Rotation.Outcome = try rotation.run(&self)
@@ -88,7 +92,7 @@ struct KeyRotation: RotationTarget {
     do throws(AccountError) {
       let list: XMLDocument = try users.call("ListAccessKeys", user, accepting: "NoSuchEntity")
       for (id, date) in zip(list.texts("AccessKeyId"), list.texts("CreateDate")) where !earlier.contains(id) {
-        // A later key is somebody else's.
+        // A key that was created long after the rotation began is somebody else's, and must not be deleted.
         if let created = Timestamp(rfc3339: date), created > journal.began + Self.propagation { continue }
         try delete(id)
       }
@@ -97,7 +101,7 @@ struct KeyRotation: RotationTarget {
   }
 
   mutating func verify(_ value: Rotation.Value) throws -> Verification {
-    // A deleted key works for some more seconds.
+    // A revocation cannot be verified, because a deleted access key keeps working for some seconds.
     guard journal.stage == .recorded else { return .impossible }
     let signed: QueryService = try mount.service(.users, signingWith: .init(id: journal.keyID, secret: journal.secret))
     var verification: Verification = signed.verifyKey()

@@ -5,9 +5,9 @@ internal import Primitives
 internal import Rotations
 internal import XMLText
 
-/// Replaces the engine's own access key.
+/// Rotates the access key with which the AWS secrets engine signs its own requests.
 extension AWSMount {
-  /// Stands for that key among the names of roles, which have no dot at their beginning.
+  /// The name that stands for the engine's own access key among role names. No role name begins with a dot.
   static let rootName: String = ".root"
 
   func rotateRoot() throws -> Reply {
@@ -25,7 +25,8 @@ extension AWSMount {
     }
   }
 
-  /// Goes on with an unfinished rotation of that key or of a role. Nil if there is none.
+  /// Resumes the unfinished rotation of the engine's own key or of a static role's key. Returns nil if no rotation is
+  /// unfinished, or if it was abandoned because `config/root` has changed.
   func resume(_ name: String, isBackground: Bool) throws -> Rotation.Outcome? {
     guard let journal = try journals[name].get() else { return nil }
     var rotation = try KeyRotation(self, name, journal, isBackground: isBackground)
@@ -33,7 +34,8 @@ extension AWSMount {
     if try journal.role != nil || rootConfiguration.get()?.accessKeyID == expected {
       return try rotation.run(isResumed: true)
     }
-    // The new configuration may be that of another user, or have the key that was to be deleted.
+    // Abandon the rotation: the new `config/root` may belong to another IAM user, or use the key that the rotation was
+    // about to delete.
     try reportLeftover(of: name, "config/root has changed during the rotation of \(journal.oldKeyID)")
     try rotation.forget()
     return nil

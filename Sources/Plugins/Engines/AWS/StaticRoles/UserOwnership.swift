@@ -1,11 +1,12 @@
 internal import EngineAPI
 internal import Primitives
 
-/// A user has at most two keys, so two roles would delete each other's, and a role would delete the engine's.
+/// Ensures that only one static role, or the engine itself, manages an IAM user's access keys. A user has at most two
+/// keys, so two roles would delete each other's keys, and a role would delete the engine's.
 extension AWSMount {
   static let ownUser: String = "the engine signs with a key of this user, so only config/rotate-root can rotate it"
 
-  /// With those that wait for their first key.
+  /// Returns all static roles, including new ones that exist only in a journal until their first key works.
   private func allStaticRoles() throws -> [(name: String, role: StaticRole)] {
     try StringSet(staticRoles.names() + journals.names()).sorted().compactMap { name in
       try (staticRoles[name].get() ?? journals[name].get()?.role).map { (name, $0) }

@@ -2,15 +2,17 @@ internal import EngineAPI
 internal import Primitives
 internal import StorageAPI
 
-/// The connections that a request has failed on since they were last tried.
+/// The database connections on which a request has failed, and which the background check has not tried since.
 struct UnverifiedConnections: Sendable {
   var names: StringSet = []
   var lastAttempt: Timestamp?
 }
 
-/// Finds out whether a failed request was the fault of its connection, and tries that until it works again.
+/// Checks in the background whether a failed request was caused by its database connection. A broken connection is
+/// reported as a problem, and retried until it works again.
 extension DatabaseMount {
-  /// An attempt can take the whole timeout, and delays the work of other mounts.
+  /// The pause between checks of failed connections. A check can take the whole connection timeout, and delays the
+  /// background work of other mounts.
   private static let pauseBetweenAttempts: TimeSpan = .seconds(15)
 
   func scheduleCheck(connection name: String) {

@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 
 extension DatabaseMount {
-  /// All standard templates begin so.
+  /// The prefix of the usernames that all default templates generate.
   static let usernamePrefix: String = "v-"
 
   static let userRoutes: [Route<DatabaseMount>] = [
@@ -17,11 +17,11 @@ extension DatabaseMount {
   private func users(of name: String) throws -> Reply {
     guard try connection(name) != nil else { throw EngineError.invalid(Self.connectionNotFound(name)) }
     let users: [String]?
-    // Before the leases, so that a user who is created in between does not seem to lack one.
+    // Read the users before the leases, so that a user who is created in between does not seem to lack a lease.
     do { users = try database(name).generatedUsers() } catch let error as DatabaseError { throw error.response }
     guard let users else { return .data(["supported": false, "leased": [], "unleased": []]) }
     let leased = StringSet(try context.leaseData().compactMap { $0["username"]?.stringValue })
-    // PostgreSQL cuts long names.
+    // PostgreSQL truncates long usernames, so a lease also matches the truncated form of its username.
     let known = leased.union(leased.map(PostgreSQLUsername.truncated))
     return .data([
       "supported": true, "leased": .strings(users.filter(known.contains)),

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// A user of a database server, whichever connection leads to it.
+/// Identifies a user of a database server, independently of the configured connection that leads to it.
 struct DatabaseAccount: Sendable {
   struct Server: Sendable, Equatable {
     private let host: String
@@ -15,7 +15,8 @@ struct DatabaseAccount: Sendable {
 
   let servers: [Server]
   let name: String
-  /// What tells users of one name apart: hosts in MySQL, the database in MongoDB. Empty for all of them.
+  /// What distinguishes users with the same name: their hosts in MySQL, their database in MongoDB. An empty array
+  /// matches every user with the name.
   var scopes: [String] = []
 
   func overlaps(_ other: DatabaseAccount) -> Bool {

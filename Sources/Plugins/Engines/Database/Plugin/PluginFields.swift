@@ -15,7 +15,7 @@ enum PluginFields {
   ].flatMap { $0 }
 
   private static var connectionURL: FieldDescription {
-    // Some URLs list several servers with commas, so they are no free text.
+    // Some URLs list several servers with commas, so they are not free text.
     var field = fields(.string, ["connection_url"], secret: true)[0]
     // All or nothing: the mask of a password could also cover the name of a server.
     field.holdsNoSecret = { $0.contains("{{password}}") && MaskedURL.text($0) == $0 }

@@ -8,7 +8,7 @@ struct UsernameTemplate: Sendable {
   private let sanitize: @Sendable (String) -> String
 
   /// - Parameters:
-  ///   - text: the template. Empty for `standard`.
+  ///   - text: the template. Empty for `fallback`.
   ///   - sanitize: replaces what the database does not accept in names.
   init(
     _ text: String, fallback: String, random: RandomSource,

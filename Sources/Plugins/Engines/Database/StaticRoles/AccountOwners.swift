@@ -2,13 +2,15 @@ internal import EngineAPI
 internal import Primitives
 internal import StorageAPI
 
-/// Which connections and static roles of a mount have which accounts. A rotation by one would break all others.
+/// An index of which connections and static roles of a mount use which database accounts. It detects shared accounts,
+/// because a password rotation by one role or connection would lock out the others.
 struct AccountOwners {
   private var databases: StringMap<any DatabasePlugin> = [:]
-  /// By the name of the account.
+  /// The static roles with their accounts, keyed by the account's username.
   private var roles: StringMap<[(name: String, account: DatabaseAccount)]> = [:]
 
-  /// Damaged records are left out. Their own use reports them.
+  /// Builds the index from the mount's storage. A damaged connection or role is skipped here, and reported when it is
+  /// used.
   init(_ mount: DatabaseMount) throws {
     for name in try mount.connections.names() { databases[name] = try? mount.database(name) }
     let unfinished: StoredCollection<RotationIntent> = mount.rotationIntents

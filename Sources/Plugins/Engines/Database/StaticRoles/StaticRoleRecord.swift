@@ -18,7 +18,7 @@ struct StaticRoleRecord: Sendable, Equatable {
   var isSelfManaged = false
   /// Nil if the operator did not set it and it has not been rotated yet.
   var password: SecretBytes?
-  /// Only while `password` is unproven.
+  /// The password before `password`, kept only while `password` is unverified.
   var previousPassword: SecretBytes?
   var lastRotation: Timestamp?
   /// When the next rotation is due.

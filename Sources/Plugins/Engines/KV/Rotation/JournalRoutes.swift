@@ -4,8 +4,10 @@ internal import Primitives
 internal import Rotations
 internal import StorageAPI
 
-/// The journal and the status of a secret's rotation. They follow the rights for the secret itself, so that a policy
-/// with `read` on a whole mount shows no unproven key, and one that can replace a secret needs no further rule.
+/// The routes for the journal and the status of a KV secret's rotation.
+///
+/// Access follows the caller's capabilities on the secret itself. So a policy with `read` on a whole mount reveals no
+/// unverified key from a journal, and a policy that can replace a secret needs no further rule to rotate it.
 extension VersionedSecrets {
   private enum JournalFields {
     static let runner: Field<String> = .string("runner", "A random ID of the client that rotates.", required: true)
@@ -74,7 +76,7 @@ extension VersionedSecrets {
     let state = try storage.transaction { transaction in
       var state = try rotationState(key).get(in: &transaction) ?? RotationState()
       news = []
-      // A lock that ends much later is from a clock that was ahead.
+      // A lock that expires much later than a new one would was written while the clock was ahead, and is ignored.
       let isLocked = state.lockedUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
       guard state.runner == runner || lock == "force" || lock == "take" && !isLocked else { return state }
       wasReleased = state.lockedUntil == nil

@@ -2,24 +2,24 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
-/// When a secret is due for a new value. Its owner and interval are in the custom metadata, as `owner` and
-/// `rotation_interval` (such as `90d`). A value that the secret has not had before starts the next interval.
+/// When a KV secret is due for rotation. Its owner and interval are in the custom metadata, as `owner` and
+/// `rotation_interval` (such as `90d`). Writing a value that the secret has not had before starts the next interval.
 ///
-/// `rotation_due_version` is the number of a version whose value is due at once, for example because others may know
-/// it. `expires` is the date on which another system ends the value.
+/// `rotation_due_version` is the number of a version whose value is due at once, for example because it has leaked.
+/// `expires` is the date on which the value expires in the system that issued it.
 struct RotationSchedule {
-  /// What the names of the settings for rotations contain.
+  /// The common prefix of the custom metadata keys that configure rotation.
   static let commonName: String = "rotation_"
   static let expiresName: String = "expires"
   private static let warningTime: TimeSpan = .hours(30 * 24)
 
   let owner: String
-  /// As the operator wrote them; empty for none.
+  /// The rotation interval and the expiry date as the operator wrote them. Each is empty if it is not set.
   let intervalText: String
   let expiresText: String
   let rotated: Timestamp
   let due: Timestamp?
-  /// The interval is not a positive time.
+  /// Whether a rotation interval is set, but is not a valid positive duration.
   let isUnreadable: Bool
   let expires: DateTime?
 
@@ -38,7 +38,8 @@ struct RotationSchedule {
     expires = DateTime(rfc3339: end) ?? DateTime(rfc3339: end + "T00:00:00Z")
   }
 
-  /// Also if the date cannot be read, because nobody knows then.
+  /// Whether the secret's value expires within 30 days. Also true if the expiry date cannot be parsed, because the
+  /// value could then expire at any time.
   func isExpiring(at now: Timestamp) -> Bool {
     expires.map { $0.timestamp <= now + Self.warningTime } ?? !["", "never"].contains(expiresText)
   }
@@ -54,7 +55,7 @@ struct RotationSchedule {
 }
 
 extension VersionedSecrets {
-  /// Nil if the secret has no current value.
+  /// Returns the rotation schedule of a secret, or nil if the secret has no readable current version.
   func schedule(
     of key: String, _ metadata: KeyMetadata, now: Timestamp, state known: RotationState? = nil
   ) throws -> RotationSchedule? {
@@ -68,9 +69,9 @@ extension VersionedSecrets {
     return try RotationSchedule(metadata, interval: state.interval, origin(of: key, metadata, state))
   }
 
-  /// Lists the secrets below a folder that are due for a new value, with the number of all secrets there. With
-  /// `all=true`, lists every secret with an interval. Intervals that are not a time are in `unreadable`, because nobody
-  /// knows whether these secrets are due. `has_hidden` says that policies have kept secrets out of the list.
+  /// Lists the secrets below a folder that are due for rotation, with the number of all secrets there. With `all=true`,
+  /// lists every secret with an interval. Intervals that are not valid durations are in `unreadable`, because nobody
+  /// knows whether those secrets are due. `has_hidden` says that policies have kept secrets out of the list.
   func listRotations(_ call: Call) throws -> Reply {
     let listsAll = try call[Fields.all] ?? false
     let folder = KV.folder(try Self.key(call))
@@ -83,7 +84,7 @@ extension VersionedSecrets {
     while let name = try walk.next() {
       count += 1
       guard let stored = try storage.get(Self.metadataKey(folder + name)),
-        // Most secrets have no such setting, so their records need not be decoded.
+        // Most secrets have no rotation or expiry settings, so a search of the bytes avoids decoding their metadata.
         KeyMetadata.hasRotationState(stored.bytes)
           || [RotationSchedule.commonName, RotationSchedule.expiresName].contains(where: stored.bytes.containsText),
         let schedule = try schedule(of: folder + name, Self.metadata(stored.bytes), now: call.now)

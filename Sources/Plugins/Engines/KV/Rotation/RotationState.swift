@@ -3,16 +3,19 @@ internal import JSONText
 internal import Primitives
 internal import Rotations
 
-/// What the engine keeps about the rotation of a secret. Clients rotate it; the server runs nothing.
+/// What the KV engine stores about the rotation of a secret. Clients perform the rotation; the server runs nothing.
+///
+/// A client saves its progress in the journal, so that another run can resume after a crash. A short lock, which each
+/// write of the journal renews, keeps two clients from rotating the same secret at once.
 struct RotationState: Record {
-  /// Of the last rotation. The custom metadata takes precedence over both.
+  /// The fields that the last rotation replaced, and its interval. The secret's custom metadata overrides both.
   var fields: [String] = []
   var interval: String = ""
-  /// Of the latest versions, so that a rollback finds its own.
+  /// The origins of the secret's most recent values, so that a value restored by a rollback keeps its original age.
   var origins: [ValueOrigin] = []
-  /// The client's record of what is unfinished. It has values that consumers must not get.
+  /// The client's record of an unfinished rotation. It contains values that the secret's consumers must not get.
   var journal: JSONObject = [:]
-  /// Only this client may write the journal. Another one can take over after `lockedUntil`.
+  /// The ID of the only client that may write the journal. Another client can take over after `lockedUntil`.
   var runner: String = ""
   var lockedUntil: Timestamp?
   var lastAttempt: Timestamp?
@@ -29,13 +32,14 @@ struct RotationState: Record {
 
   var stage: String { journal["stage"]?.stringValue ?? "" }
 
-  /// A watch releases the lock for the grace period.
+  /// When an unfinished rotation counts as interrupted unless its client has continued. Normally that is when the lock
+  /// expires. A watching client releases the lock for the grace period, and has ten more minutes after it.
   var nextStep: Timestamp? {
     let graceEnd = journal["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     return stage.isEmpty ? nil : lockedUntil ?? graceEnd.map { $0 + .minutes(10) }
   }
 
-  /// Those whose change is a rotation. Empty for all.
+  /// Returns the fields of the secret whose change counts as a rotation. An empty array means all fields.
   func countedFields(_ metadata: KeyMetadata) -> [String] {
     let named = (try? JSONText(trusted: metadata.customMetadata).parsed())?["rotation_field"]?.stringValue
     return named.flatMap { $0.isEmpty ? nil : [$0] } ?? fields

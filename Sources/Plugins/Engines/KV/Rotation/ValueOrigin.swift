@@ -4,9 +4,11 @@ internal import Primitives
 internal import Rotations
 internal import StorageAPI
 
-/// The first version with a value. It is stored, because later writes of other fields trim that version.
+/// The version in which a KV secret first had a value, and when that was, which determines the value's age.
+///
+/// The origin is stored separately, because later writes of other fields can push that version out of the history.
 struct ValueOrigin: Record {
-  /// The value is that of these fields in this version.
+  /// The fields that make up the value, as they are in `version`. An empty array means all fields of the secret.
   var fields: [String] = []
   var version: Int64 = 0
   var firstVersion: Int64 = 0
@@ -21,10 +23,10 @@ struct ValueOrigin: Record {
 }
 
 extension VersionedSecrets {
-  /// Limits the work of a write.
+  /// How many recent versions are searched for an equal value. The limit bounds the cost of a write.
   private static let comparedVersions: Int = 16
 
-  /// Of the current value.
+  /// Returns the origin of the secret's current value: the version and the time at which it first appeared.
   func origin(of key: String, _ metadata: KeyMetadata, _ state: RotationState) throws -> ValueOrigin {
     let fields = state.countedFields(metadata)
     if let known = state.origins.last, known.version == metadata.current, known.fields == fields { return known }
@@ -34,7 +36,7 @@ extension VersionedSecrets {
     return try json(key, metadata.current, metadata).map { try earliest(own, $0, key, metadata, state.origins) } ?? own
   }
 
-  /// Call it before the version is added.
+  /// Records the origin of the value that is about to be written. Call it before adding the version to `metadata`.
   func noteOrigin(
     ofNext json: [UInt8], key: String, _ metadata: inout KeyMetadata, now: Timestamp, _ transaction: inout Transaction
   ) throws {
@@ -44,7 +46,7 @@ extension VersionedSecrets {
     let origin = try earliest(own, json, key, metadata, state.origins)
     state.origins = (state.origins.filter { $0.firstVersion != origin.firstVersion } + [origin]).suffix(
       Self.comparedVersions)
-    // Somebody has replaced the value by hand.
+    // A new value outside of a rotation means that somebody has replaced it by hand, so clear the rotation error.
     if origin.firstVersion == next, state.stage.isEmpty {
       try rotationReport(key).set([.rotation: nil], in: &transaction)
     }

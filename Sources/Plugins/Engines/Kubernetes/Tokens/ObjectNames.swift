@@ -11,7 +11,7 @@ struct ObjectNames: Sendable {
   private let template: NameTemplate
   private let isDefault: Bool
 
-  /// - Parameter text: empty for the standard template.
+  /// - Parameter text: empty for the default template.
   init(template text: String) throws(EngineError) {
     isDefault = text.isEmpty
     do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? Self.defaultTemplate : text) } catch {

@@ -5,11 +5,15 @@ internal import ManagedAccounts
 internal import Primitives
 internal import StorageAPI
 
-/// Keeps each entry with one role or set, and the engine's own entry with none.
+/// Ensures that each LDAP entry belongs to at most one static role or library set, and the engine's bind account to
+/// none. Otherwise one owner's rotation would invalidate the other's password.
+///
+/// An entry can have several names, so accounts are compared by the identity that the directory reports. Accounts that
+/// were stored without that identity are looked up in the background.
 extension LDAPMount {
   private static let pauseBetweenIdentifications: TimeSpan = .minutes(10)
 
-  /// Damaged records are left out. The schedule reports them.
+  /// Returns all managed accounts. Damaged records are skipped, because the rotation schedule reports them.
   func allAccounts() throws -> [ManagedAccount] {
     try accounts.names().compactMap { id in
       do { return try account(id) } catch StoreError.damaged { return nil }
@@ -24,8 +28,8 @@ extension LDAPMount {
     }
   }
 
-  /// Runs `store` if nobody else has the entries of the new accounts.
-  /// - Parameter released: the usernames that `store` deletes.
+  /// Runs `store` if no other role, library set or the engine itself owns the LDAP entries of the new accounts.
+  /// - Parameter released: the usernames of the accounts that `store` deletes.
   func claim(_ new: [ManagedAccount], releasing released: StringSet = [], store: () throws -> Void) throws {
     try rotations.claiming {
       let kept = try allAccounts().filter { !released.contains($0.username) }
@@ -35,7 +39,7 @@ extension LDAPMount {
     }
   }
 
-  /// Asks the directory for the entry of an account, and returns its name.
+  /// Looks up an account's entry in the directory, sets the account's `identity`, and returns the entry's name.
   @discardableResult
   func identify(
     _ account: inout ManagedAccount, _ session: any DirectorySession, _ configuration: Configuration
@@ -47,7 +51,8 @@ extension LDAPMount {
     return entry
   }
 
-  /// Nil if the entry of `binddn` cannot be found, as when it is in another domain.
+  /// Looks up and stores the identity of the engine's bind account. Returns nil if the entry of `binddn` cannot be
+  /// found, for example because it is in another domain.
   @discardableResult
   func identifyEngine(_ session: any DirectorySession, _ configuration: Configuration) throws -> EntryIdentity? {
     guard let own = configuration.directory.account else { return nil }
@@ -73,7 +78,8 @@ extension LDAPMount {
     context.requestWork(context.clock.now())
   }
 
-  /// Finds the entries of accounts that were stored without a look into the directory. Returns when to try again.
+  /// Looks up the entries of accounts that were stored without a directory lookup. Returns when to try again, or nil if
+  /// nothing is left to do.
   func identifyStoredAccounts(now: Timestamp) throws -> Timestamp? {
     guard let due = nextIdentification.withLock({ $0 }) else { return nil }
     if due > now { return due }
@@ -86,7 +92,7 @@ extension LDAPMount {
       try withSession(isBackground: true) { session, configuration in
         try identifyEngine(session, configuration)
         for var account in unknown {
-          // The rotation reports an entry that is missing.
+          // Skip an account whose entry is missing. Its next rotation reports that.
           do { try identify(&account, session, configuration) } catch let error as AccountError
             where !error.isUnavailable
           {

@@ -5,7 +5,7 @@ internal import Primitives
 internal import Rotations
 internal import SecretMemory
 
-/// The steps of a rotation for an account of a static role or of the library.
+/// The steps of a password rotation for an LDAP account that belongs to a static role or a library set.
 struct AccountPassword: RotationTarget {
   let mount: LDAPMount
   let session: any DirectorySession

@@ -3,11 +3,11 @@ internal import EngineAPI
 internal import LDAPClient
 internal import Primitives
 
-/// An entry of the directory, whichever of its names leads to it.
+/// Identifies an LDAP entry, independently of which of its names was used to find it.
 struct EntryIdentity: Record, Equatable {
-  /// The normalised distinguished name.
+  /// The entry's normalised distinguished name.
   var name: String = ""
-  /// Stays when the entry moves. Empty if the directory shows none.
+  /// The entry's `objectGUID` or `entryUUID` in hex, which survives a move. Empty if the directory shows neither.
   var id: String = ""
 
   static let schema: RecordSchema<EntryIdentity> = RecordSchema("an entry") { entry in
@@ -32,7 +32,7 @@ extension EntryIdentity {
   func isSame(as other: EntryIdentity) -> Bool { name == other.name || !id.isEmpty && id == other.id }
 }
 
-/// Which role or set has which entry.
+/// An index of which static role or library set owns which LDAP entry.
 struct EntryOwners {
   private let engine: EntryIdentity?
   private var byName: StringMap<[ManagedAccount]> = [:]

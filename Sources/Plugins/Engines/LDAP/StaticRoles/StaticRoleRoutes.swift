@@ -76,7 +76,7 @@ extension LDAPMount {
   }
 }
 
-// MARK: Answers
+// MARK: Responses
 
 extension ManagedAccount {
   fileprivate func credentials(now: Timestamp) -> JSONObject {

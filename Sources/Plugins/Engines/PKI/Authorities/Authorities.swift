@@ -123,8 +123,7 @@ extension PKIMount {
     }
   }
 
-  /// The private key of an issuer, to sign certificates, revocation lists and OCSP responses with
-  /// `AsymmetricKey.signed`.
+  /// The private key of an issuer, to sign certificates, CRLs and OCSP responses with `AsymmetricKey.signed`.
   func signingKey(of issuer: Issuer) throws -> AsymmetricKey {
     guard !issuer.keyID.isEmpty else {
       throw EngineError.invalid("the issuer \(issuer.id) has no private key in this mount")

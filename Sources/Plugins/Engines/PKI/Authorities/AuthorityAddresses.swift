@@ -1,7 +1,7 @@
 internal import EngineAPI
 internal import Primitives
 
-/// The URLs in certificates: of their issuer, of revocation lists and of OCSP responders.
+/// The URLs in certificates: of their issuer, of CRLs and of OCSP responders.
 struct AuthorityAddresses: Sendable, Equatable {
   var issuingCertificates: [String] = []
   var crlDistributionPoints: [String] = []

@@ -21,7 +21,7 @@ struct AuthorityRequest: Sendable {
     try subject.update(from: call)
 
     try names.addNames(of: call)
-    // The single word "Root" is no host name.
+    // The single word "Root" is not a host name.
     if !(try call[IssueFields.excludesCommonName] ?? false), subject.commonName.contains(".") {
       try names.add(commonName: subject.commonName)
     }

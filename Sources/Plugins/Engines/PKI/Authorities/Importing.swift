@@ -37,7 +37,7 @@ extension PKIMount {
   private func newIssuer(_ certificate: Certificate, _ authorities: Authorities) -> Issuer {
     var issuer = Issuer(id: context.random.uuid(), certificate: certificate)
     issuer.keyID = authorities.keys.first { $0.publicKey == certificate.publicKey }?.id ?? ""
-    // The certificate may forbid its key to sign revocation lists.
+    // The certificate may forbid its key to sign CRLs.
     if let usage = certificate.keyUsage, !usage.contains(.crlSigning) { issuer.usage.remove(.crlSigning) }
     return issuer
   }

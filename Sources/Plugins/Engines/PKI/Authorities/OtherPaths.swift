@@ -2,7 +2,7 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
-/// An issuer or key has up to three references: its ID, its name and `default`. A `deny` for one holds for all.
+/// An issuer or key has up to three references: its ID, its name and `default`. A `deny` for one applies to all.
 extension PKIMount {
   /// For routes that begin with `issuer/{issuer_ref}`.
   func pathsOfIssuer(_ call: Call) throws -> [String] {

@@ -114,7 +114,7 @@ extension PKIMount {
   private func certificate(_ call: Call) throws -> Certificate? {
     let text = call.capture("serial")
     guard let serial = SerialNumber(hex: text) else {
-      // Other texts name lists and the like that do not exist.
+      // Other texts name CRLs and the like that do not exist.
       if text.utf8.allSatisfy({ Hex.value($0) != nil || ":-".utf8.contains($0) }) { return nil }
       throw EngineError.notFound("unsupported path")
     }

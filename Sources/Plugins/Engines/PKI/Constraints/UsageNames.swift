@@ -16,7 +16,8 @@ enum UsageNames {
   private static let code = "1.3.6.1.5.5.7.3.3"
   private static let email = "1.3.6.1.5.5.7.3.4"
 
-  /// OCSP signing is missing: such a certificate answers for its issuer. Roles can name it by its object identifier.
+  /// OCSP signing is missing: such a certificate signs OCSP responses for its issuer. Roles can name it by its object
+  /// identifier.
   private static let purposes: StringMap<String> = [
     "any": ExtendedKeyUsage.any, "serverauth": server, "clientauth": client, "codesigning": code,
     "emailprotection": email, "ipsecendsystem": "1.3.6.1.5.5.7.3.5", "ipsectunnel": "1.3.6.1.5.5.7.3.6",

@@ -130,7 +130,7 @@ extension PKIMount {
 }
 
 extension [CertificateExtension] {
-  /// Replaces extensions by those that a request asks for. The issuer alone decides where to find itself and its lists.
+  /// Replaces extensions by those that a request asks for. The issuer alone decides where to find itself and its CRLs.
   /// - Parameter except: further types that the request cannot decide.
   mutating func take(from request: CertificateSigningRequest, except: [String] = []) {
     typealias ID = CertificateExtension.TypeID

@@ -40,7 +40,7 @@ extension Signer {
         + (hasNameConstraints ? " (the chain has name constraints, which all names must satisfy)" : ""))
   }
 
-  /// These are no errors: clients may know a newer root than the mount, or need only one of the purposes.
+  /// These are not errors: clients may know a newer root than the mount, or need only one of the purposes.
   func warnings(purposes: [String], now: Timestamp) -> [String] {
     func fault(_ authority: Certificate) -> String? {
       let name = "clients may refuse the certificate, because its authority \"\(authority.subject.commonName)\""

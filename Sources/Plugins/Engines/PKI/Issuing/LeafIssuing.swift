@@ -24,7 +24,7 @@ extension PKIMount {
     role.ttl = min(limits(of: role).defaultTTL, limits(of: role).maxTTL)
     var names = LeafRequest()
     names.take(from: request, role: role)
-    // Whatever the role takes from requests, the client must get the names that it has proved.
+    // Whatever the role takes from requests, the client must get the names that were validated.
     names.names = validated
     names.excludesCommonName = true
     if names.commonName.isEmpty, role.requiresCommonName {

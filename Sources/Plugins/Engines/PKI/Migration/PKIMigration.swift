@@ -61,7 +61,7 @@ extension PKI {
     }
   }
 
-  /// Clients ignore a revocation list with a lower number than that of the last one.
+  /// Clients ignore a CRL with a lower number than that of the last one.
   private static func continueCRLNumbers(
     _ folder: VaultFolder, _ authorities: Authorities, into converted: ConvertedData
   ) throws {

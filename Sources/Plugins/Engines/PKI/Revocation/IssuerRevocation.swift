@@ -23,7 +23,7 @@ extension PKIMount {
       throw EngineError.notFound
     }
     let certificate = revoked.certificate
-    // Nobody can revoke a root by a list that the root itself signs.
+    // Nobody can revoke a root by a CRL that the root itself signs.
     if !certificate.isSelfIssued, let parent = try authorities().issuer(of: certificate, verifies: true) {
       _ = try revoke(certificate, issuer: parent, now: call.now)
     }

@@ -3,7 +3,7 @@ internal import Primitives
 internal import StorageAPI
 internal import X509
 
-/// When a certificate was revoked, and whose revocation list names it.
+/// When a certificate was revoked, and whose CRL names it.
 struct Revocation: Record, Equatable {
   var time: Timestamp = Timestamp(seconds: 0)
   /// The ID of the issuer; empty if it was not in the mount.

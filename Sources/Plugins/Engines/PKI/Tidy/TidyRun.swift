@@ -50,7 +50,7 @@ extension PKIMount {
     if options.operations.contains(.expiredIssuers) { try tidyIssuers(now - options.issuerBuffer) }
   }
 
-  /// Removes records of a folder, some at a time, so that others get their turn.
+  /// Removes records of a folder, some at a time, so that other callers are not kept waiting.
   private func tidyPages(
     _ options: TidyOptions, _ folder: String, _ count: TidyStatus.Count, _ isExpired: ([UInt8]) -> Bool
   ) throws {
@@ -77,7 +77,7 @@ extension PKIMount {
   private func tidyCRLs(_ expired: Timestamp) throws {
     for authority in try storage.list(AuthorityFolder.crls) where !tidyMustStop {
       let folder = AuthorityFolder.crls + authority
-      // Nobody builds the list meanwhile.
+      // Nobody builds the CRL meanwhile.
       let removed = try crlCache.slot(folder).withLock { _ in
         try RevocationIndex(storage: storage.view(folder)).removeExpired(before: expired)
       }

@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test func equalContentsProveNothing() throws {
-    // Two teams applied the same standard password, and an installer wrote one to each namespace.
+    // Two teams applied the same default password, and an installer wrote one to each namespace.
     for manager in ["", "kubectl-client-side-apply", "some-installer"] {
       let plan = try SecretMigration([
         secret("shop/smtp", writtenBy: manager), secret("web/smtp", writtenBy: manager),

@@ -191,7 +191,7 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
     #expect(chain(pod, tokenService(), files: sharedFiles).configuredRegion() == "eu-west-3")
   }
 
-  /// With a hop limit of 1, the answer with the token does not reach a container.
+  /// With a hop limit of 1, the response with the token does not reach a container.
   @Test(arguments: [(200, "", true), (401, "", false), (200, "true", false)])
   func anInstanceWithoutSessionsUsesVersion1(status: Int, isDisabled: String, works: Bool) throws {
     let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in

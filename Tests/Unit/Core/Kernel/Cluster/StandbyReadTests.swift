@@ -291,7 +291,7 @@ private final class Pair {
     let pair = try Pair()
     pair.leader.send(.update, "sys/quotas/rate-limit/kv", #"{"path":"kv/","rate":3,"interval":"1h"}"#)
     pair.standby.clusterRole.prepareStandbyReads()
-    // The leader does not answer yet.
+    // The leader does not respond yet.
     #expect(pair.read("kv/a") == nil)
     #expect(pair.read("auth/token/lookup-self")?.status == 200)
     let quotas = pair.leader.node.state?.quotas

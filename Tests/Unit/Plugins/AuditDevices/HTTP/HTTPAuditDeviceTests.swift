@@ -5,7 +5,7 @@ import HTTPClient
 import Primitives
 import Testing
 
-/// A server that takes posts one after the other and answers with the statuses it was told.
+/// A server that takes posts one after the other and responds with the statuses it was told.
 private final class Collector: Sendable {
   struct Post: Equatable {
     var head: String

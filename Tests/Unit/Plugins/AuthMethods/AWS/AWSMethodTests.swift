@@ -169,7 +169,7 @@ private func login(
   ])
   func otherCallersAreRefused(caller: String) throws { _ = try error(try login(caller)) }
 
-  /// Clients can sign that they want JSON. The path of a user can then look like an answer in XML.
+  /// Clients can sign that they want JSON. The path of a user can then look like a response in XML.
   @Test func pathsOfUsersAreNoAnswers() throws {
     let path =
       "<GetCallerIdentityResult><Arn>arn:aws:sts::\(account):assumed-role/web/i-1</Arn><UserId>AROAWEB:i-1</UserId>"
@@ -202,7 +202,7 @@ private func login(
     try mount.call(.update, "config/sts/" + account, ["sts_role": "arn:aws:iam::123456789012:role/look"])
     try mount.call(.update, "role/web", ["bound_iam_principal_arn": .string("arn:\(partition):iam::\(account):role/*")])
     let caller = "arn:\(partition):sts::\(account):assumed-role/web/i-1|AROAWEB:i-1"
-    // The emulation's role is in the standard partition.
+    // The emulation's role is in the default partition.
     #expect((try mount.call(.update, "login", try login(caller)).grant != nil) == (partition == "aws"))
     let signature = http.requests.last?.headers.last?.value ?? ""
     #expect(signature.contains("Credential=ASIA/") && signature.contains("/\(region)/iam/"))

@@ -102,7 +102,7 @@ private let machine = "/subscriptions/S1/resourcegroups/Shop/providers/Microsoft
     for (value, isAdmitted) in [(right, true), (wrong, false)] {
       try mount.call(.update, "role/bound", ["bound_service_principal_ids": "*", field: .string(value)])
       #expect((try login(role: "bound", claims).grant != nil) == isAdmitted)
-      // The identity itself is no machine.
+      // The identity itself is not a machine.
       let identityOnly: JSONObject = ["xms_az_rid": .null, "xms_mirid": .string(shared)]
       #expect(try login(role: "bound", identityOnly).status == 403)
     }

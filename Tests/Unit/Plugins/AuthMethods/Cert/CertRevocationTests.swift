@@ -9,7 +9,7 @@ import Testing
 @testable import CertMethod
 
 struct CertRevocationTests {
-  /// Answers with what is in the box, or with status 404 if it is empty.
+  /// Responds with what is in the box, or with status 404 if it is empty.
   private static func server(_ body: Locked<[UInt8]>) -> ScriptedHTTPClient {
     ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in
       let body = body.withLock { $0 }
@@ -41,10 +41,10 @@ struct CertRevocationTests {
     #expect(try cert.mount.method.work(now: now) == now + .hours(1))
     #expect(try cert.login("web") == noMatch)
 
-    // A list that was fetched in the future is fetched again.
+    // A CRL that was fetched in the future is fetched again.
     #expect(try cert.mount.method.work(now: now - .minutes(30)) == now + .minutes(30))
 
-    // The old list counts until there is a new one.
+    // The old CRL counts until there is a new one.
     body.withLock { $0 = [] }
     now = now + .hours(1)
     #expect(try cert.mount.method.work(now: now) == now + .seconds(300))

@@ -82,7 +82,7 @@ import Testing
   @Test func wrongSignerIsRefused() throws {
     let invalid = "the signature of the token is not valid"
     #expect(try login(key: try .generate(.rsa(bits: 2048))).error == invalid)
-    // A service account that signs the claims of a machine is no machine.
+    // A service account that signs the claims of a machine is not a machine.
     #expect(try login(key: GoogleEmulation.accountKey).error == invalid)
     for issuer: JSONValue in ["https://accounts.evil.test", .string(GoogleEmulation.account), .null] {
       #expect(try login(["iss": issuer]).status == 400)
@@ -206,7 +206,7 @@ import Testing
     let grant = try #require(try login(role: "web").grant)
     #expect(grant.displayName == GoogleEmulation.account)
     #expect(grant.metadata["service_account_email"] == GoogleEmulation.account)
-    // An address that Google has not verified proves nothing.
+    // An address that Google has not verified does not count.
     #expect(try login(role: "web", ["email_verified": false]).status == 400)
     try mount.call(.update, "role/web", ["allow_gce_inference": false])
     #expect(try login(role: "web").error.contains("does not allow GCE inference"))

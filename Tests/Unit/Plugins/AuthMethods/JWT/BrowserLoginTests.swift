@@ -55,7 +55,7 @@ struct People {
     return pair.flatMap { PercentEncoding.decode($0.utf8.dropFirst(name.utf8.count + 1), plusIsSpace: true) } ?? ""
   }
 
-  /// Lets the provider answer the next code with an ID token for this login.
+  /// Lets the provider respond to the next code with an ID token for this login.
   func identify(_ begun: TestResponse, _ claims: JSONObject = [:]) throws {
     var all: JSONObject = ["aud": "shop", "sub": "ann", "nonce": .string(Self.parameter("nonce", begun))]
     for member in claims.members { all[member.name] = member.value }

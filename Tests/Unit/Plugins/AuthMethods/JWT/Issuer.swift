@@ -47,7 +47,7 @@ struct Issuer {
   }
 }
 
-/// Answers by URL. Tests change the answers.
+/// Responds by URL. Tests change the responses.
 final class Web: Sendable {
   typealias Handler = @Sendable (OutboundRequest) throws(HTTPClientError) -> OutboundResponse
 

@@ -23,7 +23,7 @@ final class FakeAWS: Sendable {
     var forms: [StringMap<String>] = []
     /// The action that fails.
     var refused = ""
-    /// The action that succeeds, but is answered with an error of the server.
+    /// The action that succeeds, but gets a server error as its response.
     var broken = ""
     /// The action that is throttled once.
     var throttled = ""

@@ -15,7 +15,7 @@ final class FakeCluster: Sendable {
     ]
     /// Requests whose path contains this text are refused.
     var refused = ""
-    /// Requests are carried out, but the answer is that this took too long.
+    /// Requests are carried out, but the response says that this took too long.
     var isSlow = false
     var tokenRequests: [JSONValue] = []
     /// So many requests get the status 503.

@@ -90,7 +90,7 @@ private final class ACMEMount {
   /// The path of a URL below the mount.
   func path(_ value: JSONValue?) -> String { String((value?.stringValue ?? "").dropFirst(Self.base.utf8.count)) }
 
-  /// Orders a certificate, and proves the name by a DNS record.
+  /// Orders a certificate, and has the name validated by a DNS record.
   func provedOrder(_ name: String) throws -> (path: String, JSONValue) {
     let (status, order) = try post("acme/new-order", #"{"identifiers":[{"type":"dns","value":"\#(name)"}]}"#)
     #expect(status == 201)
@@ -138,7 +138,7 @@ private final class ACMEMount {
     for names in [["other.example.com"], ["shop.example.com", "other.example.com"], []] {
       #expect(try mount.post(finalize, mount.request(names)).1["type"] == "urn:ietf:params:acme:error:badCSR")
     }
-    // Nobody has proved these, and the key of the account is only for the account.
+    // These names are not validated, and the key of the account is only for the account.
     typealias Kind = DistinguishedName.AttributeType
     for request in [
       try mount.request(["shop.example.com"], subject: [.init(type: Kind.userID, value: "admin")]),

@@ -80,7 +80,7 @@ import X509
     #expect(try pki.write("issuer/other/revoke").status == 400)
   }
 
-  // MARK: Lists
+  // MARK: CRLs
 
   @Test func buildsANewListAfterEachRevocation() throws {
     let empty = try #require(try pki.crl(issuer))

@@ -59,12 +59,12 @@ extension MountedPKI {
     return keys
   }
 
-  /// The current revocation list of an issuer.
+  /// The current CRL of an issuer.
   func list(_ issuer: Issuer, isDelta: Bool = false) throws -> CRL? {
     try method.crl(of: issuer, isDelta: isDelta, now: time).map { try CRL(der: $0.der) }
   }
 
-  /// The serial numbers of the list, in decimal notation.
+  /// The serial numbers in the CRL, in decimal notation.
   func revoked(_ issuer: Issuer, isDelta: Bool = false) throws -> [String] {
     try list(issuer, isDelta: isDelta)?.serialNumbers().map(\.description).sorted() ?? []
   }

@@ -13,9 +13,9 @@ final class FakeRabbitMQ: Sendable {
     /// The bodies of the requests for each user, by the path of the request.
     var users: StringMap<StringMap<JSONValue>> = ["admin": [:]]
     var failure: HTTPClientError?
-    /// Requests are carried out, but a proxy answers with this status.
+    /// Requests are carried out, but a proxy responds with this status.
     var proxyStatus: Int?
-    /// A proxy answers the next requests with these statuses and does not pass them on. Nil passes one on.
+    /// A proxy responds to the next requests with these statuses and does not pass them on. Nil passes one on.
     var refusals: [Int?] = []
   }
 

@@ -6,7 +6,7 @@ import Primitives
 import Reconciliation
 import Testing
 
-/// Edits of resources and Secrets that must lose nothing.
+/// Tests that edits of ExternalSecrets, PushSecrets and their Secrets lose no data.
 @Suite struct KeptSecretTests {
   private static let name = ObjectName(namespace: SimulatedShop.namespace, name: "app")
   private static let generator = #"[{"sourceRef": {"generatorRef": {"kind": "Password", "name": "pw"}}}]"#

@@ -5,7 +5,7 @@ import Primitives
 import Reconciliation
 import Testing
 
-/// Nothing is deleted or overwritten for an answer that does not prove the absence of a secret.
+/// Nothing is deleted or overwritten for a response that does not confirm the absence of a secret.
 @Suite struct UnknownErrorTests {
   private static let responses: [Result<ServerResponse, ServerError>] = [
     .failure(.unrecognized(status: 404, "Code: 404")), .failure(.refused(status: 404, "Code: 404")),

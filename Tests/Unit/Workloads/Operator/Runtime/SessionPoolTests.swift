@@ -51,7 +51,7 @@ import WorkloadAccess
     let credential = Credential.account(account, uid: "", audiences: ["other", audience], lifetime: .seconds(600))
     var refusal = ""
     do { _ = try reader.secret(credential, for: login) } catch { refusal = "\(error)" }
-    // Other requests reach the cluster, which answers so.
+    // Other requests reach the cluster, which responds with this error.
     #expect(refusal.contains(isRefused ? "is reserved for the logins" : "the simulation has no tokens"))
   }
 

@@ -60,7 +60,7 @@ extension PKIMount {
         throw ACMEProblem(.malformed, "the settings allow no directory without a role: see default_directory_policy")
       case .unrestricted:
         var role = Role.anyNames
-        // No challenge proves these.
+        // No challenge validates these kinds of names.
         role.allowedUserIDs = []
         role.allowedSerialNumbers = []
         return role

@@ -27,7 +27,7 @@ struct ACMEExchange: Sendable {
   }
 }
 
-/// The answer to an ACME client, without the headers that all answers have.
+/// The response to an ACME client, without the headers that all responses have.
 struct ACMEResponse {
   var status = 200
   var body: JSONObject?
@@ -56,7 +56,7 @@ extension ACMEProblem {
 }
 
 extension PKIMount {
-  /// Answers a request without a signature.
+  /// Responds to a request without a signature.
   func respondToACME(_ call: Call, _ body: (ACMEDirectory) throws -> Reply) throws -> Reply {
     var directory: ACMEDirectory?
     var reply: Reply
@@ -109,7 +109,7 @@ extension PKIMount {
     case any
   }
 
-  /// Answers a signed request (RFC 8555, section 6.2).
+  /// Responds to a signed request (RFC 8555, section 6.2).
   func respondToACME(
     _ call: Call, signedBy signer: ACMESigner = .account, _ body: (ACMEExchange) throws -> ACMEResponse
   ) throws -> Reply {

@@ -62,7 +62,7 @@ extension PKIMount {
     guard let der = Self.bytes(payload["certificate"]), let certificate = try? Certificate(der: der) else {
       throw ACMEProblem(.malformed, "certificate must be a certificate in base64url")
     }
-    // Revocation lists have no reasons.
+    // The engine's CRLs have no reason codes.
     if let reason = payload["reason"], reason != 0 {
       throw ACMEProblem(.badRevocationReason, "only the reason 0 (unspecified) is supported")
     }
@@ -101,7 +101,7 @@ extension AlternativeNames {
   }
 }
 
-/// The names of a certificate request must be those that the client has proved, and no others.
+/// The names of a certificate request must be those that were validated for the client, and no others.
 enum RequestedNames {
   static func check(_ request: CertificateSigningRequest, _ identifiers: [ACMEIdentifier]) throws(ACMEProblem) {
     let names = request.alternativeNames

@@ -104,7 +104,7 @@ extension PKIMount {
     }
   }
 
-  /// The client says that a proof is ready, or asks about it.
+  /// The client says that a challenge is ready for validation, or asks about it.
   func challenge(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     let id = exchange.call.capture("id")

@@ -18,7 +18,7 @@ struct ACMESettings: Sendable, Equatable {
   /// What the directory without a role issues.
   enum DefaultDirectory: RequestValue, Equatable {
     case forbidden
-    /// Everything that the client has proved.
+    /// Allows every name that was validated for the client.
     case unrestricted
     case role(String)
 

@@ -7,7 +7,7 @@ internal import StorageAPI
 
 /// Checks of challenges. Each runs on a thread of its own. They are stored, so that they continue after a restart.
 extension PKIMount {
-  /// The client says that its proof is ready.
+  /// The client says that its challenge is ready for validation.
   func startValidation(
     _ id: String, _ kind: Challenge.Kind, of account: Account, now: Timestamp
   ) throws -> Authorization {

@@ -1,7 +1,7 @@
 internal import ACME
 internal import Primitives
 
-/// Decides which challenges are checked when. A wrong proof is checked again, because DNS records need time to spread.
+/// Decides which challenges are checked when. A failed validation is retried, because DNS records need time to spread.
 struct ValidationQueue: Sendable {
   struct Job: Sendable, Hashable {
     let account: String

@@ -5,14 +5,14 @@ internal import StorageAPI
 internal import X509
 
 extension PKIMount {
-  /// The current revocation list of an issuer. Builds it if it is outdated.
-  /// - Parameter isDelta: for the list of what has changed since the last complete list.
-  /// - Returns: nil if no issuer with this name and key may sign lists, and there is no earlier list.
+  /// The current CRL of an issuer. Builds it if it is outdated.
+  /// - Parameter isDelta: for the delta CRL, with the changes since the last complete CRL.
+  /// - Returns: nil if no issuer with this name and key may sign CRLs, and there is no earlier CRL.
   func crl(of issuer: Issuer, isDelta: Bool, now: Timestamp) throws -> PublishedCRL.Signed? {
     let folder = AuthorityFolder.of(issuer.certificate)
     let settings = try crlConfig()
     return try crlCache.slot(folder).withLock { published in
-      // Read the changes first: a revocation during the build then outdates the new list.
+      // Read the changes first: a revocation during the build then outdates the new CRL.
       let changes = crlCache.currentChanges
       guard let signer = try CRLSigner(for: issuer, in: authorities()) else { return published?.complete }
       let origin = signer.origin(settings)
@@ -29,8 +29,8 @@ extension PKIMount {
     }
   }
 
-  /// Builds and signs a list.
-  /// - Parameter base: the complete list that a list of changes adds to.
+  /// Builds and signs a CRL.
+  /// - Parameter base: the complete CRL that a delta CRL adds to.
   private func build(
     _ signer: CRLSigner, _ settings: CRLConfig, _ changes: CRLCache.Changes,
     since base: PublishedCRL.Signed?, now: Timestamp
@@ -42,7 +42,8 @@ extension PKIMount {
       number: number, thisUpdate: now, nextUpdate: nextUpdate, baseNumber: base?.number)
     var count: Int64 = 0
     if !settings.isDisabled {
-      // A revocation can be stored a moment after its time. An entry that is on both lists does no harm.
+      // A revocation can be stored a moment after its time. An entry that is on both the complete and the delta CRL
+      // does no harm.
       let start = base.map { $0.thisUpdate - .minutes(5) }
       for folder in AuthorityFolder.all(signer.issuer.certificate) {
         let index = RevocationIndex(storage: storage.view(folder))
@@ -77,7 +78,7 @@ extension PKIMount {
   }
 }
 
-/// The issuer that signs a revocation list: the one that was asked for, or another one with the same name and key.
+/// The issuer that signs a CRL: the one that was asked for, or another one with the same name and key.
 struct CRLSigner: Sendable {
   let issuer: Issuer
   let algorithm: SignatureAlgorithm
@@ -99,7 +100,7 @@ struct CRLSigner: Sendable {
 }
 
 extension Issuer {
-  /// How it signs revocation lists and OCSP responses.
+  /// How it signs CRLs and OCSP responses.
   func signatureAlgorithm() throws -> SignatureAlgorithm {
     if let revocationAlgorithm { return revocationAlgorithm }
     let key = try AsymmetricKey(subjectPublicKeyInfo: certificate.publicKey)

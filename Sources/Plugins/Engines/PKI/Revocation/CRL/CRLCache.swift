@@ -1,11 +1,11 @@
 internal import Primitives
 
-/// The revocation lists of a mount that were built since it was opened. They are built when a client asks for them.
+/// The CRLs of a mount that were built since it was opened. They are built when a client asks for them.
 final class CRLCache: Sendable {
-  /// What has changed. A list is outdated if these numbers are higher than when it was built.
+  /// What has changed. A CRL is outdated if these numbers are higher than when it was built.
   struct Changes: Sendable, Equatable {
     var revocations = 0
-    /// Requests to build all lists again.
+    /// Requests to build all CRLs again.
     var rotations = 0
     var deltaRotations = 0
   }
@@ -19,7 +19,7 @@ final class CRLCache: Sendable {
   func rotate() { changes.withLock { $0.rotations += 1 } }
   func rotateDeltas() { changes.withLock { $0.deltaRotations += 1 } }
 
-  /// The authority's lists. Callers take turns, so that a list is built once for all who wait for it.
+  /// The authority's CRLs. They are behind a mutex, so that a CRL is built once for all who wait for it.
   func slot(_ folder: String) -> FiberMutex<PublishedCRL?> {
     slots.withLock { slots in
       if let slot = slots[folder] { return slot }
@@ -32,7 +32,7 @@ final class CRLCache: Sendable {
   func removeAll() { slots.withLock { $0 = [:] } }
 }
 
-/// An authority's complete revocation list, and the list of what has changed since.
+/// An authority's complete CRL, and the delta CRL of what has changed since.
 struct PublishedCRL: Sendable {
   struct Signed: Sendable {
     /// In DER.
@@ -43,7 +43,7 @@ struct PublishedCRL: Sendable {
     let changes: CRLCache.Changes
   }
 
-  /// What else determines the contents of a list.
+  /// What else determines the contents of a CRL.
   struct Origin: Sendable, Equatable {
     let algorithm: String
     let isEmpty: Bool
@@ -53,7 +53,7 @@ struct PublishedCRL: Sendable {
   var delta: Signed?
   let origin: Origin
 
-  /// Whether the complete list has to be built again.
+  /// Whether the complete CRL has to be built again.
   func isOutdated(_ settings: CRLConfig, _ changes: CRLCache.Changes, _ origin: Origin, now: Timestamp)
     -> Bool
   {
@@ -62,7 +62,7 @@ struct PublishedCRL: Sendable {
     return !settings.isRebuiltBeforeExpiry && changes.revocations != complete.changes.revocations
   }
 
-  /// Whether the list of changes has to be built again.
+  /// Whether the delta CRL has to be built again.
   func hasOutdatedDelta(_ settings: CRLConfig, _ changes: CRLCache.Changes, now: Timestamp) -> Bool {
     guard let delta else { return true }
     if changes.deltaRotations != delta.changes.deltaRotations || delta.needsRenewal(settings, now: now) { return true }
@@ -72,7 +72,7 @@ struct PublishedCRL: Sendable {
 
 extension PublishedCRL.Signed {
   fileprivate func needsRenewal(_ settings: CRLConfig, now: Timestamp) -> Bool {
-    // Clients refuse a list that was built while the clock was ahead.
+    // Clients refuse a CRL that was built while the clock was ahead.
     if thisUpdate.isAhead(of: now) { return true }
     let lifetime = nextUpdate - thisUpdate
     let grace = min(settings.gracePeriod.value, TimeSpan(nanoseconds: lifetime.nanoseconds / 2))

@@ -2,7 +2,7 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
-/// How revocation lists and OCSP responses are made (`config/crl`).
+/// How CRLs and OCSP responses are made (`config/crl`).
 struct CRLConfig: Sendable, Equatable {
   /// A length of time, and the text of the request, which the API returns.
   struct Span: Sendable, Equatable {
@@ -27,13 +27,13 @@ struct CRLConfig: Sendable, Equatable {
 
   var expiry = Span.hours(72)
   var isDisabled = false
-  /// Whether lists are only made anew before they expire, and not after each revocation.
+  /// Whether CRLs are only made anew before they expire, and not after each revocation.
   var isRebuiltBeforeExpiry = false
   var gracePeriod = Span.hours(12)
-  /// Whether lists of changes are of use. They are always there.
+  /// Whether delta CRLs are of use. They are always there.
   var hasDeltas = false
   var deltaInterval = Span.minutes(15)
-  /// A longer list causes a warning. It stays complete.
+  /// A CRL with more entries causes a warning. It stays complete.
   var maxEntries: Int64 = 100_000
   var isOCSPDisabled = false
   var ocspExpiry = Span.hours(12)

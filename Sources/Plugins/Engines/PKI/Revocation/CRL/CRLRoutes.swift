@@ -5,7 +5,7 @@ internal import Primitives
 internal import StorageAPI
 
 extension PKIMount {
-  /// Clients fetch lists without a token. Not `pureReads`, because a list may have to be built first.
+  /// Clients fetch CRLs without a token. Not `pureReads`, because a CRL may have to be built first.
   static let crlRoutes: [Route<PKIMount>] = [
     crl("crl", "The revocation list of the default issuer in DER", .der),
     crl("crl/pem", "The revocation list of the default issuer in PEM", .pem),
@@ -46,7 +46,7 @@ extension PKIMount {
   private func crl(_ call: Call, _ format: Format, isDelta: Bool) throws -> Reply {
     let reference = call.capture("issuer_ref")
     let authorities = try authorities()
-    // Before the first issuer, there is no list.
+    // Before the first issuer, there is no CRL.
     if reference.isEmpty, authorities.defaultIssuer.isEmpty { return Reply(.none, status: 204) }
     let issuer = try authorities.issuer(reference.isEmpty ? "default" : reference)
     guard let crl = try crl(of: issuer, isDelta: isDelta, now: call.now) else {

@@ -18,7 +18,7 @@ private enum Fields {
 }
 
 extension PKIMount {
-  /// Lists with contents that the caller determines, for example for an authority that is kept offline.
+  /// CRLs with contents that the caller determines, for example for an authority that is kept offline.
   static let customCRLRoutes: [Route<PKIMount>] = [
     Route(
       "issuer/{issuer_ref}/sign-revocation-list",

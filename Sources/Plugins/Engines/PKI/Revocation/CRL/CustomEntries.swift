@@ -4,7 +4,7 @@ internal import JSONText
 internal import Primitives
 internal import X509
 
-/// Reads the entries and extensions of a revocation list from a request.
+/// Reads the entries and extensions of a CRL from a request.
 enum CustomEntries {
   static func read(_ value: JSONValue) throws(EngineError) -> [CRL.Entry] {
     var entries: [CRL.Entry] = []
@@ -50,7 +50,7 @@ enum CustomEntries {
     return extensions
   }
 
-  /// Coffer sets these itself: the key identifier, the number and the number of the complete list.
+  /// Coffer sets these itself: the key identifier, the CRL number and the number of the complete CRL.
   private static let reserved: StringSet = ["2.5.29.35", "2.5.29.20", "2.5.29.27"]
 
   /// The command line sends JSON as text.

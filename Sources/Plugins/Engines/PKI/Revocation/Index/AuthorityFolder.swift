@@ -4,7 +4,7 @@ internal import Primitives
 internal import X509
 
 /// Where the revocations of an authority are stored. Issuers with the same name and key are the same authority for
-/// clients, so they share their revocations and their list.
+/// clients, so they share their revocations and their CRL.
 enum AuthorityFolder {
   /// The folder of all of them.
   static let crls = "lists/"

@@ -2,9 +2,9 @@ internal import EngineAPI
 internal import Primitives
 internal import StorageAPI
 
-/// The certificates that one authority has revoked. Its revocation list is built from this.
+/// The certificates that one authority has revoked. Its CRL is built from this.
 ///
-/// A revocation adds one small record, however many there are. `merge` moves them into blocks, so that building a list
+/// A revocation adds one small record, however many there are. `merge` moves them into blocks, so that building a CRL
 /// reads few records. Only one caller at a time may use `merge` and `removeExpired`. Storage keys:
 ///
 /// - `new/SERIAL`: an entry;
@@ -53,7 +53,7 @@ struct RevocationIndex {
     }
   }
 
-  /// Removes the entries of certificates that ended before `time`. They need not be on the list any more.
+  /// Removes the entries of certificates that ended before `time`. They need not be on the CRL any more.
   /// - Returns: how many there were.
   func removeExpired(before time: Timestamp) throws -> Int {
     var removed = 0

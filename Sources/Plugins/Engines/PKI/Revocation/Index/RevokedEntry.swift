@@ -2,7 +2,7 @@ internal import Primitives
 internal import StorageAPI
 internal import X509
 
-/// A revoked certificate, as the index of a revocation list keeps it.
+/// A revoked certificate, as the index of a CRL keeps it.
 struct RevokedEntry: Sendable, Equatable {
   let serial: SerialNumber
   let revoked: Timestamp

@@ -35,7 +35,7 @@ struct History {
   var acknowledged: Int { writes.count }
   var readCount: Int { reads.count }
 
-  /// A moment in the order of all calls and answers.
+  /// A moment in the order of all calls and responses.
   mutating func moment() -> Int {
     clock += 1
     return clock

@@ -147,7 +147,7 @@ final class AgentHistory: @unchecked Sendable {
       } end: { [self] in
         failsCommands = false
       }
-    default: history.serverFault(pending: files.compactMap(\.value))
+    default: history.serverFault(current: files.compactMap(\.value))
     }
   }
 }

@@ -110,8 +110,8 @@ final class History: @unchecked Sendable {
   // MARK: Faults of the server
 
   /// Injects one random fault or change at the server, or a jump of the client's clock.
-  /// - Parameter pending: the credentials that workloads currently have, which the fault may revoke.
-  func serverFault(pending: [String]) {
+  /// - Parameter current: the credentials that workloads currently have, which the fault may revoke.
+  func serverFault(current: [String]) {
     func does(_ name: String, _ body: () -> Void) {
       // Skip the change while the server is sealed, because a sealed server accepts none.
       if server.isSealed { return }
@@ -128,7 +128,7 @@ final class History: @unchecked Sendable {
       }
     case 3:
       does("revocation") {
-        for id in pending {
+        for id in current {
           server.revoke(lease: id)
           server.revoke(certificate: id)
         }

@@ -63,8 +63,8 @@ final class OperatorHistory {
       }
     }
     server.willExpire = { [self] id in
-      let isFrozen = resources.contains { $0.value == id }
-      history.require(!isFrozen || !history.hasBeenCalm, "1: \(id) ends with its login before it is replaced")
+      let isCurrent = resources.contains { $0.value == id }
+      history.require(!isCurrent || !history.hasBeenCalm, "1: \(id) ends with its login before it is replaced")
     }
     try history.play(fault: fault, settle: settle, unsettled: unsettled)
   }
@@ -196,10 +196,10 @@ final class OperatorHistory {
       }
     }
     // Look for leaked leases. Replaced leases may stay until they expire, as may those left by a crash or a restore.
-    let pending = resources.compactMap(\.value)
+    let current = resources.compactMap(\.value)
     let left = server.storage.leases.first { id, grant in
       let isOld = grant.maximum - server.now < .seconds(server.leaseTTL - 30) && grant.end - server.now > .seconds(30)
-      return !pending.contains(id) && (isOld && grant.serial.isEmpty || !delivered.contains(id) && !mayLeak)
+      return !current.contains(id) && (isOld && grant.serial.isEmpty || !delivered.contains(id) && !mayLeak)
     }
     return left.map { "the lease \($0.key) has no holder" }
   }
@@ -210,7 +210,7 @@ final class OperatorHistory {
     switch history.below(10) {
     case 0..<5:
       let pushed = server.storage.secrets[DeliveredResource.pushedPath]?.fields
-      history.serverFault(pending: resources.compactMap(\.value))
+      history.serverFault(current: resources.compactMap(\.value))
       // If a restore has changed the pushed password, that is not a loss by the operator: an administrator asked for
       // it.
       if pushed != server.storage.secrets[DeliveredResource.pushedPath]?.fields {

@@ -66,7 +66,7 @@ extension ClusterNode {
   private var events: PeerNetwork.Events {
     var events = PeerNetwork.Events(
       members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) })
-    events.response = { [weak self] in self?.respondToRateLimitCall($0) ?? [] }
+    events.respond = { [weak self] in self?.respondToRateLimitCall($0) ?? [] }
     events.lost = { [weak self] in self?.store.lost($0) }
     events.reached = { [weak self] member, failure in
       // Otherwise, `report` judges the member. Two opinions could alternate in the log.
@@ -82,7 +82,7 @@ extension ClusterNode {
       guard let self, store.clusterStatus?.isLeading == true else { return false }
       return (try? store.confirmReads()) != nil
     }
-    calls.response = { [weak self] request, member in
+    calls.respond = { [weak self] request, member in
       self?.respond(request, from: member) ?? HTTPResponse(status: 503)
     }
     return calls

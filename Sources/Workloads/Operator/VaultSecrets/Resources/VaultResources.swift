@@ -1,5 +1,5 @@
 internal import KubernetesClient
-package import Primitives
+internal import Primitives
 package import Reconciliation
 
 /// What the operator and the commands find out about the resources of the Vault Secrets Operator.

@@ -5,17 +5,19 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// Finds the copies and the sources of a leaked secret's fields, and destroys the copies' leaked versions. Metadata
-/// marks record the copies. They can be forged, so a mark is ignored if the other secret lacks the matching one.
+/// Finds the KV fields that copy a leaked secret's fields or that those are copied from, and destroys the copies'
+/// leaked versions. Marks in the custom metadata of both secrets record each copy. They can be forged, so a mark is
+/// ignored if the other secret lacks the matching one.
 struct LeakedCopies {
   private(set) var copies: [(link: FieldCopy, path: KVPath, leaked: LeakedVersions)] = []
   private(set) var sources: [FieldCopy] = []
-  /// Messages about copies and sources that a person still has to deal with.
+  /// Messages about other KV fields that may still have the leaked value, because they copy the leaked field or are its
+  /// source. A person has to replace or destroy those values.
   private(set) var failures: [String] = []
   private let call: Invocation
   private let client: APIClient
 
-  /// Looks up the copies and the sources of the leaked fields.
+  /// Looks up the KV fields that copy the leaked fields, and those that the leaked fields are copied from.
   /// - Parameter field: the name of the leaked field, or empty if all fields have leaked.
   init(of target: KVPath, _ leaked: LeakedVersions, field: String, _ call: Invocation, _ client: APIClient) {
     self.call = call
@@ -52,7 +54,8 @@ struct LeakedCopies {
       "The copy \(link.target) is behind. Run \"coffer config apply\". If an older value has leaked, leave out -field")
   }
 
-  /// Destroys the leaked versions of each copy that has received the new value. The source must already have it.
+  /// Destroys the leaked versions of each KV secret that copies a leaked field and has received the new value. The
+  /// leaked secret itself must already have it.
   mutating func destroy(source: KVPath) {
     if copies.isEmpty { return }
     let new = (try? CopiedSecret(source.address, client))?.fields
@@ -60,7 +63,8 @@ struct LeakedCopies {
       $1.fields?[$0.target.field]?.sortedByName != new?[$0.source.field]?.sortedByName
     }
     for (link, path, leaked) in copies {
-      // Never destroy a copy's newest version, because it also has the application's other fields.
+      // Never destroy the newest version of a KV secret that copies the leaked field, because that version also has the
+      // application's other fields.
       let isReplaced =
         (try? CopiedSecret(path.address, client)).map { !leaked.numbers.contains($0.version) } ?? false
       guard isReplaced, !lagging.contains(link) else {

@@ -9,7 +9,8 @@ package import Primitives
 package struct ProblemLedger: Sendable {
   package enum Finding: Sendable {
     case complete([ServerProblem])
-    /// The check could not see everything, as on a sealed node, so the problems that it found earlier do not end.
+    /// A check for server problems could not see everything, as on a sealed node, so the problems that it found earlier
+    /// do not end.
     case partial([ServerProblem])
     case failed(String)
   }
@@ -28,7 +29,7 @@ package struct ProblemLedger: Sendable {
     var began: TimeSpan?
     var isListed: Bool = false
     var isTold: Bool = false
-    /// Whether the problem is over. Its entry is kept until the owner has been notified of the end.
+    /// Whether the problem is over. Its entry is kept until the server's owner has been notified of the end.
     var hasEnded: Bool = false
 
     var change: Change { Change(problem: problem, hasEnded: hasEnded, check: check) }
@@ -76,8 +77,9 @@ package struct ProblemLedger: Sendable {
     }
     entries.removeAll { $0.hasEnded && !$0.isTold }
     return found.compactMap { problem in
-      // A problem that replaces another one of the same subject inherits its start time. Otherwise the notification
-      // delay would begin again, and a problem that gets worse would look like a minute of calm.
+      // A server problem that replaces another one about the same thing, such as one certificate, inherits its start
+      // time. Otherwise the delay before its notification would begin again, and a problem that gets worse would look
+      // resolved meanwhile.
       let earlier = problem.kind.graceSeconds > 0 ? nil : ended.first { $0.problem.subject == problem.subject }
       return note(problem, of: check, began: earlier.map(\.began) ?? uptime, now: now, uptime: uptime)
     } + changes

@@ -35,7 +35,8 @@ final class StartupWatch: Sendable {
 
   func report(_ step: String) { state.withLock { $0.step = step } }
 
-  /// Notes that the storage is open. From then on, a signal leads to a regular shutdown instead of an immediate exit.
+  /// Notes that the starting server has opened its storage. From then on, SIGTERM or SIGINT leads to a regular shutdown
+  /// instead of an immediate exit.
   func storageIsReady() {
     state.withLock {
       $0.step = "unsealing"

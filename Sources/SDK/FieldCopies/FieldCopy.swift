@@ -50,14 +50,14 @@ package struct FieldCopy: Sendable, Equatable {
 
   package static func isMark(_ name: String) -> Bool { name.hasPrefix(atSource) || name.hasPrefix(atTarget) }
 
-  /// Returns the copies that have a field of `secret` as their source, according to the marks in its metadata.
+  /// Returns which fields of the KV secret are copied to which other fields, according to its custom metadata.
   package static func from(_ secret: String, metadata: JSONValue?) -> [FieldCopy] {
     marks(atSource, metadata).compactMap { name, value in
       FieldAddress(name).map { FieldCopy(source: FieldAddress(secret: secret, field: value), target: $0) }
     }
   }
 
-  /// Returns the copies that have a field of `secret` as their target, according to the marks in its metadata.
+  /// Returns which fields of the KV secret are copied from which other fields, according to its custom metadata.
   package static func into(_ secret: String, metadata: JSONValue?) -> [FieldCopy] {
     marks(atTarget, metadata).compactMap { name, value in
       FieldAddress(value).map { FieldCopy(source: $0, target: FieldAddress(secret: secret, field: name)) }

@@ -8,11 +8,12 @@ internal import Primitives
 package struct Rotation: Sendable {
   /// How far an unfinished rotation has come. The raw values are stored in journals, so they must not change.
   package enum Stage: String, Sendable, CaseIterable {
-    /// A new key is being requested, so the other system may have created one that is not in the journal.
+    /// The rotation is requesting a new key, so the external system may have created one that is not in the rotation's
+    /// journal.
     case creating
     /// The journal has the new credential, which may or may not work in the other system yet.
     case recorded
-    /// The new key has failed verification, and may be revoked already. It must never be published.
+    /// The rotation's new key has failed verification, and may be revoked already. It must never be given to consumers.
     case discarding
     /// Consumers get the new credential, and the old one waits for its revocation.
     case published
@@ -60,7 +61,7 @@ package struct Rotation: Sendable {
   private var change: ChangeResult?
   private var verificationOfNew: Verification?
   private var revocation: ChangeResult?
-  /// The outcome that the run ends with once the journal is empty.
+  /// The outcome that this run of the rotation ends with, once it has emptied the rotation's journal.
   private var result: Outcome = .rotated
 
   /// Begins or resumes a rotation.
@@ -82,7 +83,7 @@ package struct Rotation: Sendable {
     }
   }
 
-  /// Advances the state machine after a step that only writes to the journal or the store.
+  /// Advances the rotation after a step that only writes to its journal or to the store that consumers read.
   package mutating func stored() {
     switch (step, kind) {
     case (.record(.creating), _): step = .create
@@ -136,14 +137,16 @@ package struct Rotation: Sendable {
     if value == .old { return decide(oldWorks: verification == .works) }
     verificationOfNew = verification
     switch (kind, verification) {
-    // Apply a working password again: the interrupted change may have run only some of its statements.
+    // Set the new password again although it works: the interrupted rotation may have run only some of the statements
+    // that change it.
     case (.password, .works) where change == nil: step = .apply
     case (_, .works): step = .publish(unverifiedReason: nil)
     case (.key(canRevoke: true), .wrong(let reason)):
       step = .record(.discarding)
       result = .undone("the new key did not work, and is revoked: \(reason)")
     case (.key, _): step = .end(.unfinished("the new value is not proven to work: \(verification.reason)"))
-    // The other system may still execute the interrupted request, so the same password is set again.
+    // The external system may still execute the password change of an interrupted rotation, so the same password is set
+    // again.
     default: step = change == nil ? .apply : .verify(.old)
     }
   }

@@ -10,8 +10,8 @@ package struct RotationReport: Sendable {
     var name: String = ""
     /// The error messages, keyed by the kind of problem.
     var reasons: StringMap<String> = [:]
-    /// The deadline for the rotating client's next step. A killed client reports nothing, so a missed deadline counts
-    /// as an interrupted rotation.
+    /// The deadline for the next step of the client that rotates a KV secret. A killed client reports nothing, so a
+    /// missed deadline counts as an interrupted rotation.
     var nextStep: Timestamp?
 
     func reason(_ kind: EngineProblem.Kind, now: Timestamp?) -> String? {
@@ -29,7 +29,8 @@ package struct RotationReport: Sendable {
   }
 
   private static let folder: String = "rotation-reports/"
-  /// The maximum number of reports to read for the server's list of problems, which shows fewer than that.
+  /// The maximum number of stored reports of failed rotations to read for the server's list of problems, which shows
+  /// fewer than that.
   private static let maxListed: Int = 100
 
   private let context: MountContext
@@ -37,7 +38,7 @@ package struct RotationReport: Sendable {
   private let path: String
   private let stored: StoredRecord<Stored>
 
-  /// Opens the report of one credential.
+  /// Opens the stored report of problems with one credential's rotation.
   /// - Parameters:
   ///   - name: the credential's name in the server's list of problems.
   ///   - path: the API path of the report's events. Whoever may read that path gets them.

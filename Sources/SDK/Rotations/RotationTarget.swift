@@ -12,11 +12,11 @@ package protocol RotationTarget {
   /// Empties the journal, which ends the rotation.
   mutating func forget() throws
 
-  // Only rotations of passwords use the next two steps.
+  // Only rotations of passwords use the next two methods, which set a password and choose another one.
   mutating func apply() throws -> ChangeResult
   mutating func chooseAgain() throws
 
-  // Only rotations of keys use the remaining steps.
+  // Only rotations of keys use the remaining methods, which create keys and revoke them.
   mutating func create() throws -> ChangeResult
   /// Revokes the key that an interrupted creation may have left behind, or else reports durably that one may exist.
   mutating func sweep() throws -> ChangeResult

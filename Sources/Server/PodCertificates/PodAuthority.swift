@@ -31,7 +31,8 @@ package struct PodAuthority: Sendable {
     self.sealKey = sealKey
   }
 
-  /// Returns the authority's key and certificate, and first creates their Secrets if they are missing.
+  /// Returns the key and certificate of the CA that the server's pods share, and first creates their Kubernetes Secrets
+  /// if they are missing.
   func issuer(now: Timestamp, random: RandomSource) throws -> Issuer {
     let name = ObjectName(namespace: secret.namespace, name: secret.name + "-key")
     let seed = try value("seed", in: name) {

@@ -30,13 +30,13 @@ package final class PodCertificate: Sendable {
     self.random = random
   }
 
-  /// Whether the shared authority has issued the listeners' certificate. False while they have a temporary one that no
-  /// client trusts.
+  /// Whether the CA that the server's pods share has issued the TLS certificate of this pod's listeners. False while
+  /// they have a temporary one that no client trusts.
   package var isTrusted: Bool { state.withLock { $0.issued != nil } }
 
-  /// Writes the pod's first certificate, and must be called before the server listens. The authority needs the seal
-  /// key, but nodes must talk to each other before they generate that key, so they may begin with a certificate that no
-  /// client trusts.
+  /// Writes the pod's first TLS certificate, and must be called before the server listens. The key of the pods' shared
+  /// CA is derived from the seal key, but nodes must talk to each other before they generate the seal key, so they may
+  /// begin with a certificate that no client trusts.
   package func prepare(log: Logger) throws {
     maintain(log: log)
     if isTrusted { return }

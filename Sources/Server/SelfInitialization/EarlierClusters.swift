@@ -13,8 +13,8 @@ package struct EarlierClusters: Sendable, Equatable {
 
   package init() {}
 
-  /// The value of `begin_anew` that abandons exactly these earlier clusters. A new cluster leaves other traces, so a
-  /// value that stays in Git does not work after the next loss.
+  /// The value of the setting `begin_anew` that lets an empty cluster start in place of exactly these lost ones. A new
+  /// cluster leaves other snapshots and volumes, so a value that stays in Git does not work after the next loss.
   package var code: String {
     let all: JSONValue = [.strings(snapshots), .strings(volumes), .string(recordedCluster ?? "")]
     return "abandon-" + Hex.encode(HashFunction.sha256.digest(of: JSONText(all).bytes).prefix(4))
@@ -26,8 +26,8 @@ package protocol DisasterRecovery: Sendable {
   /// The configured value of `begin_anew`, with which an operator asks for an empty cluster in place of an earlier one.
   var request: String { get }
 
-  /// Looks for the snapshots, volumes and record of earlier clusters. Throws if Kubernetes or the bucket does not
-  /// respond.
+  /// Looks for what earlier clusters have left: snapshots, volumes and a ConfigMap with the cluster's ID. Throws if
+  /// Kubernetes or the backup bucket does not respond.
   func earlierClusters() throws -> EarlierClusters
   /// Fills the node's empty storage with the newest good snapshot from the bucket.
   func restore() throws

@@ -3,10 +3,11 @@ package import FieldCopies
 package import JSONText
 package import Primitives
 
-/// The newest version of a KV secret that is the source or the target of a field copy.
+/// The newest version of a KV secret that is the source or the target of a field copy: a field that `config apply`
+/// keeps equal to another KV field.
 package struct CopiedSecret {
-  /// How long to wait for `config apply -watch` to update copies. The watch needs at most five seconds, plus a new
-  /// login if its token was revoked.
+  /// How long to wait for `config apply -watch` to update the KV fields that copy a changed field. The watch needs at
+  /// most five seconds, plus a new login if its token was revoked.
   private static let secondsToWait: Int = 15
 
   package let path: KVPath
@@ -16,7 +17,8 @@ package struct CopiedSecret {
   package let incoming: [FieldCopy]
   package let outgoing: [FieldCopy]
 
-  /// Reads the newest version of a secret, with the marks in its custom metadata that record field copies.
+  /// Reads the newest version of a KV secret, with its marks: the custom metadata entries that record which of its
+  /// fields are copied to or from other secrets.
   /// - Parameter area: the KV endpoint to read. `subkeys` returns no values, and `metadata` only the marks.
   package init(_ address: String, area: String = "data", _ client: APIClient) throws(APIError) {
     path = try Self.locate(address, client)
@@ -39,7 +41,8 @@ package struct CopiedSecret {
     return path
   }
 
-  /// Polls copied fields for a short time, so that a running `config apply -watch` can update them.
+  /// For a short time, polls the KV fields that copy other fields, so that a running `config apply -watch` can update
+  /// them.
   /// - Returns: the copies that are still outdated, or cannot be read.
   package static func lagging(
     _ copies: [FieldCopy], _ client: APIClient, sleep: (TimeSpan) -> Void, isOutdated: (FieldCopy, CopiedSecret) -> Bool

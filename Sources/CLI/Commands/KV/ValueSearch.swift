@@ -5,7 +5,7 @@ internal import Primitives
 
 /// Searches for given values in the newest versions of all KV secrets of a namespace and its descendants.
 package struct ValueSearch {
-  /// The fields in which a value was found, each as `PATH#FIELD`.
+  /// The KV fields in which one of the searched values was found, each as `PATH#FIELD`.
   package private(set) var places: [String] = []
   /// The number of secrets and namespaces that were not searched, because the token could list but not read them.
   package private(set) var unread: Int = 0

@@ -2,10 +2,11 @@ internal import FieldCopies
 internal import Primitives
 
 extension DeclaredConfiguration {
-  /// The declared secrets, in all namespaces, that have fields copied from other secrets.
+  /// The KV secrets that the configuration files declare, in all namespaces, with fields copied from other secrets.
   package var secretsWithCopies: [ApplicationSecret] { tree.flatMap(\.secrets).filter { !$0.copies.isEmpty } }
 
-  /// Returns the declared secrets that copy a field from the rotation's secret, each with only those copies.
+  /// Returns the KV secrets in the configuration files that copy a field from the secret that `rotation` rotates. Each
+  /// lists only its copies of that secret's fields.
   package func secrets(copying rotation: DeclaredRotation) -> [ApplicationSecret] {
     secretsWithCopies.filter { $0.namespace == rotation.namespace }.compactMap { secret in
       var secret = secret

@@ -7,11 +7,12 @@ package struct DeclaredRotation: Sendable {
 
   package let name: String
   let position: FilePosition
-  /// The name of the `app` block that contains the rotation. Empty for a rotation outside of one.
+  /// The name of the configuration file's `app` block that contains the rotation. Empty for a rotation outside of one.
   var app: String = ""
   /// The rotation's namespace, relative to that of the command, such as `a/b/`. Empty for the command's own.
   package internal(set) var namespace: String = ""
-  /// The path of the rotated secret. Like the paths of inputs, it is relative to the namespace, as for `coffer kv`.
+  /// The path of the rotated secret. Like those of the further secrets that the rotation reads (`inputs`), it is
+  /// relative to the rotation's namespace, as for `coffer kv`.
   package internal(set) var secret: String = ""
   package internal(set) var inputs: [(name: String, path: String, key: String)] = []
   package internal(set) var host: String = ""

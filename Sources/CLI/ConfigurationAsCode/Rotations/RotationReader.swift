@@ -53,7 +53,8 @@ extension ApplicationReader {
     switch item.content {
     case .block([], let body), .attribute(.object(let body)):
       for input in body.items {
-        // An input must be a KV secret: local files and environment variables belong to no application or namespace.
+        // The `inputs` of a rotation (further values for its HTTP requests) must be KV secrets. A rotation may read
+        // only what its application or namespace may, and local files and environment variables belong to neither.
         guard case .secret(let path, let key) = try blocks.reference(input) else { throw validationError }
         rotation.inputs.append((input.key, try secretPath(path), key))
       }

@@ -4,14 +4,16 @@ internal import ConfigurationAsCode
 internal import JSONText
 internal import Primitives
 
-/// Tells the server which objects the files declare, so that its web interface can warn before a change by hand.
+/// Tells the server which objects the files of `config apply` declare, so that its web interface can warn before a
+/// change by hand.
 struct Ownership {
   static let flag: Flag<String> = Flag(
     "owner",
     "Name of these files. The web interface then warns before changes that the next run would undo. -watch always has one."
   )
 
-  /// The name under which the server records this set of files. A configuration watch reports under the same name.
+  /// The name under which the server records this set of configuration files. `config apply -watch` reports its status
+  /// under the same name.
   let name: String
   private let prunes: Bool
 
@@ -24,7 +26,8 @@ struct Ownership {
     prunes = call[ChangeFlags.prune]
   }
 
-  /// Sends the list of declared objects to the server. A failure only warns, so that the files are still applied.
+  /// Sends the server the list of objects that the configuration files declare. A failure only warns, so that the files
+  /// are still applied.
   func announce(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) {
     var objects: JSONObject = [:]
     var applications: JSONObject = [:]

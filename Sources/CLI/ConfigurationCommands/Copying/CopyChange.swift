@@ -5,13 +5,15 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// An entry in a configuration plan for a copied field that is missing or differs from its declaration.
+/// An entry in the plan of `config apply` for a KV field that is declared as a copy of another field, but is missing or
+/// out of date.
 struct CopyChange {
   let secret: ApplicationSecret
   let copy: FieldCopy
-  /// Who can read the value once the copy is made. Nil if the copy exists already.
+  /// Who can read a KV field's value once it is copied into the application's secret. Nil if the copy exists already.
   var readers: [String]?
-  /// Why the copy cannot be made at present. Other changes of the plan may still create its source.
+  /// Why the KV field cannot be copied at present. Other changes that `config apply` plans may still create the source
+  /// field.
   var obstacle: String?
   var replacesOwnValue: Bool = false
 
@@ -31,7 +33,8 @@ struct CopyChange {
     do throws(APIError) { return try isDone(in: "data", client) } catch {
       guard error.status == 403 else { throw error }
     }
-    // Fall back to comparing field names, so that a plan for a pull request needs no permission to read values.
+    // If the token may not read the KV values, compare only field names, so that a configuration plan for a pull
+    // request needs no permission to read values.
     guard try isDone(in: "subkeys", client) else { return false }
     warn("Unknown: whether \(copy.target) equals its source, because the token may not read both.")
     return true

@@ -5,7 +5,7 @@ internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
-/// One pass that makes the declared copies of KV fields equal to their sources.
+/// One pass over the KV fields that configuration files declare as copies, which makes each equal to its source field.
 ///
 /// Each target secret gets at most one new version, so that its pods restart once. A mark in the custom metadata of
 /// both secrets records each copy: the source is marked before the value is written, and the target after it is read
@@ -14,9 +14,10 @@ struct CopyRun {
   /// How often a check-and-set write is tried, because other clients can change the secret after it was read.
   private static let attempts: Int = 3
 
-  /// The titles of the secrets of which this run has written a new version.
+  /// The paths, including the namespace, of the KV secrets into which this run has written copied fields.
   private(set) var written: [String] = []
-  /// The error messages for copies that could not be updated. Those copies keep their last value.
+  /// The error messages for KV fields that could not be updated from the fields that they copy. They keep their last
+  /// value.
   private(set) var failures: [String] = []
 
   init(_ secrets: [ApplicationSecret], _ client: APIClient) {
@@ -29,7 +30,8 @@ struct CopyRun {
     }
   }
 
-  /// Removes the metadata marks of a copy that is no longer declared, from source and target. The copied value stays.
+  /// Removes the custom metadata that marks one KV field as a copy of another, from both secrets, once the
+  /// configuration files no longer declare the copy. The copied value stays.
   static func release(_ copy: FieldCopy, _ client: APIClient) throws(APIError) {
     for (end, mark) in [(copy.source, copy.markOfSource), (copy.target, copy.markOfTarget)] {
       do throws(APIError) { try set([mark.name: .null], at: CopiedSecret.locate(end.secret, client), client) } catch {
@@ -41,7 +43,8 @@ struct CopyRun {
   private mutating func update(_ secret: ApplicationSecret, _ client: APIClient) throws(APIError) {
     var failure: APIError = .malformed("the secret does not keep what is written")
     for attempt in 0...Self.attempts {
-      // Read the target before the sources, so that check-and-set keeps a slow run from undoing a faster one.
+      // Read the target secret before the secrets whose fields are copied into it, so that check-and-set keeps a slow
+      // run from undoing a faster one.
       let target = try CopiedSecret(secret.address, client)
       if target.fields == nil, target.version > 0 { throw .malformed("its newest version is deleted") }
       let (values, refusals) = Self.values(of: secret, client)
@@ -66,8 +69,8 @@ struct CopyRun {
     throw failure
   }
 
-  /// Reads the source values of a secret's copies. Each source is first marked with its copy, so that a source's
-  /// metadata names every place that has its value.
+  /// Reads the KV fields that are to be copied into a secret. Each copy is first recorded in the source secret's custom
+  /// metadata, so that this names every place that has the value.
   private static func values(of secret: ApplicationSecret, _ client: APIClient) -> (JSONObject, refusals: [String]) {
     var values: JSONObject = [:]
     var refusals: [String] = []
@@ -106,8 +109,8 @@ extension CopiedSecret {
 }
 
 extension APIClient {
-  /// Returns a client for copying fields. It cannot leave the namespace, and never uses approvals, because readers of
-  /// the copy would get the value without one.
+  /// Returns an API client for copying fields between KV secrets. It cannot leave the namespace, and never reads
+  /// secrets that need another person's approval, because readers of the copy would get the value without one.
   func forCopies(in namespace: String) -> APIClient {
     var client = entering(namespace).withUntrustedPaths
     client.pendingRequests = nil

@@ -6,33 +6,39 @@ internal import FieldCopies
 internal import Primitives
 internal import WorkloadAccess
 
-/// Keeps copied KV fields up to date during `config apply -watch`.
+/// Keeps KV fields equal to the fields that they are declared to copy, during `config apply -watch`.
 ///
-/// It has its own thread, because comparing the configuration and calling vendors can be slow. The thread works in
-/// sessions: it logs in, subscribes to all sources and targets, and updates the copies at each reported change. If it
-/// cannot subscribe, it polls. A session ends after a time limit, or when the declarations change or a stream breaks.
+/// It has its own thread, because comparing the configuration and rotating keys at external services can be slow. The
+/// thread works in sessions: it logs in, subscribes to all source and target secrets, and updates the copies at each
+/// reported change. If it cannot subscribe, it polls. A session ends after a time limit, or when the declarations
+/// change or a stream breaks.
 final class CopyWatch: Sendable {
   private struct State {
     var secrets: [ApplicationSecret] = []
-    /// The number of the current session, which is one login with its event streams. Incrementing it ends the session.
+    /// The number of the current session of the thread that copies KV fields. A session is one login to the server with
+    /// its event streams. Incrementing it ends the session.
     var session: Int = 0
     var isDue: Bool = false
-    /// Whether this session polls for changes, because an event stream could not be opened.
+    /// Whether the thread that copies KV fields currently polls the server for changes, because an event stream could
+    /// not be opened.
     var polls: Bool = false
     var isRunning: Bool = false
-    /// Whether an update of the copies has been attempted since the declarations last changed.
+    /// Whether an update of the copied KV fields has been attempted since their declarations in the configuration files
+    /// last changed.
     var hasTried: Bool = true
     var written: [String] = []
     var failures: [String] = []
   }
 
-  /// How long one login is used. The time is short, because the watch's token can change everything on the server.
+  /// How long the thread that copies KV fields uses one token before it logs in again. The time is short, because the
+  /// token of `config apply -watch` can change everything on the server.
   private static let sessionLength: TimeSpan = .minutes(10)
   private static let pollingInterval: TimeSpan = .seconds(3)
   private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: sessionLength)
   private static let longestOutage: TimeSpan = .seconds(10)
 
-  /// Unsynchronised access is safe, because only the `CopyWatch`'s own thread uses this copy of the login.
+  /// Unsynchronised access is safe, because only the thread that copies KV fields uses this value to log in to the
+  /// server.
   private nonisolated(unsafe) let login: RoleLogin
   private let clock: WallClock
   private let state: ConditionLocked<State> = ConditionLocked(State())
@@ -42,8 +48,8 @@ final class CopyWatch: Sendable {
     self.clock = clock
   }
 
-  /// Sets the secrets whose copies are kept up to date. Waits up to five seconds for the first update, so that new
-  /// copies exist by the time the files are reported as applied.
+  /// Sets the KV secrets whose fields are kept equal to the fields that they copy. Waits up to five seconds for the
+  /// first update, so that new copies exist by the time the configuration files are reported as applied.
   func follow(_ secrets: [ApplicationSecret]) {
     let starts = state.update { state in
       if !state.secrets.elementsEqual(secrets, by: { $0.title == $1.title && $0.copies == $1.copies }) {
@@ -69,7 +75,7 @@ final class CopyWatch: Sendable {
     _ = state.wait(atMost: .seconds(5)) { $0.isRunning ? nil : true }
   }
 
-  /// Returns the secrets whose copies were written since the last call, and the current error messages.
+  /// Returns the KV secrets into which copied fields were written since the last call, and the current error messages.
   func news() -> (written: [String], failures: [String]) {
     state.update { state in
       defer { state.written = [] }
@@ -108,14 +114,15 @@ final class CopyWatch: Sendable {
 
   private func pause(until end: Deadline) { _ = state.wait(atMost: end.remaining) { $0.secrets.isEmpty ? true : nil } }
 
-  /// Runs one session: subscribes to changes, and updates the copies until the session ends.
+  /// Runs one session (the use of one token): subscribes to changes of KV secrets, and updates the fields that copy
+  /// other fields until the session ends.
   /// - Parameter timeout: how long the session continues after a failure, which a new login may fix.
   private func serve(_ start: State, _ client: APIClient, timeout: TimeSpan) {
     let streams = subscribe(start, client)
     defer { for stream in streams { stream.stop() } }
     var end = Deadline(after: Self.sessionLength)
     var next = Deadline(after: Self.pollingInterval)
-    // Each session updates the copies at least once, even if a proxy ends the session by closing its streams at once.
+    // Update the copied KV fields at least once after each login, even if a proxy closes the event streams at once.
     var isFirst = true
     while true {
       _ = state.wait(atMost: min(next, end).remaining) { $0.isDue || $0.session != start.session ? true : nil }
@@ -134,7 +141,8 @@ final class CopyWatch: Sendable {
       }
       if !run.failures.isEmpty { end = min(end, Deadline(after: polls ? min(timeout, Self.longestOutage) : timeout)) }
       next = polls ? Deadline(after: Self.pollingInterval) : end
-      // Pause after a write, so that two watches with conflicting declarations do not fill the storage with versions.
+      // Pause after a write, so that two `config apply -watch` processes that copy different values into one field do
+      // not fill the storage with KV versions.
       if !run.written.isEmpty { pause(until: Deadline(after: .seconds(1))) }
     }
   }
@@ -160,7 +168,8 @@ final class CopyWatch: Sendable {
   private func open(_ paths: [String], _ client: APIClient, session: Int) -> OpenWatch {
     let watch = OpenWatch(
       paths: paths, namespace: NamespaceHeader.prefix(client.configuration.namespace), every: .seconds(5), clock: clock)
-    // Sharing is safe: the stream's thread gets its own copy of the client, whose callbacks do nothing.
+    // Passing the API client to the event stream's thread is safe: the thread gets its own copy, whose callbacks do
+    // nothing.
     nonisolated(unsafe) let client = client
     let thread = BackgroundThread { [state] in
       var request = APIRequest("GET", OpenWatch.path, query: watch.query)

@@ -28,7 +28,8 @@ struct HTTPVendor: Vendor {
   init(_ rotation: DeclaredRotation, _ call: Invocation, _ client: APIClient) {
     self.rotation = rotation
     self.call = call
-    // Treat the declared paths as untrusted, so that a tenant's rotation cannot reach a secret of a parent namespace.
+    // Treat the secret paths from the configuration file as untrusted, so that a tenant's rotation cannot reach a
+    // secret of a parent namespace.
     self.client = client.entering(rotation.namespace).withUntrustedPaths
   }
 
@@ -60,8 +61,8 @@ struct HTTPVendor: Vendor {
         "Nothing was changed, because \(rotation.secret) has no \(fields.joined(separator: ", ")). If consumers have no "
           + "value from another place, create the first one with: coffer config rotate -force \(rotation.title)")
     }
-    // Without a revoke step, the new value invalidates the old one at once, and a faulty check would then keep the new
-    // one from consumers. So first try the check on the current value.
+    // In a rotation without a revoke step, the new credential invalidates the old one at once, and a faulty check step
+    // would then keep the new one from consumers. So first try the check on the current credential.
     guard checksFirst, hasValue, !revokes, case let verification = verify(secret, secret), verification != .works else {
       return
     }
@@ -180,8 +181,8 @@ struct HTTPVendor: Vendor {
     return values
   }
 
-  /// Reads the value of one of the rotation's inputs. Only KV version 2 is allowed: other paths could reveal this
-  /// command's token, or create credentials with its permissions.
+  /// Reads one of the further secrets (`inputs`) that a rotation's HTTP requests use. Only KV version 2 is allowed:
+  /// other paths could reveal this command's token, or create credentials with its permissions.
   private func input(_ name: String) throws(ConfigurationFileError) -> String {
     guard let (_, path, key) = rotation.inputs.first(where: { $0.name == name }) else { return "" }
     do throws(CommandFailure) { _ = try KVPath(rotating: path, call, client) } catch {

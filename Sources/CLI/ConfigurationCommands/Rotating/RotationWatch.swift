@@ -4,7 +4,7 @@ internal import Commands
 internal import ConfigurationAsCode
 internal import Primitives
 
-/// Runs the declared rotations when they are due, as part of `config apply -watch`.
+/// Runs the configuration files' secret rotations when they are due, as part of `config apply -watch`.
 struct RotationWatch {
   private struct Visit {
     let rotation: DeclaredRotation
@@ -17,17 +17,20 @@ struct RotationWatch {
 
   /// The pauses after failed rotations. They grow long, because each attempt can create a key at the vendor.
   private static let backoff: Backoff = Backoff(shortest: .seconds(10), longest: .hours(1))
-  /// The longest time between two looks at a rotation, because a killed command can leave it unfinished at any time.
+  /// The longest time between two checks of a secret's rotation status, because a killed CLI command can leave a
+  /// rotation unfinished at any time.
   private static let longestPause: TimeSpan = .hours(1)
 
   private var files: [SourceFile] = []
   private var visits: [Visit] = []
 
-  /// The error of a rotation that failed and could not record that in its secret's journal. Empty if there is none.
+  /// The error of a rotation that failed and could not record that on the server, in the secret's rotation journal.
+  /// Empty if there is none.
   var failure: String { visits.lazy.compactMap(\.unrecorded).first ?? "" }
 
-  /// Takes the rotations from the files, and schedules an immediate look at those that are not failing. Call this
-  /// method after each comparison with the server, because files or secrets have then changed.
+  /// Takes the rotations from the configuration files, and schedules an immediate status check of those that are not
+  /// failing. Call this method whenever `config apply -watch` has compared the files with the server, because files or
+  /// secrets have then changed.
   mutating func follow(_ declared: DeclaredConfiguration, in files: [SourceFile]) {
     if files != self.files {
       self.files = files
@@ -36,7 +39,8 @@ struct RotationWatch {
     for index in visits.indices where visits[index].failures == 0 { visits[index].next = Deadline(after: .zero) }
   }
 
-  /// Runs only the rotation that has waited longest, so that slow vendors do not delay applying changed files.
+  /// Runs only the secret rotation that has waited longest, so that slow external services do not delay applying
+  /// changed configuration files.
   mutating func attend(_ call: Invocation, _ login: RoleLogin, _ reporter: WatchReporter) {
     guard let index = visits.indices.min(by: { visits[$0].next < visits[$1].next }), visits[index].next.hasPassed else {
       return

@@ -3,13 +3,14 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// Reports the status of `config apply -watch` to the server. The response has the server's revision, which tells the
-/// watch whether it must compare the configuration again.
+/// Reports the status of `config apply -watch` to the server. The response has the revision of the server's
+/// configuration, which tells the watch whether it must compare its files with the server again.
 struct WatchContact {
-  /// How long one login is reused for reports. A login for each report would fill the audit log, but the token should
-  /// be short-lived, because it can change everything.
+  /// How long `config apply -watch` reuses one token for its status reports to the server. A login for each report
+  /// would fill the audit log, but the token should be short-lived, because it can change everything.
   private static let sessionLength: TimeSpan = .minutes(10)
-  /// How long to stop reporting after a refusal, as by an older server or for a token without the permission.
+  /// How long `config apply -watch` stops reporting its status after a refusal, as by an older server or for a token
+  /// without the permission.
   private static let pauseAfterRefusal: TimeSpan = .minutes(10)
 
   private let login: RoleLogin
@@ -24,8 +25,9 @@ struct WatchContact {
     path = "sys/config/watchers/" + name
   }
 
-  /// Sends the watch's interval and its current error to the server.
-  /// - Returns: the server's revision, or nil if it is unknown, in which case the watch must compare everything.
+  /// Sends the interval and the current error of `config apply -watch` to the server.
+  /// - Returns: the revision of the server's configuration, or nil if it is unknown, in which case the watch must
+  ///   compare all its files with the server.
   mutating func report(error: String, warn: (String) -> Void) -> String? {
     guard pause?.hasPassed ?? true else { return nil }
     if session?.end.hasPassed == true { endSession() }
@@ -38,7 +40,7 @@ struct WatchContact {
     } catch let failure {
       guard failure.isFromServer, [400, 403, 404].contains(failure.status) else { return nil }
       endSession()
-      // The reused token may have expired or been revoked, so try once more with a new login.
+      // The token from an earlier status report may have expired or been revoked, so try once more with a new login.
       if !isNew { return report(error: error, warn: warn) }
       pause = Deadline(after: Self.pauseAfterRefusal)
       warn("The watch cannot write \(path), so it compares everything at each interval: \(failure.summary)")
@@ -46,7 +48,7 @@ struct WatchContact {
     }
   }
 
-  /// Stops reporting, and releases the login.
+  /// Ends the status reports of `config apply -watch`, and revokes their token if it came from a login.
   /// - Parameter isForgotten: also deletes the server's record of the watch, so that it is not reported as silent.
   mutating func close(isForgotten: Bool) {
     if isForgotten { _ = try? session?.client.delete(path) }

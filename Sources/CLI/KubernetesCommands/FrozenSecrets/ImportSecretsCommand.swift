@@ -27,7 +27,7 @@ struct ImportSecretsCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let selection = try FrozenSelection(call)
     if selection.secrets.isEmpty { return call.print("No Secret is held.") }
-    // Use the root namespace, because the paths to import already begin with their server namespaces.
+    // Use the server's root namespace, because the KV paths to import into already begin with their namespaces.
     let client = try call.client().moved(to: "").withUntrustedPaths
     var plan = SecretImport(client)
     var accepted: [(secret: FrozenSecret, paths: [String])] = []

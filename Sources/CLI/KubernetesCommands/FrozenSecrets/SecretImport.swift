@@ -14,7 +14,8 @@ struct SecretImport {
     let before: JSONObject
     /// When the server's version of the secret was written. Empty if the server does not report that.
     var time: String = ""
-    /// All fields that the frozen Secrets have for this path, including those that are equal on the server.
+    /// All fields that the Kubernetes Secrets to import have for this KV path, including those that are equal on the
+    /// server.
     var frozen: JSONObject = [:]
 
     var changes: [JSONObject.Member] { frozen.members.filter { !SecretImport.isSame(before[$0.name], $0.value) } }
@@ -40,7 +41,8 @@ struct SecretImport {
           throw StoredFields.Refusal(
             "another Secret has another value for \(field.name) of \(found.path): name one of them")
         }
-        // Only a Secret's `_raw` key keeps JSON types, so an equal string never replaces an already planned value.
+        // A Kubernetes Secret keeps JSON types only in its `_raw` key. So a field that is already planned for import,
+        // perhaps as a number, is never replaced by the same value as a string.
         if next[index].frozen[field.name] == nil || field.value.stringValue == nil {
           next[index].frozen[field.name] = field.value
         }

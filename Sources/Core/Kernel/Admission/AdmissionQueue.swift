@@ -5,16 +5,18 @@ struct ShareOwner: Hashable {
   /// The name of the request's top-level namespace. Nil for the root namespace.
   var tenant: ByteKey?
   var mount: ObjectIdentifier?
-  /// Whether the request is a preflight, which has a share of its own. `kv` commands send a preflight to `sys/` before
-  /// each request, so it must not wait behind lease revocations in that mount.
+  /// Whether the request is a preflight (a lookup of a path's mount), which has its own share of the server's workers.
+  /// `kv` commands send a preflight to `sys/` before each request, so it must not wait behind lease revocations in that
+  /// mount.
   var isPreflight: Bool = false
-  /// A hash of the first segment of the request's path. It stands in for the mount when the mount is unknown.
+  /// A hash of the first segment of the request's path. When the server's workers are divided among mounts, it stands
+  /// in for a mount that is unknown.
   var bucket: UInt8?
 }
 
 extension ShareOwner {
-  /// Chooses a request's share from its path alone, on a standby that has not loaded the mounts. Clients choose the
-  /// paths, so these are hashed into a few shares only.
+  /// Chooses from a request's path alone which share of the server's workers it uses, on a standby that has not loaded
+  /// the mounts. Clients choose the paths, so these are hashed into a few shares only.
   init(unresolved path: String) {
     let name = path.utf8.drop { $0 == UInt8(ascii: "/") }.prefix { $0 != UInt8(ascii: "/") }
     self.init(bucket: name.reduce(0) { $0 &* 31 &+ $1 } % 17)
@@ -24,8 +26,8 @@ extension ShareOwner {
 /// Divides a capacity for concurrent requests among tenants and mounts. Each can take only a fraction of what is free,
 /// so something is left for the next one.
 struct ShareUsage {
-  /// The number of requests that a tenant, or a mount of the root namespace, may have even if others have taken the
-  /// whole capacity.
+  /// The number of concurrent requests that a tenant, or a mount of the root namespace, may have even if others have
+  /// taken the whole capacity.
   private static let guaranteed: Int = 4
 
   private let capacity: Int
@@ -36,8 +38,9 @@ struct ShareUsage {
 
   init(capacity: Int) { self.capacity = capacity }
 
-  /// Whether the owner's share has room for one more request. Without competition, the root namespace can use the whole
-  /// capacity and a tenant half of it, and one mount gets three quarters of what its namespace can use.
+  /// Whether a tenant's or mount's share of the server's capacity has room for one more concurrent request. Without
+  /// competition, the root namespace can use the whole capacity and a tenant half of it, and one mount gets three
+  /// quarters of what its namespace can use.
   func hasRoom(for owner: ShareOwner) -> Bool {
     let own = byOwner[owner] ?? 0
     guard let tenant = owner.tenant else { return own < max(Self.guaranteed, 3 * (capacity - total)) }
@@ -68,7 +71,8 @@ struct AdmissionQueue<Waiter> {
     var lastProgress: UInt64
   }
 
-  // How long a line may make no progress, and how long one request may wait, in nanoseconds.
+  // How long a mount's queue of waiting requests may make no progress, and how long one request may wait in it, in
+  // nanoseconds.
   private static var longestStall: UInt64 { 5_000_000_000 }
   private static var longestWait: UInt64 { 60_000_000_000 }
 
@@ -85,7 +89,7 @@ struct AdmissionQueue<Waiter> {
   var hasWaiters: Bool { !lines.isEmpty }
 
   /// Decides whether a new request runs, waits or is refused.
-  /// - Parameter waiter: creates the request's entry in the line, or returns nil if the request must not wait.
+  /// - Parameter waiter: creates the request's entry in its mount's queue, or returns nil if the request must not wait.
   mutating func arrive(_ owner: ShareOwner, now: UInt64, waiter: () -> Waiter?) -> Decision {
     guard present.hasRoom(for: owner) else { return .refuse }
     let runs = lines[owner] == nil && running.hasRoom(for: owner)
@@ -99,7 +103,7 @@ struct AdmissionQueue<Waiter> {
     return runs ? .run : .wait
   }
 
-  /// Frees the place of a finished request.
+  /// Frees a finished request's place in its tenant's and mount's share of the server's workers.
   /// - Returns: the waiting requests that may run now.
   mutating func finish(_ owner: ShareOwner, now: UInt64) -> [Waiter] {
     running.add(-1, to: owner)
@@ -115,7 +119,7 @@ struct AdmissionQueue<Waiter> {
     return started
   }
 
-  /// Removes the requests that have waited too long, or whose line has stalled.
+  /// Removes the requests that have waited too long for admission, or whose mount's queue has stalled.
   /// - Returns: the removed requests, which the caller must refuse.
   mutating func expire(now: UInt64) -> [Waiter] {
     var refused: [Waiter] = []

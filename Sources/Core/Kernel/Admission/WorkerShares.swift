@@ -5,9 +5,9 @@ internal import Synchronization
 
 /// Limits how many of the server's workers the requests of one tenant or mount can occupy, whatever they wait for.
 ///
-/// The first few concurrent requests get a lent place, which takes only an atomic counter. Further requests go through
-/// an `AdmissionQueue` under a lock, where they run, wait or are refused. One timer thread, which exists only while
-/// requests wait, refuses those that have waited too long.
+/// The first few concurrent requests are admitted with only an atomic counter (their places are "lent"). Further
+/// requests go through an `AdmissionQueue` under a lock, where they run, wait or are refused. One timer thread, which
+/// exists only while requests wait, refuses those that have waited too long.
 package final class WorkerShares: Sendable {
   enum Ticket {
     case lent
@@ -23,13 +23,14 @@ package final class WorkerShares: Sendable {
   /// loaded server never takes the admission lock.
   private static let lendable: Int = 32
   private static let waitingPlaces: Int = 1536
-  /// Extra workers beyond the admission queue's capacity. They serve lent and guaranteed places, health probes,
-  /// sealing, and the cluster's own traffic.
+  /// Extra HTTP workers beyond the admission queue's capacity. They serve the requests that bypass the queue, each
+  /// tenant's guaranteed minimum of requests, health probes, sealing, and the cluster's own traffic.
   private static let reserve: Int = 256
   private static let longestWaitingBody: Int = 1 << 20
   package static let refusal: String = "too many requests of this mount or namespace are running; try again"
 
-  /// The number of workers that an HTTP server of the node needs for all running, waiting and reserved places.
+  /// The number of workers that an HTTP server of the node needs for all requests that may run or wait for admission at
+  /// once, plus a reserve.
   package let workers: Int
   private let lent: Atomic<Int> = Atomic(0)
   private let state: Locked<(queue: AdmissionQueue<Waiter>, hasTimer: Bool)>
@@ -40,8 +41,9 @@ package final class WorkerShares: Sendable {
     state = Locked((AdmissionQueue(running: running, present: running + Self.waitingPlaces), false))
   }
 
-  /// Admits a request, which may first have to wait for room in its share. Returns nil if the request is refused.
-  /// Otherwise the caller must pass the ticket to `release` when the request ends.
+  /// Admits a request, which may first have to wait for room in its tenant's or mount's share of the server's workers.
+  /// Returns nil if the request is refused. Otherwise the caller must pass the ticket to `release` when the request
+  /// ends.
   func admit(bodyBytes: Int, owner: () -> ShareOwner) -> Ticket? {
     if lent.wrappingAdd(1, ordering: .relaxed).newValue <= Self.lendable { return .lent }
     lent.wrappingSubtract(1, ordering: .relaxed)

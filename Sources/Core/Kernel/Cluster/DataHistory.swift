@@ -13,7 +13,8 @@ package final class DataHistory: Sendable {
   private let cluster: String
   private let random: RandomSource
   private let status: (@Sendable () -> StorageStatus)?
-  /// The committed log index at the time this node became the leader. The previous epoch ends at this index.
+  /// The committed Raft index at the time this node became the leader. The previous leader's epoch (its part of the
+  /// data's history, recorded to detect rollbacks) ends at this index.
   private let inherited: UInt64
   private let epoch: Locked<String?> = Locked(nil)
   private let mutex: FiberMutex<Void> = FiberMutex(())
@@ -26,16 +27,18 @@ package final class DataHistory: Sendable {
     inherited = status?().committedIndex ?? 0
   }
 
-  /// Encodes a snapshot's log index as the mark that a restore stores. The restored epoch ends at that index, because
-  /// the indexes of the new log say nothing about the old one.
+  /// Encodes a snapshot's Raft index for the record that a restore leaves in storage. The history of the restored data
+  /// ends at that index, because the indexes of the new log say nothing about the old one.
   static func restoreMark(index: Int64) -> [UInt8] { Array(String(index).utf8) }
 
-  /// Ends the previous leader's epoch, if one is stored. A new leader calls this before it serves requests. After an
-  /// error, such as a full volume, the first request for the data's state tries again.
+  /// Ends the previous leader's epoch (its part of the data's history, recorded to detect rollbacks), if one is stored.
+  /// A new leader calls this before it serves requests. After an error, such as a full volume, the first request to
+  /// `sys/data-state` tries again.
   func start() throws { if status != nil, try store.get(StoragePaths.currentEpoch) != nil { _ = try currentEpoch() } }
 
-  /// Returns the current state of the data as `cluster:epoch:index`, which includes every write that a read has
-  /// returned so far. Returns nil for in-memory storage.
+  /// Returns the current position in the stored data's history as `cluster:epoch:index`, with which a client can later
+  /// detect a rollback. The position includes every write that a read has returned so far. Returns nil for in-memory
+  /// storage.
   package func state() throws -> String? {
     guard let status else { return nil }
     return "\(cluster):\(try currentEpoch()):\(status().committedIndex)"

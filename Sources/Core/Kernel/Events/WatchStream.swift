@@ -24,20 +24,22 @@ package final class WatchStream: MessageStream {
   }
 
   private struct Progress {
-    /// The rights and the mount of each watched path at the last report, in the order of `paths`.
+    /// The token's rights and the mount for each watched path when the stream last reported changes to its client, in
+    /// the order of `paths`.
     var places: [Place] = []
-    /// The time of the last report, in nanoseconds of the monotonic clock. Zero before the first report.
+    /// When the stream last sent its client the periodic report of changed secrets, in nanoseconds of the monotonic
+    /// clock. Zero before the first report.
     var lastReport: UInt64 = 0
   }
 
   package static let intervals: ClosedRange<TimeSpan> = .seconds(1) ... .minutes(1)
-  /// The maximum number of event batches collected for one report before the stream is closed as too slow. A client
-  /// whose secrets change all the time must not occupy a fiber forever.
+  /// The maximum number of event batches collected for one report of changed secrets before the stream is closed as too
+  /// slow. A client whose secrets change all the time must not occupy a fiber forever.
   private static let maxBatches: Int = 64
 
   private let subscriber: Subscriber
   private let paths: [String]
-  /// The path of the request that subscribed.
+  /// The API path of the request that opened this event stream.
   private let path: String
   private let interval: TimeSpan
   private let ownsLeases: Bool
@@ -54,8 +56,8 @@ package final class WatchStream: MessageStream {
     ownsLeases = owner != nil
     let selection = HolderSelection(paths: StringSet(paths.map { namespace.path.description + $0 }), leaseOwner: owner)
     subscriber = try Subscriber(selection, path: path, in: namespace, until: deadline, token: token, state: state)
-    // Record each path's rights and mount before the response begins. The client reads its secrets at that point, so
-    // any later change of a mount must be reported.
+    // Record the token's rights and the mount for each watched path before the response begins. The client reads its
+    // secrets at that point, so any later change of a mount must be reported.
     let places = try paths.map { try place($0, for: token) }
     progress.withLock { $0.places = places }
   }

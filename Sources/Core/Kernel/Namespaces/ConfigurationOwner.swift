@@ -17,8 +17,8 @@ package struct ConfigurationOwner: Record {
     owner.field(\.prunedFolders, "pruned", "The folders in which objects are deleted unless they are declared.")
   }
 
-  /// Describes how the owner's files control a path: they declare the object, or prune its folder. Returns nil if
-  /// `config apply` would leave a manual change at the path alone.
+  /// Describes how this set of configuration files controls an API path: they declare the object, or prune its folder.
+  /// Returns nil if `config apply` would leave a manual change at the path alone.
   package func claim(to path: String) -> JSONObject? {
     let key = path.lowercased()
     guard let position = objects[key] else {

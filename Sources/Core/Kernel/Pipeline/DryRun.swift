@@ -11,7 +11,7 @@ package struct DryRun {
   /// Whether the policy rules for the request's path are the reason for the refusal.
   package private(set) var isByRules: Bool = false
   /// The namespace in which the request would run. It can differ from the namespace in the path, because some requests
-  /// follow their token or lease.
+  /// run in the namespace of the token or lease that they concern.
   package let namespace: Namespace
 
   /// Checks a request on behalf of `token` without performing it.

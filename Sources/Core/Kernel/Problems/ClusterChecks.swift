@@ -6,8 +6,9 @@ internal import ServerProblems
 /// The problem checks that the leader runs for the whole cluster. They look only at the root namespace, because tenants
 /// are responsible for their own problems.
 extension Node {
-  /// How long a new leader keeps the engine problems that it took over from the previous leader. Its own engines and
-  /// census have not tried everything yet, so it cannot tell that a problem has ended.
+  /// How long a new leader keeps the problems of secrets engines, such as failed rotations, that it took over from the
+  /// previous leader. Its own engines and its periodic scan of the stored data have not covered everything yet, so it
+  /// cannot tell that a problem has ended.
   private static let settlingTime: TimeSpan = .minutes(1)
 
   /// Runs the leader's checks for problems of the cluster. They read the storage, but call no other system. The server

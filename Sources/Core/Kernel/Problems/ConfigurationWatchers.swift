@@ -12,8 +12,8 @@ internal import Synchronization
 /// not read every object each minute.
 package final class ConfigurationWatchers: Sendable {
   private static let maxWatchers: Int = 20
-  /// A watcher counts as silent after three missed intervals plus this time, which allows for a slow run that compares
-  /// every object.
+  /// A `config apply -watch` process counts as silent after three intervals without a status report plus this time,
+  /// which allows for a slow run that compares every object.
   private static let reportTimeout: TimeSpan = .minutes(2)
 
   private let store: Barrier
@@ -38,7 +38,8 @@ package final class ConfigurationWatchers: Sendable {
 
   package func names() throws -> [String] { try store.list(StoragePaths.watchers, after: nil, limit: .max) }
 
-  /// Records a watcher's report, and writes to storage only if its interval or error has changed.
+  /// Records the status report of a watcher (`config apply -watch`), and writes to storage only if its interval or
+  /// error has changed.
   /// - Parameter error: why the watcher cannot apply its files, or empty if it has applied them.
   package func report(_ name: String, interval: TimeSpan, error: String, now: Timestamp) throws {
     let bytes = WatcherRecord(interval: interval, error: error).encoded
@@ -84,10 +85,10 @@ package final class ConfigurationWatchers: Sendable {
   }
 }
 
-/// The last report of a watcher, as it is stored.
+/// The last status report of a `config apply -watch` process, as it is stored.
 struct WatcherRecord: Record {
   var interval: TimeSpan = .zero
-  /// Why the watcher could not apply its files. Empty if it has applied them.
+  /// Why the `config apply -watch` process could not apply its configuration files. Empty if it has applied them.
   var error: String = ""
 
   static let schema: RecordSchema<WatcherRecord> = RecordSchema("a watcher", durations: .seconds) { watcher in

@@ -15,7 +15,8 @@ internal import StorageAPI
 package final class ProblemList: NodePart {
   private struct State {
     var ledger: ProblemLedger = ProblemLedger()
-    /// The start time of the term as leader to which the cluster's problems in the ledger belong.
+    /// When this node began the term as leader for which it has loaded the cluster's problems. They count only during
+    /// that term.
     var leadership: Timestamp?
     var storedOfNode: [JSONValue] = []
     var storedOfCluster: [JSONValue] = []
@@ -26,7 +27,8 @@ package final class ProblemList: NodePart {
   let context: NodeContext
   private let lifecycle: Lifecycle
   private let state: Locked<State> = Locked(State())
-  /// A mutex that is held while the leader's checks run, so that an older finding cannot replace a newer one.
+  /// A mutex that is held while the leader checks the cluster for problems, so that an older finding cannot replace a
+  /// newer one.
   let examination: FiberMutex<Void> = FiberMutex(())
 
   init(context: NodeContext, lifecycle: Lifecycle) {

@@ -1,8 +1,9 @@
 package import EngineAPI
 internal import Primitives
 
-/// Validates the reason that a person gives for a decision. The reason must be a single line, because terminals and
-/// chats show it, and a second line could pass for a statement of the server.
+/// Validates the reason that a person gives for requesting temporary access, deciding on an approval or accepting a
+/// warning. The reason must be a single line, because terminals and chats show it, and a second line could pass for a
+/// statement of the server.
 package enum StatedReason {
   private static let maximumBytes: Int = 1024
 

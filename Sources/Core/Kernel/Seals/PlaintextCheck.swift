@@ -8,8 +8,8 @@ internal import StorageAPI
 /// Verifies after unsealing the unencrypted records that the node had to trust while it was sealed.
 ///
 /// Anybody with access to the storage can change those records, such as the seal configuration. With the root key, the
-/// leader compares them with their copies in the keyring and undoes differences. It also verifies the receipt of a
-/// snapshot that was restored before the root key was available.
+/// leader compares them with their copies in the keyring and undoes differences. If a snapshot was restored before the
+/// root key was available, it also verifies the checksums that the restore has stored (its receipt).
 struct PlaintextCheck: NodePart {
   /// The first version of the cluster protocol whose nodes can read a keyring with copies of the plaintext records.
   static let protocolVersion: Int = 5
@@ -17,7 +17,8 @@ struct PlaintextCheck: NodePart {
   let context: NodeContext
   let barrier: Barrier
 
-  /// Verifies a restore's receipt and undoes tampering with the plaintext records, before a leader uses the data.
+  /// Verifies with the root key that a restored snapshot was authentic, and undoes tampering with the unencrypted
+  /// storage records, before a leader uses the data.
   /// - Returns: whether a record had been changed without the root key.
   @discardableResult
   func repair() throws -> Bool {
@@ -28,8 +29,8 @@ struct PlaintextCheck: NodePart {
       try barrier.authenticPlaintext(StoragePaths.restoreMark) == nil,
       try receipt != nil || composition.store.get(StoragePaths.restoreMark) != nil
     {
-      // Without a receipt, the snapshot's index is unverified, so the data counts as older than any state that clients
-      // have seen.
+      // If the restore has left no verifiable checksums (its receipt), the snapshot's Raft index is unverified, so the
+      // restored data counts as older than any state that clients have seen.
       batch.put(StoragePaths.restoreMark, DataHistory.restoreMark(index: receipt?.index ?? 0))
       if receipt == nil { log.warn("the data was restored from a snapshot that is not authenticated") }
     }
@@ -41,7 +42,8 @@ struct PlaintextCheck: NodePart {
     return !keys.isEmpty
   }
 
-  /// Returns the verified receipt of a snapshot restore, or nil if none is stored for the current keyring.
+  /// Returns the receipt of a restore (the snapshot's stored metadata and checksums) after verifying it with the root
+  /// key. Returns nil if there is none, or if the keyring has changed since the restore.
   /// - Throws: if the restored snapshot was changed after it was taken.
   @discardableResult
   func checkedReceipt() throws -> RestoreReceipt? {

@@ -8,7 +8,8 @@ internal import StorageAPI
 /// Whether somebody has verified that they keep a copy of the static seal's key. Without a copy, the snapshots cannot
 /// be opened once the cluster is lost.
 package struct SealKeyCopy: Sendable {
-  /// The fixed text that a client encrypts with its copy of the seal's key, so that the key itself is never sent.
+  /// The fixed text that a client encrypts to show that it has a backup copy of the static seal's key, without sending
+  /// the key itself.
   package static var challenge: SecretBytes { SecretBytes(copying: "this is a copy of the seal's key".utf8) }
 
   /// The ID of the static seal's key. Nil if no copy is needed, because unseal keys or another kind of seal open the

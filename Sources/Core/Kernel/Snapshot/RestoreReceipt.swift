@@ -3,14 +3,15 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 
-/// The metadata and checksums of a restored snapshot, stored for later verification. People may enter their unseal keys
-/// only after the restore, so the first unsealing checks with the root key that the snapshot was authentic.
+/// The metadata and checksums of a restored snapshot, stored as a receipt for later verification. People may enter
+/// their unseal keys only after the restore, so the first unsealing checks with the root key that the snapshot was
+/// authentic.
 struct RestoreReceipt {
   let meta: [UInt8]
   let sums: [UInt8]
   let sealedSums: [UInt8]
-  /// The SHA-256 digest of the restored keyring. The receipt is ignored once the keyring differs, because an earlier
-  /// release leaves the receipt in storage and may change the root key.
+  /// The SHA-256 digest of a restored snapshot's keyring. The checksums stored for verifying that snapshot are ignored
+  /// once the keyring differs, because an earlier release leaves them in storage and may change the root key.
   let keyringDigest: [UInt8]
 
   var bytes: [UInt8] {

@@ -54,8 +54,8 @@ extension SystemEngine {
     let session = try call.session
     let namespace = try call.namespace
     let asked = try call.required(Fields.path)
-    // A group that does not exist yet has no path on which the caller could have rights, so rights on `identity/group`
-    // count too.
+    // Only a caller with rights on a path may learn which configuration files manage it. A group that does not exist
+    // yet has no such path, so rights on `identity/group` count too.
     let ways: [String] = [asked] + (asked.hasPrefix("identity/group/name/") ? ["identity/group"] : [])
     guard
       try ways.contains(where: { way in

@@ -29,7 +29,7 @@ package final class SigningKey: @unchecked Sendable {
   /// - Parameter hash: the hash function of the signature. Ed25519 and ML-DSA keys do not use it.
   package func sign(_ content: CertificateContent, hash: HashFunction) throws(CryptographyError) -> String {
     defer { ERR_clear_error() }
-    // The draft's algorithm and signature are placeholders, which OpenSSL replaces when it signs.
+    // The unsigned certificate's algorithm and signature are placeholders, which OpenSSL replaces when it signs.
     let draft = DER.sequence(content.der(.ed25519), SignatureAlgorithm.ed25519.identifier, DER.bits([0]))
     let issued = draft.withUnsafeBufferPointer { der -> OpaquePointer? in
       var position = der.baseAddress

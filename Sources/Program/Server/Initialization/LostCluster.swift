@@ -32,7 +32,8 @@ struct RecoveryPlan: Sendable {
   }
 }
 
-/// Looks for the snapshots, volumes and record that an earlier cluster has left, and restores its newest good snapshot.
+/// Looks for what an earlier cluster has left (snapshots, volumes and a ConfigMap with its ID), and restores its newest
+/// good snapshot.
 final class LostCluster: DisasterRecovery {
   /// The minimum pause before the bucket's snapshots are listed again or a failed restore is retried. A node can wait
   /// for days, and providers bill each request.

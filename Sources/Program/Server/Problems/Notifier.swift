@@ -9,7 +9,8 @@ internal import ServerProblems
 /// Notifies the server's owner of each problem that begins or ends, and calls the heartbeat URL while there is no
 /// problem.
 final class Notifier: Sendable {
-  /// The delivery and retry state of either the notification URL or the heartbeat URL.
+  /// The delivery and retry state of one URL that the server calls: the one for notifications of problems, or the one
+  /// for heartbeats.
   private struct Channel {
     var next: Deadline?
     var failures: Int = 0
@@ -44,8 +45,9 @@ final class Notifier: Sendable {
       if error == nil { list.noteDelivery(of: change) }
       messages.withLock { $0.note(error: error, pause: .zero) }
     }
-    // Three kinds of problems do not stop the heartbeat: a failed heartbeat, which must not prevent the next one, an
-    // unverified rotation, because some accounts can never be verified, and an accepted warning.
+    // The server calls the heartbeat URL only while it has no problem, with three exceptions: a failed heartbeat, which
+    // must not prevent the next one, an unverified rotation, because some accounts can never be verified, and a warning
+    // that an administrator has accepted.
     if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }),
       list.problemsOfCluster(olderThan: settings.delay)?.allSatisfy({
         Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)

@@ -34,8 +34,8 @@ final class ProcessChecks: Sendable {
   }
 
   func checkCertificates() {
-    // Judge certificates by the node's settled time, because a clock that has jumped ahead is reported as a separate
-    // problem.
+    // Judge the expiry of certificates by the time that the node trusts, which ignores a forward jump of its clock.
+    // Such a jump is reported as a separate problem.
     let now = node.time.settled
     let certificates = server.certificates
     let expired = certificates.filter { $0.end.hasExpired(at: now) }.map(\.listener)

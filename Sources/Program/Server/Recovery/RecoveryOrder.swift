@@ -15,14 +15,15 @@ struct RecoveryOrder {
     case alone, address, rejoin, salvage
   }
 
-  /// How long a recovery order waits for the server's restart. Later, the other nodes may be back, and this node would
-  /// start a second cluster.
+  /// How long a change that `coffer operator recover` has ordered waits for the server's restart before it expires.
+  /// Later, the other nodes may be back, and this node would start a second cluster.
   static let lifetime: TimeSpan = .minutes(15)
 
   let change: Change
   /// The new cluster addresses of members that have moved, each as `NAME=HOST:PORT`.
   let addresses: [String]
-  /// The newest log position among the other nodes, as `TERM:INDEX`. A node with older data may not continue alone.
+  /// The newest Raft log position among the other nodes, as `TERM:INDEX`. A node with older data may not continue as a
+  /// single-node cluster.
   let newest: String?
 
   private static func path(_ folder: String) -> String { folder + "/recovery-order.json" }
@@ -46,8 +47,8 @@ struct RecoveryOrder {
     } catch { throw .local("Error changing the data folder: \(error)") }
   }
 
-  /// Reads the node's data folder, and checks that the order applies to it. Returns nil if the data is damaged and the
-  /// order (rejoin or salvage) is meant for damaged data.
+  /// Reads the node's data folder, and checks that the change ordered by `coffer operator recover` applies to it.
+  /// Returns nil if the data is damaged and the change (`-rejoin` or `-salvage`) is meant for damaged data.
   private func checkedNode(_ folder: String) throws(CommandFailure) -> StoppedNode? {
     let node: StoppedNode
     do throws(StoppedNode.Failure) { node = try StoppedNode(folder: folder) } catch {
@@ -67,8 +68,8 @@ struct RecoveryOrder {
   // MARK: Beside a running server
 
   func leave(in folder: String, now: Timestamp) throws(CommandFailure) {
-    // A salvage order is not checked in advance, because only a starting server has the data folder to itself and can
-    // find all damage.
+    // An order to keep what is readable of damaged data (`recover -salvage`) is not checked in advance, because only a
+    // starting server has the data folder to itself and can find all damage.
     if change != .salvage, let node = try checkedNode(folder), change != .rejoin {
       do throws(StoppedNode.Failure) { _ = try members(node) } catch {
         throw .local("Error changing the data folder: \(error)")

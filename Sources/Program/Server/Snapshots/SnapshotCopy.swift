@@ -70,7 +70,8 @@ struct SnapshotCopy {
     try server.start()
     defer { server.stop(grace: .zero) }
     var variables = environment.variables
-    // Remove the agent and proxy variables, which would send the program to the real server instead of the copy.
+    // Remove the agent and proxy variables, which would send the program to the real server instead of the in-memory
+    // node that serves the snapshot.
     for name in ["AGENT_ADDR", "PROXY_ADDR", "HTTP_PROXY"] { variables["VAULT_" + name] = nil }
     variables["VAULT_ADDR"] = "unix://\(folder)/socket"
     variables["VAULT_TOKEN"] = tokenText

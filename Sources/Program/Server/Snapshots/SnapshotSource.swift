@@ -29,7 +29,8 @@ struct SnapshotSource: Sendable {
   let storages: SnapshotStorages
   let region: String
   let endpoint: String
-  /// Is called often with a description of the current step. If it throws, the download or restore is aborted.
+  /// Is called often while a snapshot is downloaded or restored, with a description of the current step. If it throws,
+  /// the download or restore is aborted.
   var progress: @Sendable (String) throws -> Void = { _ in }
 
   /// The source's URL for messages and logs. The query is removed, because that of a signed URL is a secret.

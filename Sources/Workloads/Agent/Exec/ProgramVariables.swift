@@ -90,7 +90,8 @@ package struct ProgramVariables: Sendable {
     var fields = SecretVariables.fields(in: data)
     if fields.isEmpty { throw ExecError("\(query.path) has no fields") }
     for case .field(let source, _) in entries where source.query == query {
-      // The user has given this field a variable name, so drop it here if its own name cannot be used as one.
+      // The user has given this field its own environment variable, so leave it out of the variables for the whole
+      // secret if the field's name cannot be used as a variable name.
       if (try? SecretVariables([source.field: ""])) == nil { fields[source.field] = nil }
     }
     do { return try SecretVariables(fields).all } catch {

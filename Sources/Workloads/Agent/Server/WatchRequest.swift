@@ -6,8 +6,8 @@ internal import WorkloadAccess
 
 /// The streaming request with which the agent or `coffer exec` subscribes to changes of secrets.
 struct WatchRequest: Sendable {
-  /// How often the server sends a report on the stream. Secrets are reread at their own interval in any case, so these
-  /// reports only show that the stream is alive.
+  /// How often the server sends a report on the stream of secret changes. Secrets are reread at their own interval in
+  /// any case, so these reports only show that the stream is alive.
   private static let interval: TimeSpan = .seconds(10)
 
   let watch: OpenWatch

@@ -56,7 +56,8 @@ package struct FrozenSecret {
     let annotation =
       type == .externalSecret
       ? ExternalSecret.originAnnotation(of: resource.name.name) : VaultResources.originAnnotation
-    // The annotation may have changed already: after an import, the operator can unfreeze the Secret by itself.
+    // The annotation that keeps the Secret frozen may have changed already: once the Secret's values are imported into
+    // the server, the operator can unfreeze it by itself.
     guard var live = try api.get(.secret, name), live.annotations[annotation] == secret.annotations[annotation] else {
       return
     }

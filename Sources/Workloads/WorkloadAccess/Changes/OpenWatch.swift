@@ -7,9 +7,10 @@ package import Primitives
 /// reveals a dead connection. A server without watches sends plain KV events, which confirm nothing.
 package final class OpenWatch: Sendable {
   package enum Notice: Sendable, Equatable {
-    /// The stream is open, so no later change is missed. Secrets that were read before may be outdated.
+    /// The stream of change events is open, so no later change is missed. Secrets that were read before may be
+    /// outdated.
     case started
-    /// Reading these paths may now give a different result.
+    /// The server has reported a change: reading the secrets at these paths may now give a different result.
     case changed(paths: [String])
     case leaseEnded(String)
     /// The server has reported all changes of these paths so far, and if `leases` is true, all ended leases of the
@@ -21,7 +22,8 @@ package final class OpenWatch: Sendable {
     var line: [UInt8] = []
     var isStarted: Bool = false
     var isStopped: Bool = false
-    /// When the server's last watch report arrived. Nil if the server sends only plain events.
+    /// When the server's last periodic report on the watched paths arrived. Nil if the server sends only plain KV
+    /// events and no such reports.
     var lastReport: Timestamp?
     var confirmation: Notice = .confirmed(paths: [], leases: false)
   }

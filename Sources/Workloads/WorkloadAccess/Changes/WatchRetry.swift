@@ -48,7 +48,8 @@ package struct WatchRetry: Sendable {
 
   package mutating func tokenChanged() { wasAccepted = false }
 
-  /// Whether a refused stream suggests that the token has ended, so that the token should be looked up.
+  /// Whether the server's refusal of an event stream suggests that the token has ended, so that the token should be
+  /// looked up.
   /// - Parameter mayLookUp: false if even a valid token may be refused its own lookup (see `TokenValidity`). That would
   ///   cause a needless login, which replaces all secrets that have a lease.
   package func shouldVerifyToken(after end: End, mayLookUp: Bool) -> Bool {

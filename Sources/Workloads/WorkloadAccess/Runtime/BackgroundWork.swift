@@ -5,7 +5,8 @@ package struct BackgroundWork: Sendable {
   /// A function that starts work in the background, and returns false if it could not.
   package typealias Start = @Sendable (_ work: @escaping @Sendable () -> Void) -> Bool
 
-  /// Starts work that ends by itself, unlike a stream. If the work cannot be started, the caller runs it itself.
+  /// Starts a background task that ends by itself, such as a token renewal, as opposed to reading an endless event
+  /// stream. If the task cannot be started, the caller runs it on its own thread.
   package let startTask: Start
   package let startStream: Start
 

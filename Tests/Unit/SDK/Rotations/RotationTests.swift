@@ -21,7 +21,8 @@ private struct World: RotationTarget {
   var isUnproven = false
   var isGraceOver = false
   var last = 0
-  /// The new credential as the current run has it in memory. A later run knows it only from the journal.
+  /// The new credential as the current run of the simulated rotation has it in memory. A later run knows it only from
+  /// the journal.
   var new = -1
 
   var isKey: Bool { kind == .key(canRevoke: true) }

@@ -29,7 +29,7 @@ final class DeliveredResource {
   let type: ResourceType
   let createsSecret: Bool
   private let cluster: SimulatedCluster
-  /// The value last written to the Secret, and the value that the pods of the last restart have.
+  /// The value last written to the Secret, and the value that the simulated workload's pods got at their last restart.
   var written: String?
   var started: String?
   /// The values that old pods still use during a rollout.
@@ -40,7 +40,7 @@ final class DeliveredResource {
   /// The generated password, which the operator must neither lose nor replace.
   var generated: String?
   /// The value in the Secret, which the operator may overwrite only if the server has it too. Nil after a user has
-  /// given it up by deleting or releasing the Secret.
+  /// given it up by deleting the Secret, or by allowing the operator to overwrite it.
   var stored: String?
   var mustHaveSecret = false
 

@@ -37,7 +37,7 @@ final class History: @unchecked Sendable {
   private var log: [String] = []
   private var snapshot: ModelServer.Storage?
   private var repairs: [(second: Int, repair: () -> Void)] = []
-  /// The simulated second until which a disturbance excuses an outdated secret.
+  /// The simulated second until which an outdated secret is not a test failure, because of an injected fault.
   private var excused = 0
   private var lastDisturbance = 0
   private var outdatedSince: StringMap<Int> = [:]
@@ -62,7 +62,8 @@ final class History: @unchecked Sendable {
   /// Simulates a period of random faults, and then fault-free seconds until `unsettled` returns nil. Throws if an
   /// invariant is violated.
   func play(fault: () throws -> Void, settle: () -> Void, unsettled: () -> String?) throws {
-    // By the second `calm`, all unused leases have expired, unless this history has long TTLs.
+    // `calm` is the simulated second by which the faults are over and all unused leases have expired, unless this run
+    // has long TTLs.
     let calm = Self.faultySeconds + 15 + (min(server.leaseTTL, server.tokenTTL) < 100 ? 40 : 0)
     while violation == nil, second < calm || unsettled() != nil {
       second += 1
@@ -94,7 +95,8 @@ final class History: @unchecked Sendable {
 
   func excuse(for seconds: Int) { excused = max(excused, second + seconds) }
 
-  /// Whether the last disturbance is so long ago that clients have had time to replace a credential that expires now.
+  /// Whether the last injected fault is so long ago that clients have had time to replace a credential that expires
+  /// now.
   var hasBeenCalm: Bool { second > max(excused, lastDisturbance) + 15 }
 
   /// Checks invariant 1, that a delivered secret is not outdated for too long. Call it in each simulated second.

@@ -24,7 +24,8 @@ final class Lockstep: Sendable {
       })
   }
 
-  /// Suspends the calling stream thread and hands control back to the simulation, until `resume` opens the gate.
+  /// Suspends the calling thread, which serves a simulated event stream, and hands control back to the simulation,
+  /// until that calls `resume` with the same gate.
   func park(at gate: Gate) {
     isBusy.update { $0 = false }
     _ = gate.wait { isOpen -> Bool? in
@@ -33,7 +34,8 @@ final class Lockstep: Sendable {
     }
   }
 
-  /// Lets the stream thread that is parked at the gate run, and returns when it has parked again or ended.
+  /// Lets the thread of a simulated event stream that is parked at the gate run, and returns when it has parked again
+  /// or ended.
   func resume(_ gate: Gate) {
     isBusy.update { $0 = true }
     gate.update { $0 = true }

@@ -7,7 +7,7 @@ final class ModelServer: @unchecked Sendable {
   struct Grant {
     var end: Timestamp
     let maximum: Timestamp
-    /// For a lease, the token that owns it. Empty if the grant is itself a token.
+    /// For a lease, the token that owns it. Empty if this record describes a token and not a lease.
     var owner = ""
     var serial = ""
   }
@@ -131,7 +131,8 @@ final class ModelServer: @unchecked Sendable {
       revoke(token: token)
       return data([:])
     case "sys/data-state":
-      // A write can repeat an old value, so identify the state by the last new value and not by the last write.
+      // The model names each state of its data after a written value. A write can repeat an old value, so identify the
+      // current state by the last new value and not by the last write.
       let state = storage.states.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }.last ?? ""
       return data(["state": .string(state), "included": .strings(storage.states)])
     case _ where path.hasPrefix("sys/leases/"): return lease(path, body["lease_id"]?.stringValue ?? "", token)

@@ -222,8 +222,9 @@ final class OperatorHistory {
   }
 
   private func clusterFault() {
-    // Inject no cluster fault until the operator has first filled each Secret that others created. That first write
-    // does not count as a change, so only the resource's status records that it happened.
+    // Inject no fault into the operator or the Kubernetes API until the operator has first filled each Secret that
+    // others created. That first write does not count as a change that restarts workloads, so only the resource's
+    // status records that it happened.
     if resources.contains(where: { !$0.createsSecret && $0.written == nil }) { return }
     switch history.below(5) {
     case 0:

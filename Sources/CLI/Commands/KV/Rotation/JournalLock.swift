@@ -44,7 +44,8 @@ final class JournalLock {
         release()
         break
       }
-      // If the lock's expiry has moved, its owner is alive, so stop waiting. A killed run would not renew the lock.
+      // If the expiry of the rotation's lock has moved, the run that has the lock is alive, so stop waiting. A killed
+      // run would not renew the lock.
       if let seen, seen != response["held_until"] { break }
       seen = response["held_until"]
       call.environment.sleep(.seconds(1))
@@ -89,7 +90,8 @@ final class JournalLock {
   }
 
   private func keepAlive() {
-    // Sharing the lock object is safe: the heartbeat thread only reads its constants, and `release` joins the thread.
+    // Sharing the lock object with the thread that renews the lock is safe: that thread only reads its constants, and
+    // `release` joins the thread.
     nonisolated(unsafe) let lock = self
     heartbeat = BackgroundThread {
       while lock.isOver.wait(atMost: Self.pauseBetweenSigns, until: { $0 ? true : nil }) == nil {

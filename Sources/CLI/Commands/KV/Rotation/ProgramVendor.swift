@@ -28,8 +28,8 @@ package struct ProgramVendor: Vendor {
   package var fields: [String] { call[Self.field].isEmpty ? [] : [call[Self.field]] }
 
   package func prepare(secret: JSONObject) throws(CommandFailure) {
-    // `-apply` needs an existing value. After a typo in the path or field, the new password would be stored in the
-    // wrong place, and consumers would keep one that no longer works.
+    // A password rotation (`-apply`) needs an existing value in the KV secret. After a typo in the path or field, the
+    // new password would be stored in the wrong place, and consumers would keep one that no longer works.
     guard kind == .password, secret.isEmpty || fields.contains(where: { secret[$0] == nil }) else { return }
     throw .remote("Nothing was changed: -apply replaces a value, but there is none. Check the path and -field")
   }
@@ -56,7 +56,8 @@ package struct ProgramVendor: Vendor {
   }
 
   package func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
-    // Without `-apply`, the `-check` command may itself set the value that it gets, so it must not get an old one.
+    // In a rotation without `-apply`, the user's `-check` command may itself put the credential that it gets into
+    // effect, so it must not get an old one.
     guard isCandidate || kind == .password else { return .impossible }
     return !checks || succeeds(Self.check, data) ? .works : .wrong("the check of the new value failed")
   }

@@ -5,14 +5,14 @@ internal import JSONText
 internal import Primitives
 
 extension RotatingSecret {
-  /// The copies, in other secrets, of the fields that this rotation has replaced.
+  /// The fields of other KV secrets that are kept as copies of the fields that this rotation has replaced.
   var copies: [FieldCopy] {
     FieldCopy.from(settings.target.address, metadata: metadata).filter { copy in
       replaced[copy.source.field].map { $0 != data[copy.source.field] } ?? false
     }
   }
 
-  /// Returns an error message if one of the fields to rotate is a copy of another secret's field. A configuration watch
+  /// Returns an error message if one of the fields to rotate is a copy of another secret's field. `config apply -watch`
   /// would overwrite that field with the old value again, after the old value was revoked.
   func refusal(ofCopyAmong fields: [String]) -> String? {
     if settings.ignoresCopies { return nil }
@@ -20,8 +20,8 @@ extension RotatingSecret {
       .map { "\($0.target) is a copy of \($0.source). Rotate that" }
   }
 
-  /// Updates the copies of the rotated fields, or waits for a watch to do so. Returns an error message, or nil if no
-  /// copy has the old value any more.
+  /// Updates the KV fields that copy the rotated fields, or waits for `config apply -watch` to do so. Returns an error
+  /// message, or nil if no copy has the old value any more.
   func lagOfCopies() -> String? {
     if settings.ignoresCopies { return nil }
     if let failure = settings.updateCopies().first { return "The new value is published. " + failure }

@@ -14,7 +14,8 @@ struct RotatingSecret: RotationTarget {
   private static let attemptsToPublish: Int = 5
 
   let settings: SecretRotation
-  /// The lock through which the journal is stored on the server. If nil, the journal exists only in memory.
+  /// The lock through which the rotation's journal (its record of progress) is stored on the server. If nil, the
+  /// journal exists only in memory.
   let lock: JournalLock?
   var vendor: any Vendor
   var journal: RotationJournal
@@ -22,10 +23,10 @@ struct RotatingSecret: RotationTarget {
   private(set) var data: JSONObject = [:]
   private(set) var version: Int64 = 0
   private(set) var metadata: JSONValue?
-  /// The values that the rotated fields had before the new value was published.
+  /// The values that the rotated fields had before the rotation wrote the new value to the KV secret.
   private(set) var replaced: JSONObject = [:]
   private(set) var published: SecretRotation.Versions?
-  /// Whether this run tried to create a new value and got no usable one.
+  /// Whether this run of the rotation tried to create a new credential and got no usable one.
   private(set) var hasNoValue: Bool = false
   private(set) var hasLostResponse: Bool = false
   private var hasRevoked: Bool = false
@@ -96,11 +97,12 @@ struct RotatingSecret: RotationTarget {
     }
   }
 
-  /// Returns why a new value is refused, if the user's program chose its fields: the secret lacks one of them, or one
-  /// is a copy of another secret's field.
+  /// Returns why a rotation refuses a new value whose field names come from the user's program: the KV secret lacks one
+  /// of them, or one is a copy of another secret's field.
   private func objection(to value: JSONObject) -> String? {
     if settings.replacesAllFields || !vendor.fields.isEmpty { return nil }
-    // With a misnamed field, the check would test the old key and pass, and the old key would then be revoked.
+    // If the new key were stored in a misnamed field, the rotation's check step would test the old key and pass, and
+    // the old key would then be revoked.
     if vendor.revokes || vendor.kind == .password, !data.isEmpty,
       let name = value.names.first(where: { data[$0] == nil })
     {
@@ -121,7 +123,8 @@ struct RotatingSecret: RotationTarget {
   }
 
   private mutating func noteLoss(_ details: JSONObject) {
-    // Record a lost key only if there is a check or a revoke step. Otherwise no other system is known to have it.
+    // Record a lost key (one that may have been created, but was never received) only if the rotation has a check or a
+    // revoke step. Otherwise no other system is known to have it.
     if journal.needsCheck || vendor.revokes { journal.lost.append(details.with(["time": .string(now.rfc3339)])) }
   }
 
@@ -146,7 +149,7 @@ struct RotatingSecret: RotationTarget {
       try refresh()
       if data.holds(journal.new) { return try notePublication(unverifiedReason: unverifiedReason) }
       if !data.holds(journal.old) { journal.keep(data.counterpart(of: journal.new)) }
-      // Saving the journal also verifies that no other run has taken over the lock.
+      // Saving the rotation's journal also verifies that no other run has taken over the lock on this rotation.
       try save()
       published = SecretRotation.Versions(old: version, new: version + 1)
       do throws(APIError) {
@@ -163,11 +166,12 @@ struct RotatingSecret: RotationTarget {
     published = published ?? SecretRotation.Versions(old: version - 1, new: version)
     replaced = journal.old
     if vendor.revokes, !journal.old.hasOnlyNulls {
-      // If the field has copies, the grace period begins only when they have the new value, too.
+      // If other KV fields copy the rotated one, the grace period before the old key's revocation begins only when they
+      // have the new value, too.
       journal.stage = .published
       journal.graceEnd = copies.isEmpty ? now + settings.grace : nil
     } else {
-      // A system with passwords accepts only one at a time, so the unused ones in the journal are now invalid.
+      // An account has only one password at a time, so the unused ones in the rotation's journal are now invalid.
       if vendor.kind == .password, !vendor.revokes, unverifiedReason == nil { journal.kept.removeAll(where: isOwn) }
       journal.finish()
     }
@@ -205,8 +209,8 @@ struct RotatingSecret: RotationTarget {
     try save()
     try refresh()
     if data.holds(fields) { return .refused("the secret has this value again") }
-    // Check the published key again before revoking the old one: time has passed since its first check, and the old key
-    // may be the last one that works.
+    // Recheck the new key, which consumers already get, before revoking the old one: time has passed since its first
+    // check, and the old key may be the last one that works.
     if journal.stage == .published, published == nil || settings.grace > .zero, !settings.isUrgent,
       let unverifiedReason = failureOfPublished()
     {
@@ -216,7 +220,8 @@ struct RotatingSecret: RotationTarget {
     return vendor.revoke(data.with(fields), secret: data)
   }
 
-  /// Checks that the published key still works after a revocation, because a faulty revoke step can hit it, too.
+  /// Checks that the key that consumers get still works after another key was revoked, because a rotation's faulty
+  /// revoke step can hit it, too.
   mutating func verifyPublished() throws(CommandFailure) {
     guard hasRevoked else { return }
     hasRevoked = false
@@ -244,7 +249,8 @@ struct RotatingSecret: RotationTarget {
     return { value in names.isEmpty || value.names.sorted() == names.sorted() }
   }
 
-  /// Abandons the unfinished rotation so that a new one can begin. Its unused values stay in the journal's `kept` list.
+  /// Abandons the unfinished rotation so that a new one can begin. Its unused credentials stay in the journal, in the
+  /// list of those that may still be valid (`kept`).
   mutating func setAside() throws(CommandFailure) {
     for value in [journal.new, journal.old] where !data.holds(value) { journal.keep(value) }
     journal.finish()

@@ -9,13 +9,15 @@ struct RotationJournal {
   var stage: Rotation.Stage?
   var new: JSONObject = [:]
   var old: JSONObject = [:]
-  /// Whether the run that began the rotation had a check step. If so, a run without one does not publish the new value.
+  /// Whether the run that began the rotation had a step that tests the new credential. If so, a resuming run without
+  /// such a step does not give that credential to consumers.
   var needsCheck: Bool = false
   var graceEnd: Timestamp?
-  /// Values that consumers do not use, but that may still be valid, because no revocation was verified.
+  /// Credentials that rotations have left behind and that consumers do not use, but that may still be valid, because no
+  /// revocation was verified.
   var kept: [JSONObject] = []
-  /// Keys that the vendor may have created, but whose value is unknown. Each entry has the `time`, and under `answer`
-  /// any response that could not be used.
+  /// Keys that an external service may have created for a rotation, but whose value is unknown. Each entry has the
+  /// `time`, and under `answer` any response that could not be used.
   var lost: [JSONObject] = []
 
   init() {}
@@ -70,7 +72,7 @@ struct RotationJournal {
 extension JSONObject {
   var hasOnlyNulls: Bool { members.allSatisfy(\.value.isNull) }
 
-  /// Returns what this secret has in the fields that `value` names, with null for each field that it lacks.
+  /// Returns this secret's data for the field names that occur in `value`, with null for each field that it lacks.
   func counterpart(of value: JSONObject) -> JSONObject { JSONObject(value.names.map { ($0, self[$0] ?? .null) }) }
 
   func holds(_ value: JSONObject) -> Bool {

@@ -7,7 +7,7 @@ internal import Rotations
 /// Rotates the value of a KV secret, after finishing any rotation that an earlier run left unfinished.
 ///
 /// A run locks the secret's journal on the server, drives the `Rotation` state machine, and records a failure in the
-/// journal. `rotate` is for commands, and waits for the grace period. `attend` is for the configuration watch: it does
+/// journal. `rotate` is for commands, and waits for the grace period. `attend` is for `config apply -watch`: it does
 /// only what is due, and returns when to call it again.
 package struct SecretRotation {
   package struct Versions {
@@ -16,7 +16,8 @@ package struct SecretRotation {
     package let new: Int64
   }
 
-  /// With this many unrevoked or lost keys in the journal, scheduled rotations stop, and only a person can start one.
+  /// Once a secret's rotations have left this many keys unrevoked, or created but never received, scheduled rotations
+  /// stop, and only a person can start one.
   private static let maxLeftovers: Int = 3
 
   let target: KVPath
@@ -24,17 +25,20 @@ package struct SecretRotation {
   let call: Invocation
   package var warn: (String) -> Void
   package var didRecordError: () -> Void = {}
-  /// Updates the declared copies of the rotated fields, and returns error messages. The default does nothing, which
-  /// leaves the copies to a configuration watch.
+  /// Updates the KV fields that the configuration files declare as copies of the rotated fields, and returns error
+  /// messages. The default does nothing, which leaves that to `config apply -watch`.
   package var updateCopies: () -> [String] = { [] }
-  /// Skips all checks of copied fields, for a caller that handles the copies itself.
+  /// Whether the rotation ignores that KV fields can be copies of each other. This is for a caller that handles the
+  /// copies itself.
   package var ignoresCopies: Bool = false
   package var grace: TimeSpan = .zero
   /// Set when a secret has leaked: the rotation skips all grace periods, and takes the lock from any other run.
   package var isUrgent: Bool = false
-  /// Whether the JSON object that the program prints replaces the whole secret, so that fields it lacks are removed.
+  /// Whether the JSON object that the user's rotation program prints replaces the whole KV secret, so that fields it
+  /// lacks are removed.
   package var replacesAllFields: Bool = false
-  /// The interval of a declared rotation as its file spells it, such as `30d`. Nil for other rotations.
+  /// The interval of a rotation that a configuration file declares, as the file spells it, such as `30d`. Nil for other
+  /// rotations.
   package var interval: String?
   private(set) var isUnattended: Bool = false
 
@@ -53,12 +57,14 @@ package struct SecretRotation {
         warn(outcome.failure.map { "An earlier rotation has failed: \($0)" } ?? "Finished an earlier rotation.")
         if outcome.isUnfinished { try secret.setAside() }
         if outcome == .rotated { try secret.lock?.write(["error": ""]) }
-        // Stop after finishing the earlier rotation: another new value would make the copies outdated again.
+        // Stop after finishing the earlier rotation: another new value would again outdate the KV fields that copy the
+        // rotated ones.
         if outcome == .rotated, !secret.copies.isEmpty, !isUrgent {
           try conclude(outcome, &secret)
           return Versions(old: secret.version - 1, new: secret.version)
         }
-        // Do not change the password again: the interrupted run's request may still arrive, and would undo that.
+        // Do not change the password again: a delayed request of the interrupted rotation may still arrive, and would
+        // set the earlier password again.
         if outcome == .rotated, vendor.kind == .password, !isUrgent, let versions = secret.published {
           try conclude(outcome, &secret)
           return versions
@@ -127,7 +133,8 @@ package struct SecretRotation {
     }
     do throws(CommandFailure) { return try body(&secret) } catch {
       guard let lock else { throw error }
-      // A local failure of a rotation without a check is not recorded: no other system is known to be affected.
+      // A local error (exit status 1) is not recorded on the server if the rotation has no step that tests the
+      // credential: no external system is known to be affected.
       if error.status != 1 || vendor.checks, (try? lock.write(["error": .string(error.message)])) != nil {
         didRecordError()
       }
@@ -159,7 +166,8 @@ package struct SecretRotation {
       return .undone(result.reason)
     }
     let outcome = try run(&secret)
-    // If the response with the new key was lost, run again, so that the loss is recorded and reported at once.
+    // If the response with the new key was lost, run the rotation's state machine again, so that the loss is recorded
+    // and reported at once.
     if secret.journal.stage == .creating { _ = try run(&secret) }
     // If the response to a password change was lost, resume at once: the old password may no longer work, so consumers
     // cannot wait for the next run.

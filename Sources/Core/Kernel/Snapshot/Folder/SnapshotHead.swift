@@ -7,7 +7,8 @@ internal import SecretMemory
 /// checksums are not verified.
 package struct SnapshotHead: Sendable {
   private struct Enough: Error {}
-  /// The size limit for a snapshot whose head is read. Only three records are kept, so it limits time, not memory.
+  /// The size limit for a snapshot that is read only to learn its cluster and its keys. Only three storage records are
+  /// kept, so it limits time, not memory.
   private static let maxBytes: Int = 1 << 36
 
   private(set) var meta: JSONObject = [:]

@@ -9,13 +9,14 @@ struct CapabilityComparison {
   /// The names of the policies granted to somebody, as one set for each way in which they are logged in.
   typealias GrantedPolicies = Set<StringSet>
 
-  /// The maximum number of paths in one comparison. It limits the response, in which each path can appear once for each
-  /// policy holder.
+  /// The maximum number of paths at which capabilities are compared before and after a change of policies. It limits
+  /// the response, in which each path can appear once for everybody who is granted the policies.
   private static let maxPaths: Int = 500
 
   private let store: PolicyStore
   private let replacement: Policy?
-  /// A cache of comparisons by the policies before and after, because most holders share a few sets of policies.
+  /// A cache of gained and lost capabilities, keyed by somebody's policies before and after a change, because most
+  /// users and roles share a few sets of policies.
   private var known: [[GrantedPolicies]: JSONObject] = [:]
 
   init(_ store: PolicyStore, replacing replacement: Policy? = nil) {
@@ -23,7 +24,8 @@ struct CapabilityComparison {
     self.replacement = replacement
   }
 
-  /// Returns the fields `gains` and `loses`, each a list of paths with the capabilities that are gained or lost there.
+  /// Returns the effect of a change of somebody's policies as the fields `gains` and `loses`, each a list of paths with
+  /// the capabilities that are gained or lost there.
   mutating func difference(from before: GrantedPolicies, to after: GrantedPolicies) throws -> JSONObject {
     if let result = known[[before, after]] { return result }
     let old = try before.map { try policies($0, with: nil) }
@@ -52,8 +54,9 @@ struct CapabilityComparison {
     try names.sorted().compactMap { try $0 == replacement?.name ? replacement : store.policy($0) }
   }
 
-  /// Returns a function that gives the capabilities of the logins at a rule's path. An ordinary path is evaluated as a
-  /// request path. A templated path would not match its own rule, so such rules are compared as they are written.
+  /// Returns a function that gives somebody's capabilities at a policy rule's path, combined over the policy sets of
+  /// all their logins. An ordinary path is evaluated as a request path. A templated path would not match its own rule,
+  /// so such rules are compared as they are written.
   private static func capabilities(of logins: [[Policy]], _ templates: StringSet) -> (_ path: String) -> StringSet {
     let compiled: [(acl: CompiledACL, templates: [RuleOutline])] = logins.map { policies in
       (CompiledACL(policies, subject: nil), policies.flatMap(\.outlines).filter { !$0.selectors.isEmpty })

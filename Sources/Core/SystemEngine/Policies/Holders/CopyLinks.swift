@@ -4,8 +4,8 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 
-/// Finds the other secrets that share a field's value with a KV secret: its copies, its sources, and the other copies
-/// of those sources.
+/// Finds the other secrets that share a field's value with a KV secret: those that copy one of its fields, those that
+/// it copies a field from, and the others that copy the same field.
 struct CopyLinks {
   private let call: Call
   private let namespace: Namespace

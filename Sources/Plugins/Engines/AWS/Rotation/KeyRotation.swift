@@ -9,8 +9,8 @@ internal import XMLText
 struct KeyJournal: Record {
   var stage: Rotation.Stage = .creating
   var began: Timestamp = Timestamp(seconds: 0)
-  /// The static role whose key is rotated, or nil for the engine's own key. A new role exists only in the journal until
-  /// its first key works.
+  /// The static role whose AWS access key is rotated, or nil for the engine's own key. A new role exists only in the
+  /// rotation's journal until its first key works.
   var role: StaticRole?
   /// The IDs of the IAM user's access keys before the rotation began. Nil if the engine may not list them.
   var earlierKeys: [String]?
@@ -29,7 +29,7 @@ struct KeyJournal: Record {
   }
 }
 
-/// The steps of a rotation for an access key: the engine's own, or that of a static role.
+/// The steps of a rotation for an AWS access key: the secrets engine's own, or that of a static role.
 struct KeyRotation: RotationTarget {
   /// The time allowed for a new access key to become valid everywhere, because IAM is eventually consistent.
   private static let propagation: TimeSpan = .minutes(2)

@@ -8,10 +8,12 @@ internal import Rotations
 /// A client saves its progress in the journal, so that another run can resume after a crash. A short lock, which each
 /// write of the journal renews, keeps two clients from rotating the same secret at once.
 struct RotationState: Record {
-  /// The fields that the last rotation replaced, and its interval. The secret's custom metadata overrides both.
+  /// The fields of the KV secret that its last rotation replaced, and its interval. The secret's custom metadata
+  /// overrides both.
   var fields: [String] = []
   var interval: String = ""
-  /// The origins of the secret's most recent values, so that a value restored by a rollback keeps its original age.
+  /// When and in which version each of the KV secret's most recent values first appeared, so that a value restored by a
+  /// rollback keeps its original age.
   var origins: [ValueOrigin] = []
   /// The client's record of an unfinished rotation. It contains values that the secret's consumers must not get.
   var journal: JSONObject = [:]
@@ -32,8 +34,9 @@ struct RotationState: Record {
 
   var stage: String { journal["stage"]?.stringValue ?? "" }
 
-  /// When an unfinished rotation counts as interrupted unless its client has continued. Normally that is when the lock
-  /// expires. A watching client releases the lock for the grace period, and has ten more minutes after it.
+  /// When an unfinished rotation counts as interrupted unless its client has continued. Normally that is when the
+  /// client's lock on the rotation expires. `config apply -watch` releases the lock while the old key's grace period
+  /// runs, and has ten more minutes after it.
   var nextStep: Timestamp? {
     let graceEnd = journal["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     return stage.isEmpty ? nil : lockedUntil ?? graceEnd.map { $0 + .minutes(10) }

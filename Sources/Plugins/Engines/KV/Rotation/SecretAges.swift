@@ -4,7 +4,8 @@ internal import Primitives
 internal import StorageAPI
 
 extension VersionedSecrets {
-  /// Lists the secrets that have a current value, with or without a rotation interval.
+  /// Lists the KV secrets that have a current value, each with its rotation schedule, including those without a
+  /// rotation interval.
   func listAges(_ call: Call) throws -> Reply {
     let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: "", needsGrant: false)
     let page = try KeyPage(call, below: Self.metadataKey(""), in: storage, filters: filters)

@@ -8,7 +8,8 @@ internal import StorageAPI
 ///
 /// The origin is stored separately, because later writes of other fields can push that version out of the history.
 struct ValueOrigin: Record {
-  /// The fields that make up the value, as they are in `version`. An empty array means all fields of the secret.
+  /// The fields of the KV secret that make up the value whose age is tracked. Their contents are those in `version`. An
+  /// empty array means all fields of the secret.
   var fields: [String] = []
   var version: Int64 = 0
   var firstVersion: Int64 = 0
@@ -36,7 +37,8 @@ extension VersionedSecrets {
     return try json(key, metadata.current, metadata).map { try earliest(own, $0, key, metadata, state.origins) } ?? own
   }
 
-  /// Records the origin of the value that is about to be written. Call it before adding the version to `metadata`.
+  /// Records in which version and when the KV value that is about to be written first appeared, which determines its
+  /// age. Call it before adding the version to `metadata`.
   func noteOrigin(
     ofNext json: [UInt8], key: String, _ metadata: inout KeyMetadata, now: Timestamp, _ transaction: inout Transaction
   ) throws {

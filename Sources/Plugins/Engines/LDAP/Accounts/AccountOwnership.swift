@@ -28,7 +28,8 @@ extension LDAPMount {
     }
   }
 
-  /// Runs `store` if no other role, library set or the engine itself owns the LDAP entries of the new accounts.
+  /// Runs the closure `store`, which saves new managed accounts, if no other role, library set or the engine itself
+  /// owns the LDAP entries of those accounts.
   /// - Parameter released: the usernames of the accounts that `store` deletes.
   func claim(_ new: [ManagedAccount], releasing released: StringSet = [], store: () throws -> Void) throws {
     try rotations.claiming {

@@ -14,7 +14,8 @@ struct GenerationRecord {
   private let hash: String
   /// The hash of the data that the ExternalSecret has read from secret stores, as opposed to generators.
   let stored: String
-  /// For each templated key that contains a generated value, a digest of its other inputs. See `KeptValues.inputs`.
+  /// For each templated key of the Secret that contains a generated value, such as a password, a digest of everything
+  /// else that the key is made of. See `KeptValues.inputs`.
   var inputs: StringMap<String> = [:]
 
   /// Returns the name of the annotation with an ExternalSecret's record. Each resource has its own, because several can

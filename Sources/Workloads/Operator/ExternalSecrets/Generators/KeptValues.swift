@@ -11,7 +11,8 @@ struct KeptValues {
   let sources: SourceReader.Result
   /// The data that the Kubernetes Secret has now.
   let live: SecretData
-  /// The digests that `KeptValues.inputs` computed at the last write of the Secret.
+  /// For each templated key that contains a generated value, a digest of everything else that the key was made of at
+  /// the last write of the Secret.
   let lastInputs: StringMap<String>
   let render: (SecretData) throws(Interruption) -> SecretContents
 
@@ -26,7 +27,8 @@ struct KeptValues {
     let isRecovered = present.count == generated.count && present.allSatisfy { contents.data[$0] == live[$0] }
     if isRecovered || !hasTemplate { return present.isEmpty ? nil : contents }
 
-    // Render again with altered generated values, to find out which keys of the template depend on them.
+    // Render the Secret's template again with altered generated values, such as passwords, to find out which keys
+    // depend on them.
     for key in generated { values[key] = SecretBytes(copying: (values[key]?.bytes ?? []) + [UInt8(ascii: "x")]) }
     let other = try render(values).data
     let dependent = contents.data.keys.filter { contents.data[$0] != other[$0] }.sorted(by: <)

@@ -22,7 +22,8 @@ struct PushCleanup {
     resolver = StoreResolver(attempt: attempt, selection: selection)
   }
 
-  /// Deletes the removed entries from their stores, unless this or another PushSecret still pushes to the same place.
+  /// Deletes the remote secrets of entries that were removed from a PushSecret, unless this or another PushSecret still
+  /// pushes to the same place.
   /// - Parameters:
   ///   - removed: the entries that are no longer declared, in the form of `status.syncedPushSecrets`.
   ///   - declared: the entries that this sync has written.
@@ -50,7 +51,8 @@ struct PushCleanup {
     }
   }
 
-  /// Whether an old entry overlaps with a declared one. An entry for a whole secret overlaps with all its properties.
+  /// Whether an entry that a PushSecret pushed earlier overlaps with one that it still declares. An entry for a whole
+  /// secret overlaps with all its properties.
   private func isDeclared(_ old: Declared, in declared: [Declared]) throws(Interruption) -> Bool {
     for new in declared {
       let overlaps =

@@ -64,7 +64,8 @@ struct ExternalSecretSync {
     }
     if try refresh(keepsGenerated: false, isIntact: isIntact).awaitsSecret { return awaitingSecret }
     guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return Outcome(.never) }
-    // A search is repeated at each interval, because the server cannot confirm that it would find nothing new.
+    // A search for secrets (`dataFrom.find`) is repeated at each interval, because the server cannot confirm that it
+    // would find nothing new.
     if resource.searchesStores || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
     return Outcome(.refresh(attempt.within(resource.refreshInterval)))
   }
@@ -136,7 +137,8 @@ struct ExternalSecretSync {
       do throws(Interruption) {
         return try deliver(try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated)
       } catch {
-        // A missing secret or field may be one that the server has lost, so check whether the Secret must be frozen.
+        // A missing secret or field may be one that the server has lost, so check whether the Kubernetes Secret may
+        // have the last copy and must be frozen (protected from overwriting).
         if case .failed(let reason, _) = error, reason != SecretOrigin.frozenReason {
           try writer.origin.checkAfterFailure(writer.name)
         }

@@ -6,8 +6,9 @@ internal import X509
 
 /// Requests, checks and revokes dynamic credentials for all kinds of resources.
 ///
-/// The attempt tracks each new credential as undelivered. If it cannot be written to its Secret, its lease is revoked,
-/// so that retries do not pile up credentials. If the result of that write is unknown, the credential is kept.
+/// A reconciliation attempt tracks each new credential as undelivered. If it cannot be written to its Secret, its lease
+/// is revoked, so that retries do not pile up credentials. If the result of that write is unknown, the credential is
+/// kept.
 extension Attempt {
   struct NewCredential {
     let request: ServerRequest
@@ -19,7 +20,8 @@ extension Attempt {
   /// How far in the future a certificate's validity may begin, because the clocks of server and operator can differ.
   private static let longestSkew: TimeSpan = .minutes(5)
 
-  /// Sends a request that can create a credential. The end of the credential or its login starts the next attempt.
+  /// Sends a request that can create a credential. The resource is reconciled again when the credential, or the
+  /// operator's token that it depends on, ends.
   package func requestCredentials(
     _ request: ServerRequest
   ) throws(Interruption) -> (response: ServerResponse, credential: CurrentCredential) {
@@ -39,7 +41,8 @@ extension Attempt {
     return (response, credential)
   }
 
-  /// Whether the request returns the same secret until somebody changes it, instead of making one.
+  /// Whether the request returns the same secret until somebody changes it, instead of creating a new credential each
+  /// time.
   package func isRepeatable(_ request: ServerRequest) throws(Interruption) -> Bool {
     guard request.method == "GET", !request.path.hasPrefix("sys/") else { return false }
     if CredentialPaths.isStaticRole(request.path) { return true }
@@ -56,7 +59,8 @@ extension Attempt {
 
   // MARK: Checking
 
-  /// Asks the server whether a credential still works. If so, the credential's end will start the next attempt.
+  /// Asks the server whether a credential still works. If so, the resource will be reconciled again when the credential
+  /// ends.
   /// - Parameter request: the request that returned the credential.
   package func inspect(
     _ credential: CurrentCredential, of request: ServerRequest
@@ -74,7 +78,8 @@ extension Attempt {
       lookAgain(after: Self.defaultInterval)
       state = .valid(remaining: nil)
     }
-    // Compare the token again, because checking the credential can itself have caused a new login.
+    // Check again that the operator still has the token that the credential ends with, because checking the credential
+    // can itself have caused a new login.
     if !credential.token.isEmpty, try logIn(request.login) != credential.token { return replaced }
     if case .valid = state { follow(credential, of: request) }
     return state
@@ -135,8 +140,9 @@ extension Attempt {
 
   // MARK: Revoking
 
-  /// Revokes a lease with a login that the operator still has. It tries `revoke-self` first, with which every token can
-  /// end its own leases, and falls back to `sys/leases/revoke`, because only Coffer has the former.
+  /// Revokes a lease with the token that the operator still has from an earlier login. It tries `revoke-self` first,
+  /// with which every token can end its own leases, and falls back to `sys/leases/revoke`, because only Coffer has the
+  /// former.
   package func revoke(lease: String, login id: String, namespace: String) throws(Interruption) {
     let body: JSONObject = ["lease_id": .string(lease)]
     do throws(Interruption) {
@@ -147,8 +153,8 @@ extension Attempt {
     }
   }
 
-  /// Runs the steps from `requestCredentials` to the write of the Secret. If they fail, the new credentials are
-  /// revoked, because each attempt would leave others behind.
+  /// Runs the steps from requesting dynamic credentials to writing them to a Secret. If they fail, the new credentials
+  /// are revoked, because each retry would leave others behind.
   package func revokingOnFailure<Result>(
     _ steps: () throws(Interruption) -> Result
   ) throws(Interruption) -> Result {
@@ -159,7 +165,8 @@ extension Attempt {
     }
   }
 
-  /// Exempts this attempt's new credentials from revocation after a failure, because they may already be in use.
+  /// Exempts the credentials that this reconciliation attempt has created from revocation after a failure, because they
+  /// may already be in use.
   package func keepCredentials() { undelivered = [] }
 
   package func revokeUndelivered() throws(Interruption) {

@@ -37,7 +37,8 @@ package struct RolloutRestart {
 
   package var hasTargets: Bool { !targets.isEmpty }
 
-  /// Schedules a restart after the Secret has changed. Returns the condition to store, or nil if there are no targets.
+  /// Schedules a rollout restart after the Secret has changed. Returns the status condition to store, or nil if the
+  /// resource names no workloads.
   package func announce() throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
     let now = try attempt.currentTime()
@@ -54,7 +55,8 @@ package struct RolloutRestart {
     return Timestamp(rfc3339: String(rest.prefix { $0 != "," }))
   }
 
-  /// The workloads that still need the restart: all at first, and after a failure those that the condition lists.
+  /// The workloads that still need the rollout restart: all at first, and after a failure those that the stored restart
+  /// condition lists.
   private var owedTargets: [RestartTarget] {
     let message = record.restartMessage
     guard let start = message.firstIndex(of: "["), let end = message[start...].firstIndex(of: "]"),

@@ -10,7 +10,8 @@ internal import WorkloadAccess
 /// replace or remove a value is then refused: the Secret is frozen (users see `Held`) until a person decides.
 package struct SecretOrigin {
   package static let frozenReason: String = "SecretHeld"
-  /// How long not to ask a server again that lacks `sys/data-state`. Vault refuses and audits each such request.
+  /// How long not to ask a server again that lacks `sys/data-state`, Coffer's endpoint for detecting a rollback of its
+  /// data. Vault refuses and audits each such request.
   private static let pauseAfterRefusal: TimeSpan = .hours(6)
 
   private struct HistoryResponse {
@@ -26,12 +27,13 @@ package struct SecretOrigin {
     self.attempt = attempt
   }
 
-  /// Returns the origin annotation for a Secret that gets the data which this attempt has read, or nil for none.
+  /// Returns the annotation that records which state of the server's data a Secret's newly read values come from, or
+  /// nil for none.
   /// - Parameters:
   ///   - live: the Secret as it is in Kubernetes, or nil if it does not exist.
   ///   - isChanged: whether the new data differs from the Secret's.
   ///   - losesValues: whether the new data replaces or removes a value.
-  /// - Throws: if the Secret is frozen.
+  /// - Throws: if the Secret is frozen, because the write would replace a value that the server may have lost.
   package func next(for live: KubernetesObject?, isChanged: Bool, losesValues: Bool) throws(Interruption) -> String? {
     let next = try next(after: live?.annotations[annotation], isChanged: isChanged) {
       () throws(Interruption) in
@@ -66,8 +68,9 @@ package struct SecretOrigin {
     return states.allSatisfy(response.included.contains)
   }
 
-  /// Updates the origin annotation of a Secret whose data agrees with the server. After a restore, the Secret thereby
-  /// gets a state that the server includes. Otherwise its next change would freeze it.
+  /// Updates the annotation that records which state of the server's data a Secret came from, for a Secret that agrees
+  /// with the server. After a restore, the Secret thereby gets a state that the server's history includes. Otherwise
+  /// the operator would refuse its next change, to protect values that seem lost.
   package func confirm(_ name: ObjectName) throws(Interruption) {
     guard !attempt.triggers.hasNotedOrigin, !attempt.triggers.storedReads.isEmpty else { return }
     if let known = attempt.memory[annotation] {
@@ -99,7 +102,8 @@ package struct SecretOrigin {
 
   private static func states(_ note: String) -> [String] { note.split(separator: ",").prefix(32).map(String.init) }
 
-  /// Asks each server that this attempt has read from for its data state, and which of the `old` states it includes.
+  /// Asks each server that this reconciliation has read from for the current state of its data, and which of the `old`
+  /// states its history includes. A missing one means a rollback or another cluster.
   private func ask(_ old: [String]) throws(Interruption) -> HistoryResponse {
     var response = HistoryResponse()
     for read in attempt.triggers.storedReads {
@@ -130,8 +134,8 @@ package struct SecretOrigin {
 }
 
 extension Triggers {
-  /// Records one read of a stored value for each server, for `SecretOrigin`. Credentials and certificates that the
-  /// server issues are left out, because it can make new ones.
+  /// Records one read of a stored value for each server, so that the operator can ask that server whether its data has
+  /// gone back in time. Credentials and certificates that the server issues are left out, because it can make new ones.
   mutating func noteStored(_ request: ServerRequest, _ response: ServerResponse?) {
     guard request.method == "GET", !request.isCheck, !request.isOptional, !request.path.hasPrefix("sys/"),
       response?.endsWithToken != true, !CredentialPaths.isStaticRole(request.path),

@@ -10,7 +10,8 @@ package struct StoredFields: Sendable {
     package init(_ reason: String) { self.reason = reason }
   }
 
-  /// The candidate paths of the KV secret, each with its server namespace. The secret is at the first one that exists.
+  /// The candidate paths of the KV secret that a Kubernetes Secret's values came from, each with its server namespace.
+  /// The secret is at the first one that exists.
   package let paths: [String]
   package let isVersioned: Bool
   package let fields: JSONObject

@@ -23,7 +23,8 @@ struct CredentialDelivery {
   }
 
   var isFirst: Bool { (resource.status["lastGeneration"]?.int64Value ?? 0) == 0 }
-  /// The digest of the last delivery, from the resource's status. Nil if the status has none that this operator wrote.
+  /// The digest of the last request for a credential and of the data that it wrote to the Secret, from the resource's
+  /// status. Nil if the status has none that this operator wrote.
   var stored: DeliveryDigest? { DeliveryDigest(of: resource.object, key) }
 
   /// Computes the digest of the resource's spec and of a Secret's data.
@@ -45,8 +46,9 @@ struct CredentialDelivery {
     try resource.update(status)
   }
 
-  /// Returns a reason for a new credential that follows from the resource or its Secret, without asking the server. If
-  /// there is none, applies any edit of the resource to the existing Secret, and returns nil.
+  /// Returns a reason to request a new credential that follows from the custom resource or its Secret, such as an edit,
+  /// without asking the server. If there is none, applies any edit of the resource to the existing Secret, and returns
+  /// nil.
   func reasonInCluster() throws(Interruption) -> String? {
     let isForced = hasNewLabels
     if isFirst { return "InitialSync" }
@@ -83,7 +85,8 @@ struct CredentialDelivery {
     return isSame && live.generation == object.generation ? nil : Outcome(.after(.seconds(1)))
   }
 
-  /// Records a delivery in the resource's status, in one write with the rollout restart that it needs.
+  /// Records in the resource's status that a credential was written to its Secret, in one write with the rollout
+  /// restart that it needs.
   /// - Parameter hasChanged: whether running pods may have older data, and so need a restart.
   func record(
     _ status: JSONObject, _ conditions: [Condition?], removing removed: String = "", hasChanged: Bool
@@ -95,8 +98,8 @@ struct CredentialDelivery {
     if wasEdited { try writer.deleteFormer() }
   }
 
-  /// Runs a revocation with the login that made the credential. The ServiceAccount may be gone, so a new login is tried
-  /// only if the operator has not logged in since it started.
+  /// Revokes a credential with the operator's token from the login under which it was requested. The ServiceAccount may
+  /// be gone, so a new login is tried only if the operator has not logged in since it started.
   func withCurrentLogin(_ revoke: (_ login: String) throws(Interruption) -> Void) throws(Interruption) {
     let login = resource.status.object("vaultClientMeta").text("cacheKey")
     do throws(Interruption) { try revoke(login) } catch {
@@ -109,8 +112,8 @@ struct CredentialDelivery {
 
   // MARK: Labels and annotations that people change to ask for a new credential
 
-  /// Whether the resource's labels or annotations have changed, which forces a new credential. It stays true until
-  /// `record` is called, so that a failed sync is repeated.
+  /// Whether the resource's labels or annotations have changed, which forces a new credential. It stays true until the
+  /// status records that the credential was written to the Secret, so that a failed sync is repeated.
   private var hasNewLabels: Bool {
     if attempt.memory["metadata"] == nil { attempt.memory["metadata"] = labels }
     return attempt.memory["metadata"] != labels

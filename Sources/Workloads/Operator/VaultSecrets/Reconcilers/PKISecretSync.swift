@@ -25,7 +25,8 @@ struct PKISecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = CertificateRequest.request(spec, try resource.login())
-    // When adopting another operator's certificate, record the login, which is needed to revoke the certificate later.
+    // When adopting a certificate that another operator has issued, record in the status which login to the server this
+    // resource uses. A later revocation of the certificate needs that login's token.
     try delivery.adopt(["vaultClientMeta": ["cacheKey": .string(request.login.id)]]) { data in
       !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
     }

@@ -22,8 +22,8 @@ struct Retirement {
     return (try? JSONParser.parse(String(list)))?.arrayValue?.compactMap(\.stringValue) ?? []
   }
 
-  /// Returns the condition that adds a replaced credential to those that wait for revocation, to be stored with its
-  /// successor. Returns nil if the credential is left to expire.
+  /// Returns the status condition that adds a replaced credential to those that wait for revocation, to be stored with
+  /// the record of the new credential. Returns nil if the credential is left to expire.
   func adding(_ id: String) -> Condition? {
     guard !id.isEmpty, resource.spec.flag("revoke") else { return nil }
     let list = JSONText(.strings(Array((pending + [id]).suffix(Self.maxPending)))).string

@@ -6,7 +6,7 @@ internal import Reconciliation
 /// The value of `status.secretMAC` for a resource that requests credentials: a digest of the request, and one of the
 /// delivered data. They share the field, because the Vault Secrets Operator's CRDs have no other one for the request.
 struct DeliveryDigest {
-  /// Fields of the resource whose change needs no new credential.
+  /// The spec fields of a VaultDynamicSecret or VaultPKISecret whose change needs no new credential.
   private static let bookkeeping: [String] = [
     "allowStaticCreds", "clear", "expiryOffset", "refreshAfter", "renewalPercent", "revoke", "rolloutRestartTargets",
     "syncConfig",
@@ -19,7 +19,7 @@ struct DeliveryDigest {
   let data: String
   private let mark: String
 
-  /// Computes the digests of a request and of the data that it has delivered.
+  /// Computes the digests of a resource's request for a credential, and of the data that was written to its Secret.
   /// - Parameter spec: the resource's spec, or nil if the data was delivered for an earlier spec.
   init(_ data: StringMap<[UInt8]>, spec: JSONObject?, _ key: ContentDigestKey) {
     request = Self.request(spec ?? [:], key)

@@ -60,8 +60,9 @@ final class SyncedResource {
     } catch { return try fail(try frozenOr(error), status: failed(error)) }
   }
 
-  /// Returns the error for a frozen Secret if the Secret is frozen, and otherwise the given error. A missing secret or
-  /// field may be one that the server has lost.
+  /// Returns the error to report for a failed sync. A missing secret or field may be one that the server has lost, so
+  /// this is the error for a frozen Secret (one that the operator does not overwrite) if the Secret is frozen, and
+  /// otherwise the given error.
   private func frozenOr(_ error: Interruption) throws(Interruption) -> Interruption {
     switch error {
     case .failed(SecretOrigin.frozenReason, _), .suspended, .kubernetes: return error
@@ -111,7 +112,8 @@ final class SyncedResource {
     try update(status, ready + changed, removing: removed, isDelivery: isDelivery)
   }
 
-  /// Records a failed sync in the status and as an Event, and returns when to retry. A suspension is rethrown.
+  /// Records a failed sync in the status and as an Event, and returns when to retry. The error `suspended`, which only
+  /// pauses the reconciler for I/O, is rethrown.
   private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> Outcome {
     if case .suspended = error { throw error }
     // A conflict means that the object changed since it was read. The watch will deliver its new version shortly.

@@ -1,4 +1,5 @@
 import FolderFixture
+import Glibc
 import Primitives
 import Testing
 import VaultRecords
@@ -13,8 +14,8 @@ import VaultRecords
   }
 
   @Test(arguments: [1, 2, 5, 100]) func readsEntriesInTheOrderOfTheirPaths(namesAtOnce: Int) throws {
-    folder.makeFolder("core")
-    folder.makeFolder("core/c")
+    mkdir(folder["core"], 0o700)
+    mkdir(folder["core/c"], 0o700)
     write("core/_keyring", [1])
     write("core/c/_d", [2])
     write("core/_c", [3])
@@ -34,7 +35,7 @@ import VaultRecords
   }
 
   @Test func refusesDamagedFiles() throws {
-    folder.makeFolder("core")
+    mkdir(folder["core"], 0o700)
     write("core/_keyring", [1])
     folder.write("core/_bad", Array("no json".utf8))
     let source = try FolderSource(folder.path)

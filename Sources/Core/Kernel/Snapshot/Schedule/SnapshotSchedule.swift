@@ -1,6 +1,6 @@
 package import EngineAPI
 package import JSONText
-package import Primitives
+internal import Primitives
 internal import Schedules
 internal import StorageAPI
 

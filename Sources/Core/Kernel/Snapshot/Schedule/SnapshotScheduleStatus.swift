@@ -13,6 +13,17 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     /// A digest of the seal's configuration at that time. Empty for a snapshot of an earlier release.
     var seal: String = ""
 
+    package init() {}
+
+    init(start: Timestamp, end: Timestamp, url: String, bytes: Int, sha256: String, seal: String = "") {
+      self.start = start
+      self.end = end
+      self.url = url
+      self.bytes = bytes
+      self.sha256 = sha256
+      self.seal = seal
+    }
+
     package static let schema: RecordSchema<Success> = RecordSchema("a snapshot") { snapshot in
       snapshot.state(\.start, "start").essential()
       snapshot.state(\.end, "end").essential()
@@ -78,8 +89,4 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     status.state(\.uncheckedPause, "unchecked_pause")
     status.state(\.last, "last")
   }
-}
-
-extension SnapshotScheduleStatus.Success {
-  package init() { self.init(url: "") }
 }

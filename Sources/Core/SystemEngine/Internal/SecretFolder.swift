@@ -74,7 +74,8 @@ struct SecretFolderReader {
   /// Without either right, the names are those in the caller's own rules.
   func names(in folder: SecretFolder, after: String) throws -> [String] {
     let path = folder.apiPath("metadata/")
-    guard let operation = [Operation.list, .scan].first(where: { allows($0, path) }) else {
+    let permitted: Operation? = allows(.list, path) ? .list : allows(.scan, path) ? .scan : nil
+    guard let operation = permitted else {
       return after.isEmpty ? access?.namedSubfolders(of: path) ?? [] : []
     }
     let page: JSONObject = ["after": .string(after), "limit": .int(Int64(Self.pageSize))]

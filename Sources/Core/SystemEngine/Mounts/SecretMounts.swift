@@ -202,7 +202,7 @@ extension SystemEngine {
       if let requested = try call[MountTuning.pluginVersion] {
         let version = try requested.isEmpty ? "" : PluginVersion.canonical(requested)
         guard version.isEmpty || version == mount.type.version else {
-          throw VaultTypes.notRegistered(name, mountClass)
+          throw EngineError.invalid("plugin not found in the catalog: \(entry.type), version=\(version)")
         }
         entry.pluginVersion = version
       }

@@ -24,7 +24,7 @@ struct DenialTests {
     let token = try server.token(["p"])
     let wire = denied(server, .update, "secret/a", token: token)
     #expect(wire.status == 403)
-    #expect(TestServer.respond(wire).text == #"{"errors":["1 error occurred:\n\t* permission denied\n\n"]}"# + "\n")
+    #expect(TestServer.response(wire).text == #"{"errors":["1 error occurred:\n\t* permission denied\n\n"]}"# + "\n")
     let id = try #require(requestID(wire))
     let response = server.send(.read, "sys/policies/explain/\(id)")
     #expect(response.status == 200)

@@ -111,7 +111,7 @@ struct LifecycleTests {
 
     let reader = try #require(
       BackgroundThread {
-        let response = TestServer.respond(RequestPipeline(node: node).handle(waiting))
+        let response = TestServer.response(RequestPipeline(node: node).handle(waiting))
         under.update { $0 = response }
       })
     _ = BlockingEngine.state.wait { $0.isWaiting ? true : nil }
@@ -123,7 +123,7 @@ struct LifecycleTests {
       })
     // After the gate closes, new requests are refused, although the first one is still running.
     while state.gate.enter() { state.gate.leave() }
-    #expect(TestServer.respond(RequestPipeline(node: node).handle(late)).errors == ["Vault is sealed"])
+    #expect(TestServer.response(RequestPipeline(node: node).handle(late)).errors == ["Vault is sealed"])
     #expect(!isSealed.withLock { $0 })
     BlockingEngine.state.update { $0.isOpen = true }
     reader.join()

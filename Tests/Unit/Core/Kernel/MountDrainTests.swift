@@ -76,7 +76,7 @@ private final class DrainFixture {
     for number in 0..<count {
       let request = server.request(.update, "held/k\(number)")
       try background { [responses] in
-        let response = TestServer.respond(pipeline.handle(request))
+        let response = TestServer.response(pipeline.handle(request))
         responses.withLock { $0.append(response) }
       }
     }

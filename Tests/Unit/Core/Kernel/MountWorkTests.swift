@@ -71,7 +71,7 @@ import Testing
     schedule.request("slow", in: tenant, at: start - .seconds(3))
     schedule.request("sibling", in: tenant, at: start - .seconds(2))
     schedule.request("other", in: .root, at: start - .seconds(1))
-    let later = start + MountSchedule.timeout
+    let later = start + MountSchedule.slowWorkThreshold
     var steps = [schedule.next(start), schedule.next(start), schedule.next(later)]
     #expect(steps == [.work("slow", tenant), .sleep(until: later), .work("other", .root)])
     schedule.finished("other", in: .root, next: nil)

@@ -56,7 +56,7 @@ import Testing
     let refused = try #require(carriers.value(response(.read, "caller/ask")))
     #expect(refused.status == 503)
     #expect(refused.headers.contains { $0.name == "Retry-After" && $0.value == "1" })
-    #expect(TestServer.respond(refused).errors == ["too many requests are waiting for other systems; try again"])
+    #expect(TestServer.response(refused).errors == ["too many requests are waiting for other systems; try again"])
     #expect(carriers.value(response(.update, "caller/ask"))?.status == 204)
     #expect(carriers.value(response(.update, "secret/a", #"{"b":"c"}"#))?.status == 204)
     #expect(carriers.value(response(.read, "secret/a"))?.status == 200)

@@ -145,12 +145,12 @@ final class TestServer {
     _ operation: EngineAPI.Operation, _ path: String, _ body: String = "", token: String? = nil,
     query: JSONObject = [:], wrap: TimeSpan? = nil, headers: StringMap<[String]> = [:]
   ) -> TestResponse {
-    Self.respond(
+    Self.response(
       RequestPipeline(node: node).handle(
         request(operation, path, body, token: token, query: query, wrap: wrap, headers: headers)))
   }
 
-  static func respond(_ wire: WireResponse) -> TestResponse {
+  static func response(_ wire: WireResponse) -> TestResponse {
     var bytes: [UInt8] = []
     switch wire.body {
     case .bytes(let all): bytes = all

@@ -185,7 +185,7 @@ private final class Pair {
     }
     #expect(probe(["standbyok": "true"]).status == ready)
     #expect(probe(["standbyok": "true", "sealedcode": "204"]).status == alive)
-    let shown = TestServer.respond(probe(["standbyok": "true"])).json["problems"]
+    let shown = TestServer.response(probe(["standbyok": "true"])).json["problems"]
     #expect(shown == (kinds.isEmpty ? nil : .strings(kinds.map(\.rawValue))))
   }
 

@@ -12,7 +12,7 @@ struct EventForwardingTests {
   }
 
   private func outbox(_ ids: [String]) throws -> Outbox {
-    var outbox = Outbox(timeout: .seconds(300), random: .seeded(1))
+    var outbox = Outbox(retryTimeout: .seconds(300), random: .seeded(1))
     for id in ids { outbox.add(try event(id), now: time(0)) }
     return outbox
   }

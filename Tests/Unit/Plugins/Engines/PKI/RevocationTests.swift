@@ -20,7 +20,7 @@ import X509
     #expect(response["revocation_time"] == .int(pki.time.seconds))
     pki.step(.minutes(1))
     #expect(try pki.write("revoke", ["serial_number": "1a:2b"]) == response)
-    #expect(try pki.call(.crl, "certs/revoked/")["keys"] == ["1a:2b"])
+    #expect(try pki.call(.list, "certs/revoked/")["keys"] == ["1a:2b"])
     for serial in ["1a:2c", "x", "1a:"] {
       let response = try pki.write("revoke", ["serial_number": .string(serial)])
       #expect(response.status == 400 && response.error == "certificate with serial \(serial) not found.")

@@ -60,7 +60,7 @@ extension MountedPKI {
   }
 
   /// The current CRL of an issuer.
-  func list(_ issuer: Issuer, isDelta: Bool = false) throws -> CRL? {
+  func crl(_ issuer: Issuer, isDelta: Bool = false) throws -> CRL? {
     try method.crl(of: issuer, isDelta: isDelta, now: time).map { try CRL(der: $0.der) }
   }
 

@@ -66,6 +66,6 @@ extension MountedPKI {
 
   /// The serial numbers in the CRL, in decimal notation.
   func revoked(_ issuer: Issuer, isDelta: Bool = false) throws -> [String] {
-    try list(issuer, isDelta: isDelta)?.serialNumbers().map(\.description).sorted() ?? []
+    try crl(issuer, isDelta: isDelta)?.serialNumbers().map(\.description).sorted() ?? []
   }
 }

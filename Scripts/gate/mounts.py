@@ -37,7 +37,6 @@ EXCEPTIONS: dict[str, set[str]] = {
     "Plugins/AuthMethods/AWS/Configuration/PublishedCertificates.swift": {"C functions"},
     "Plugins/AuthMethods/Kubernetes/Cluster/OwnPod.swift": {"the environment", "the pod"},
     "Plugins/AuthMethods/Kubernetes/Kubernetes.swift": {"the pod"},
-    "Plugins/Engines/Kubernetes/Configuration/ConfigurationRoutes.swift": {"the pod"},
     "Plugins/Engines/Kubernetes/Configuration/PodEnvironment.swift": {"the environment", "the pod"},
     "Plugins/Engines/PKI/ACME/Validation/Validation.swift": {"unchecked sockets"},
     "Plugins/Engines/PKI/ACME/Validation/ValidationNetwork.swift": {"files", "the environment"},

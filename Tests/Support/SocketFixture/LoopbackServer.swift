@@ -1,7 +1,7 @@
 import Glibc
 import Primitives
 
-/// A server on a free port of the loopback interface. Without `respond` it accepts connections and never sends anything.
+/// A server on a free port of the loopback interface. Without `respond` it accepts connections and sends nothing.
 public final class LoopbackServer: Sendable {
   private let descriptor: Int32
   private let hasThread: Bool

@@ -1,7 +1,7 @@
 package import JSONText
 internal import Primitives
 
-/// Visits a namespace and its descendants, breadth first. The caller lists each one, and decides which children to enter.
+/// Visits a namespace and its descendants, breadth first. The caller lists each one, and picks its children.
 package struct NamespaceWalk {
   private var waiting: ArraySlice<String>
 

@@ -15,7 +15,7 @@ import Testing
   @Test func aLoginOpensOnlyWebPages() {
     fixture.on("PUT /v1/auth/oidc/oidc/auth_url", 200, #"{"data":{"auth_url":"file:///x.desktop"}}"#)
     #expect(fixture.run("login", "-method=oidc") == 2)
-    #expect(fixture.errors.contains("no web page: file:///x.desktop"))
+    #expect(fixture.errors.contains("not a web page: file:///x.desktop"))
   }
 
   @Test func aNewTokenIsShown() {

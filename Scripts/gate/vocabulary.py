@@ -12,11 +12,11 @@ REPLACED: dict[str, str] = {
     r"founders?|founding|remains": "bootstrap, earlier clusters",
     r"strangers?": "unauthenticated",
     r"patience|patient": "timeout",
-    r"(?<!at )(most|least|fewest)": "max, min",
-    r"standard(?! (input|output|error|alphabet|extensions|tags))": "default",
-    r"turns?": "mutex, lock",
+    r"(?<!at )(most|least|fewest)(?! (recent(ly)?|significant))": "max, min",
+    r"standard(?! (input|output|error|alphabet|extensions|tags|deviation))": "default",
+    r"turns?(?! (on|off)\b)": "mutex, lock",
     r"doubt(s|ed|ful)?|unproven": "unverified",
-    r"proofs?|prove[dns]?": "verification, verify",
+    r"proofs?(?! of possession)|prove[dns]?": "verification, verify",
     r"mistakes?": "error, problem",
     r"(un)?answer(s|ed|ing)?": "response, respond",
     r"held": "locked, pending, frozen, current, granted",
@@ -57,4 +57,4 @@ def problems(code: str) -> Iterator[Finding]:
     for offset, name in sorted(set(declared_names(code))):
         if found := ANY_REPLACED.search(words(name)):
             usual = next(usual for pattern, usual in REPLACED.items() if re.match(rf"({pattern})\b", found[0]))
-            yield offset, f'{name}: the usual word for "{found[0]}" is {usual}'
+            yield offset, f'{name}: the usual word for "{found[0]}" is {usual}; see "Words" in CONTRIBUTING.md'

@@ -55,14 +55,14 @@ struct APIKeysMount: Engine {
   var roles: StoredCollection<Role> { StoredCollection(context.storage, "roles/") }
 
   private func createKey(_ call: Call) throws -> Reply {
-    let name: String = call.capture("name")
+    let name = call.capture("name")
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
-    let id: String = context.random.uuid()
+    let id = context.random.uuid()
     return try creations.create(["id": .string(id), "role": .string(name)], now: call.now, delete: deleteKey) {
       guard let key = try send("PUT", id, ["scopes": .strings(role.scopes)])?["key"] else {
         throw AccountError("the service sent no key", effect: .partial)
       }
-      var reply: Reply = .data(["key": key])
+      var reply = Reply.data(["key": key])
       reply.lease = LeaseRequest(kind: "key", internalData: [:], ttl: role.ttl, maxTTL: role.maxTTL, renewable: true)
       return reply
     }
@@ -76,7 +76,7 @@ struct APIKeysMount: Engine {
     guard let name = lease.internalData["role"]?.stringValue, let role = try roles[name].get() else {
       throw EngineError.invalid("the role of the key no longer exists")
     }
-    var renewed: LeaseRequest = lease
+    var renewed = lease
     renewed.ttl = increment > .zero ? increment : role.ttl
     renewed.maxTTL = role.maxTTL
     return renewed
@@ -90,8 +90,8 @@ struct APIKeysMount: Engine {
   /// The service also confirms the deletion of a key that it does not have.
   private func send(_ method: String, _ id: String, _ body: JSONObject = [:]) throws -> JSONValue? {
     guard let service = try configuration.get() else { throw AccountError("write config first", isUnavailable: true) }
-    let token: String = service.token.withBytes { String(decoding: $0, as: UTF8.self) }
-    var request: OutboundRequest = OutboundRequest(method, "\(service.url)/keys/\(id)")
+    let token = service.token.withBytes { String(decoding: $0, as: UTF8.self) }
+    var request = OutboundRequest(method, "\(service.url)/keys/\(id)")
     request.headers = [(name: "Authorization", value: "Bearer " + token)]
     request.body = JSONText(body).bytes
     let response: OutboundResponse

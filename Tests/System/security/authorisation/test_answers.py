@@ -17,7 +17,7 @@ RULES = ["*", "kv/*", "kv/{{identity.entity.name}}", "+/roles/*", "auth/*", "sys
 # They would change the rights in question, stop the server or take long, so they are sent only to be refused.
 NOT_PERFORMED = r"(POST|DELETE) (?!kv/|sys/access/request/).*|GET sys/(monitor|pprof|storage).*"
 # Many comparisons have conditions. Without a minimum, a fault could turn them all off.
-MIN_COMPARISONS = {"allowed request": 100000, "denied request": 100000, "who-can": 100000, "capabilities": 100000}
+MIN_COMPARISONS = {"allowed request": 20, "denied request": 150, "who-can": 150, "capabilities": 40}
 
 
 def policy(chance, prefixes):

@@ -93,9 +93,9 @@ function settingsOf({ settings, current, custom: all }, count) {
   // This names a version that is due for rotation, and the copy has other numbers.
   const { rotation_due_version: due, ...custom } = all;
   if (Number(due) >= current) custom.rotation_due_version = String(count);
-  const kept = Object.entries({ ...settings, custom_metadata: custom }).filter(
-    ([, value]) => value && value !== '0s' && !isEqual(value, {}),
-  );
+  /** @type {Record<string, unknown>} */
+  const wanted = { ...settings, custom_metadata: custom };
+  const kept = Object.entries(wanted).filter(([, value]) => value && value !== '0s' && !isEqual(value, {}));
   return kept.length ? Object.fromEntries(kept) : null;
 }
 

@@ -28,7 +28,7 @@ let cLibraries: [Target] = [
   cLibrary("CPKCS12", links: ["crypto"]),
   cLibrary("CPostgreSQL", links: ["pq"]),
   cLibrary("CQRencode", links: ["qrencode"]),
-  cLibrary("CRaft"),
+  cLibrary("CRaft", links: ["raft"], isStatic: true),
   cLibrary("CRNP"),
   cLibrary("CSystem"),
   cLibrary("CWebInterface", settings: [.headerSearchPath("../../../Web")]),
@@ -605,9 +605,12 @@ struct Module {
 
   func targets(in folder: String, implied: [String]) -> [Target] {
     let (needed, sources) = (dependencies(implied + imports), "Sources/\(folder)/\(path)")
+    // Full RELRO: the loader resolves all symbols at the start, and then makes their table read-only.
+    let relro = LinkerSetting.unsafeFlags(["-z", "relro", "-z", "now"].flatMap { ["-Xlinker", $0] })
     let target: Target =
       name == "coffer"
-      ? .executableTarget(name: name, dependencies: needed, path: sources, swiftSettings: swiftSettings())
+      ? .executableTarget(
+        name: name, dependencies: needed, path: sources, swiftSettings: swiftSettings(), linkerSettings: [relro])
       : .target(name: name, dependencies: needed, path: sources, swiftSettings: swiftSettings())
     guard let tests else { return [target] }
     return [target, testTarget("\(name)Tests", at: "\(folder)/\(path)", [name] + tests)]
@@ -622,8 +625,13 @@ func essentials() -> [String] { ["Files", "JSONText", "Primitives", "SecretMemor
 func cLibrary(
   _ name: String, links: [String] = [], isStatic: Bool = false, settings: [CSetting] = [], excluding: [String] = []
 ) -> Target {
-  .target(
-    name: name, path: "Sources/CLibraries/\(name)", exclude: excluding, cSettings: settings,
+  let hardening: [CSetting] = [
+    .unsafeFlags(["-fstack-protector-strong"]),
+    // Fortification needs optimisation.
+    .unsafeFlags(["-U_FORTIFY_SOURCE", "-D_FORTIFY_SOURCE=2"], .when(configuration: .release)),
+  ]
+  return .target(
+    name: name, path: "Sources/CLibraries/\(name)", exclude: excluding, cSettings: settings + hardening,
     linkerSettings: links.map { .linkedLibrary(isStatic ? ":lib\($0).a" : $0) })
 }
 

@@ -105,7 +105,7 @@ libraries_loaded_later() {
 
 # built_in_packages: the packages whose archives are linked into the dynamic program (`isStatic` in Package.swift).
 built_in_packages() {
-  printf '%s\n' libc-ares-dev libexpat1-dev
+  printf '%s\n' libc-ares-dev libexpat1-dev libraft-dev
 }
 
 # packages_of SYSROOT FILE...: the names of the Debian packages from which these files of the sysroot come.

@@ -7,7 +7,7 @@
 #include "advice.h"
 
 static const char *const libraries[] = {
-  "libcurl.so.4", "libldap.so.2", "libldap-2.5.so.0", "libmariadb.so.3", "libmongoc-1.0.so.0", "libraft.so.0",
+  "libcurl.so.4", "libldap.so.2", "libldap-2.5.so.0", "libmariadb.so.3", "libmongoc-1.0.so.0",
 };
 
 // `link` writes functions.h from the lists in Sources/CLibraries.

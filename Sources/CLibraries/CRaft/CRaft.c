@@ -1,45 +1,14 @@
 #define _GNU_SOURCE
 #include "CRaft.h"
 
-#include <dlfcn.h>
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(
-  RAFT_VERSION_MAJOR == 0 && RAFT_VERSION_MINOR == 22,
-  "this file follows the rules of version 0.22 about who releases memory");
-
-#define FUNCTIONS(F)                                                                                                  \
-  F(raft_init)                                                                                                        \
-  F(raft_close)                                                                                                       \
-  F(raft_seed)                                                                                                        \
-  F(raft_step)                                                                                                        \
-  F(raft_current_term)                                                                                                \
-  F(raft_voted_for)                                                                                                   \
-  F(raft_commit_index)                                                                                                \
-  F(raft_timeout)                                                                                                     \
-  F(raft_match_index)                                                                                                 \
-  F(raft_transferee)                                                                                                  \
-  F(raft_state)                                                                                                       \
-  F(raft_leader)                                                                                                      \
-  F(raft_last_index)                                                                                                  \
-  F(raft_strerror)                                                                                                    \
-  F(raft_set_election_timeout)                                                                                        \
-  F(raft_set_heartbeat_timeout)                                                                                       \
-  F(raft_set_install_snapshot_timeout)                                                                                \
-  F(raft_set_pre_vote)                                                                                                \
-  F(raft_set_max_inflight_entries)                                                                                    \
-  F(raft_configuration_decode)                                                                                        \
-  F(raft_malloc)                                                                                                      \
-  F(raft_free)                                                                                                        \
-  F(raft_heap_set)
-
-#define DECLARE(name) __typeof__(name) *name;
-static struct {
-  FUNCTIONS(DECLARE)
-} lib;
+// This file writes into a table of the library that no header describes, and follows the rules of one version about who
+// releases memory. The shared library does not tell its version, so the archive of these headers is linked in.
+_Static_assert(RAFT_VERSION_NUMBER == 2201, "this file is tested with libraft 0.22.1, and with no other version");
 
 struct coffer_raft {
   struct raft raft;
@@ -63,50 +32,42 @@ static void heap_aligned_free(void *data, size_t alignment, void *memory) { free
 static struct raft_heap heap = {NULL, heap_malloc, heap_free, heap_calloc, heap_realloc, heap_aligned_alloc,
                                 heap_aligned_free};
 
-const char *coffer_raft_load(void) {
-  void *library = dlopen("libraft.so.0", RTLD_NOW | RTLD_LOCAL);
-  if (!library) return dlerror();
-#define FIND(name) \
-  if (!(lib.name = (__typeof__(name) *)dlsym(library, #name))) return "libraft.so.0 lacks " #name;
-  FUNCTIONS(FIND)
-  lib.raft_heap_set(&heap);
-  return NULL;
-}
+void coffer_raft_prepare(void) { raft_heap_set(&heap); }
 
 coffer_raft *coffer_raft_make(uint64_t id, coffer_raft_settings settings) {
   coffer_raft *c = present(calloc(1, sizeof *c), sizeof *c);
-  if (lib.raft_init(&c->raft, NULL, NULL, id, "-") != 0) {
+  if (raft_init(&c->raft, NULL, NULL, id, "-") != 0) {
     free(c);
     return NULL;
   }
   // The default tracer formats each message into memory that all instances share.
   c->raft.tracer = NULL;
-  lib.raft_seed(&c->raft, settings.seed);
-  lib.raft_set_pre_vote(&c->raft, true);
-  lib.raft_set_heartbeat_timeout(&c->raft, settings.heartbeat_milliseconds);
-  lib.raft_set_max_inflight_entries(&c->raft, settings.entries_in_flight);
+  raft_seed(&c->raft, settings.seed);
+  raft_set_pre_vote(&c->raft, true);
+  raft_set_heartbeat_timeout(&c->raft, settings.heartbeat_milliseconds);
+  raft_set_max_inflight_entries(&c->raft, settings.entries_in_flight);
   // After this time, the leader offers its snapshot again. A follower that is fetching one ignores that. Without the
   // timeout, a follower whose transfer broke may never get another offer once the leader has a newer snapshot.
-  lib.raft_set_install_snapshot_timeout(&c->raft, 1000);
+  raft_set_install_snapshot_timeout(&c->raft, 1000);
   return c;
 }
 
 void coffer_raft_free(coffer_raft *c) {
-  lib.raft_close(&c->raft, NULL);
+  raft_close(&c->raft, NULL);
   free(c);
 }
 
 static int step(coffer_raft *c, struct raft_event *event, uint64_t now, coffer_raft_update *update) {
   event->time = now;
   memset(&c->update, 0, sizeof c->update);
-  int result = lib.raft_step(&c->raft, event, &c->update);
+  int result = raft_step(&c->raft, event, &c->update);
   *update = (coffer_raft_update){.flags = result ? 0 : c->update.flags};
   if (result) return result;
   if (c->update.flags & (RAFT_UPDATE_ENTRIES)) {
     update->first_entry = c->update.entries.index;
     update->entries = c->update.entries.n;
     // The entries of an update share one batch, which now belongs to the host.
-    lib.raft_free(c->update.entries.batch[0].batch);
+    raft_free(c->update.entries.batch[0].batch);
   }
   if (c->update.flags & (RAFT_UPDATE_MESSAGES)) update->messages = c->update.messages.n;
   return 0;
@@ -117,7 +78,7 @@ static struct raft_entry *make_entries(const coffer_raft_entry *entries, unsigne
   if (!count) return NULL;
   size_t size = 8;
   for (unsigned i = 0; i < count; i++) size += entries[i].configuration.count;
-  char *batch = lib.raft_malloc(size);
+  char *batch = raft_malloc(size);
   struct raft_entry *made = present(calloc(count, sizeof *made), count * sizeof *made);
   size_t at = 0;
   for (unsigned i = 0; i < count; i++) {
@@ -132,7 +93,7 @@ static struct raft_entry *make_entries(const coffer_raft_entry *entries, unsigne
 
 static int decode(coffer_raft_bytes bytes, struct raft_configuration *configuration) {
   struct raft_buffer buffer = {(void *)bytes.bytes, bytes.count};
-  return lib.raft_configuration_decode(&buffer, configuration);
+  return raft_configuration_decode(&buffer, configuration);
 }
 
 static int make_metadata(const coffer_raft_snapshot *snapshot, struct raft_snapshot_metadata *metadata) {
@@ -161,7 +122,7 @@ int coffer_raft_start(
   int result = step(c, &event, now, update);
   // After an error, the library has released both.
   if (!result && made) {
-    lib.raft_free(made[0].batch);
+    raft_free(made[0].batch);
     free(made);
   }
   return result;
@@ -230,7 +191,7 @@ int coffer_raft_submit(
   event.submit.entries = made;
   event.submit.n = count;
   int result = step(c, &event, now, update);
-  if (result) lib.raft_free(made[0].batch);
+  if (result) raft_free(made[0].batch);
   free(made);
   return result;
 }
@@ -310,32 +271,32 @@ coffer_raft_message coffer_raft_message_at(const coffer_raft *c, unsigned index)
   return m;
 }
 
-enum raft_state coffer_raft_state(coffer_raft *c) { return lib.raft_state(&c->raft); }
-uint64_t coffer_raft_term(const coffer_raft *c) { return lib.raft_current_term(&c->raft); }
-uint64_t coffer_raft_vote(const coffer_raft *c) { return lib.raft_voted_for(&c->raft); }
-uint64_t coffer_raft_commit_index(const coffer_raft *c) { return lib.raft_commit_index(&c->raft); }
-uint64_t coffer_raft_last_index(coffer_raft *c) { return lib.raft_last_index(&c->raft); }
+enum raft_state coffer_raft_state(coffer_raft *c) { return raft_state(&c->raft); }
+uint64_t coffer_raft_term(const coffer_raft *c) { return raft_current_term(&c->raft); }
+uint64_t coffer_raft_vote(const coffer_raft *c) { return raft_voted_for(&c->raft); }
+uint64_t coffer_raft_commit_index(const coffer_raft *c) { return raft_commit_index(&c->raft); }
+uint64_t coffer_raft_last_index(coffer_raft *c) { return raft_last_index(&c->raft); }
 uint64_t coffer_raft_last_stored(const coffer_raft *c) { return c->raft.last_stored; }
-uint64_t coffer_raft_deadline(const coffer_raft *c) { return lib.raft_timeout(&c->raft); }
-uint64_t coffer_raft_transferee(const coffer_raft *c) { return lib.raft_transferee(&c->raft); }
+uint64_t coffer_raft_deadline(const coffer_raft *c) { return raft_timeout(&c->raft); }
+uint64_t coffer_raft_transferee(const coffer_raft *c) { return raft_transferee(&c->raft); }
 
 uint64_t coffer_raft_leader(coffer_raft *c) {
   raft_id id = 0;
   const char *address;
-  lib.raft_leader(&c->raft, &id, &address);
+  raft_leader(&c->raft, &id, &address);
   return id;
 }
 
 void coffer_raft_forget_leader(coffer_raft *c) {
   if (c->raft.state != RAFT_FOLLOWER) return;
-  lib.raft_free(c->raft.follower_state.current_leader.address);
+  raft_free(c->raft.follower_state.current_leader.address);
   c->raft.follower_state.current_leader.address = NULL;
   c->raft.follower_state.current_leader.id = 0;
 }
 
 uint64_t coffer_raft_match_index(const coffer_raft *c, uint64_t server) {
   raft_index index = 0;
-  return lib.raft_match_index(&c->raft, server, &index) == 0 ? index : 0;
+  return raft_match_index(&c->raft, server, &index) == 0 ? index : 0;
 }
 
 // A row of the leader's table of members, which the library's header does not describe.
@@ -373,7 +334,7 @@ uint64_t coffer_raft_member(const coffer_raft *c, unsigned place, bool *is_voter
 }
 
 void coffer_raft_set_election_timeout(coffer_raft *c, unsigned milliseconds) {
-  lib.raft_set_election_timeout(&c->raft, milliseconds);
+  raft_set_election_timeout(&c->raft, milliseconds);
 }
 
-const char *coffer_raft_reason(int error) { return lib.raft_strerror(error); }
+const char *coffer_raft_reason(int error) { return raft_strerror(error); }

@@ -4,12 +4,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// The core of cowsql/raft, which is loaded when it is first needed. The library's events, updates and messages are
-// unions with rules about who releases which memory. These functions take and return plain values instead, and keep the
-// rules here. Configurations are in the library's encoding.
+// The core of cowsql/raft. The library's events, updates and messages are unions with rules about who releases which
+// memory. These functions take and return plain values instead, and keep the rules here. Configurations are in the
+// library's encoding.
 
-// Loads the library. To be called once, and before anything else here. Returns NULL, or why it failed.
-const char *coffer_raft_load(void);
+// Gives the library its allocator. To be called once, and before anything else here.
+void coffer_raft_prepare(void);
 
 typedef struct coffer_raft coffer_raft;
 

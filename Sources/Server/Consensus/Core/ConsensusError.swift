@@ -1,8 +1,6 @@
 internal import Primitives
 
 package enum ConsensusError: Error, Sendable, Equatable, CustomStringConvertible {
-  /// The library cannot be loaded.
-  case noLibrary(String)
   /// This node is not the leader, or not yet or no longer ready to accept entries.
   case notLeader
   /// Another change of the members is not committed yet, or the new members are not allowed.
@@ -14,7 +12,6 @@ package enum ConsensusError: Error, Sendable, Equatable, CustomStringConvertible
 
   package var description: String {
     switch self {
-    case .noLibrary(let reason): "the library for clusters (libraft) cannot be loaded: \(reason)"
     case .notLeader: "this node is not the leader"
     case .refused(let reason), .invalidMessage(let reason), .failed(let reason): reason
     }

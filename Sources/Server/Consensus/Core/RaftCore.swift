@@ -31,7 +31,7 @@ final class RaftCore {
     var seed: UInt32
   }
 
-  private static let loadFailure: String? = coffer_raft_load().map { String(cString: $0) }
+  private static let prepared: Void = coffer_raft_prepare()
 
   private let raft: OpaquePointer
   private let id: NodeID
@@ -39,7 +39,7 @@ final class RaftCore {
   private var failure: ConsensusError?
 
   init(_ id: NodeID, _ settings: Settings) throws(ConsensusError) {
-    if let reason = Self.loadFailure { throw .noLibrary(reason) }
+    _ = Self.prepared
     let settings = coffer_raft_settings(
       heartbeat_milliseconds: UInt32(clamping: settings.heartbeat),
       entries_in_flight: UInt32(clamping: settings.entriesInFlight), seed: settings.seed)

@@ -47,7 +47,7 @@ coffer_fiber *coffer_fiber_make(size_t stack_bytes, coffer_fiber *home, void (*b
   fiber->home = home;
   fiber->body = body;
   fiber->argument = argument;
-  size_t guard = (size_t)sysconf(_SC_PAGESIZE);
+  size_t guard = coffer_stack_guard_bytes;
   int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK;
   void *mapping = mmap(NULL, guard + stack_bytes, PROT_NONE, flags, -1, 0);
   if (mapping == MAP_FAILED) {

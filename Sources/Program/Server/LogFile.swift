@@ -26,7 +26,7 @@ final class LogFile: Sendable {
     var opened: Timestamp
   }
 
-  private let path: String
+  let path: String
   private let rotation: LogRotation
   private let clock: WallClock
   private let opener: FileOpener

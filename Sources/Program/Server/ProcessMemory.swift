@@ -37,6 +37,10 @@ enum ProcessMemory {
     mallopt(Int32(M_MMAP_THRESHOLD), 64 << 10)
   }
 
+  /// Zeroes small heap blocks when they are freed, such as the copies of a key in a request. Call this before starting
+  /// threads.
+  static func zeroWhenFreed() { coffer_zero_freed_memory() }
+
   /// Prevents core dumps, and debuggers of the same user. Root can still attach a debugger.
   static func forbidDumps() {
     var none = rlimit(rlim_cur: 0, rlim_max: 0)

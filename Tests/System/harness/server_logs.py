@@ -10,6 +10,7 @@ FAULTS = (
     # From the Swift runtime: a failed assertion, and a fatal signal.
     "Fatal error",
     "Program crashed",
+    "the server has crashed",
     "ThreadSanitizer",
     "AddressSanitizer",
 )

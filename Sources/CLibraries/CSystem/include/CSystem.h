@@ -8,10 +8,17 @@
 #include <sys/random.h>
 #include <sys/vfs.h>
 #include "CRC32C.h"
+#include "CrashReport.h"
 #include "Fiber.h"
 
 /// Overwrites memory. The compiler does not remove this call.
 void coffer_zero(void *memory, size_t count);
+
+/// From now on, heap blocks of up to 128 KiB are zeroed when they are freed. Call this before threads start.
+void coffer_zero_freed_memory(void);
+
+/// Zeroes a heap block if `coffer_zero_freed_memory` asks for that. Only replacements of free(3) call this.
+void coffer_before_free(void *memory);
 
 /// Compares in constant time for the same count. Returns 1 if the bytes are equal.
 int coffer_equal(const void *a, const void *b, size_t count);

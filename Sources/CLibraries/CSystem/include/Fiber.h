@@ -3,6 +3,10 @@
 #include <sys/epoll.h>
 
 /// A stack with a suspended or running context.
+/// The size of the inaccessible area below the stack of each fiber and thread. It is larger than any function's frame,
+/// so that an overflow cannot skip it. It takes addresses, but no memory.
+static const long coffer_stack_guard_bytes = 256 << 10;
+
 typedef struct coffer_fiber coffer_fiber;
 
 /// The context of the calling thread itself, so that fibers can switch back to it. NULL if there is no memory.

@@ -20,7 +20,7 @@ extension ClusterNode {
       // Otherwise, `storageProblems` says so.
       if !store.isVolumeFull { problems.append(ServerProblem(.volumeFull, "the data volume has no space for the log")) }
     } else if condition.blockedDisk == .stalled {
-      problems.append(ServerProblem(.stalled, "the data volume has not completed a write for seconds"))
+      problems.append(.stalledDisk)
     } else if let obstacle = condition.obstacle {
       let cause =
         obstacle == .full ? "the data volumes of other nodes are full" : "no majority of the nodes stores them"

@@ -10,7 +10,7 @@ extension RaftStore {
   package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
     let contents = AdmittedContents(contents: replacement, limits: limits)
     if belongsToCluster.withLock({ $0 }) { return try replaceInCluster(contents) }
-    let outcome = queue.exclusively { () -> Outcome in
+    let outcome = exclusively { () -> Outcome in
       do throws(StoreError) {
         if belongsToCluster.withLock({ $0 }) { throw .unavailable("another node has just joined: try again") }
         if let deletion { throw .unavailable(deletion) }

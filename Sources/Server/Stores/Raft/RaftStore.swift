@@ -18,6 +18,7 @@ package final class RaftStore: PhysicalStore {
   let random: RandomSource
   private let counters: Locked<RaftStoreStatistics>
   let queue: CommitQueue
+  let progress: Locked<CommitProgress> = Locked(CommitProgress())
   /// Nil while this node is on its own.
   let cluster = Locked<ClusterRuntime?>(nil)
   /// The data belongs to a cluster, so this node must not change it on its own.
@@ -154,14 +155,17 @@ package final class RaftStore: PhysicalStore {
         guard let store = reference.withLock({ $0.store }) else {
           return batches.map { _ in .failure(.unavailable("the store is closed")) }
         }
-        if let cluster = store.cluster.withLock({ $0 }) { return cluster.commit(batches, complete) }
-        return store.process(batches)
+        return store.usingDisk {
+          if let cluster = store.cluster.withLock({ $0 }) { return cluster.commit(batches, complete) }
+          return store.process(batches)
+        }
       },
       blocks: { reference.withLock { $0.store }?.cluster.withLock { $0 == nil } ?? false },
       finished: { outcomes, nanoseconds in
         reference.withLock({ $0.store })?.count(outcomes, nanoseconds)
       })
     reference.withLock { $0.store = self }
+    state.limitPending(to: settings.maxPendingBytes)
     // If another program fills the volume, the changes in memory must fit into the reserve.
     if let volume { state.limitSteps(to: volume.segmentBytes) }
     volume?.pendingBytes.withLock { [state] in $0 = { state.pendingBytes } }
@@ -191,7 +195,7 @@ package final class RaftStore: PhysicalStore {
   /// Commits without checking the limits, which a part of a restore with a large value can exceed.
   func append(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
     try admitting(batch) { () throws(StoreError) in
-      guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
+      guard let outcome = commit(group: [batch]).first else { throw .unavailable("the store is closed") }
       return try outcome.get()
     }
   }
@@ -199,13 +203,21 @@ package final class RaftStore: PhysicalStore {
   package func observe(_ observer: @escaping @Sendable (StoreChange) -> Void) { state.observe(observer) }
 
   /// Commits several batches as one group.
-  func commit(group: [WriteBatch]) -> [Outcome] { queue.commit(group) }
+  func commit(group: [WriteBatch]) -> [Outcome] {
+    awaitingCommit {
+      do throws(StoreError) { try state.waitForCapacity() } catch {
+        let outcomes: [Outcome] = group.map { _ in .failure(error) }
+        count(outcomes, 0)
+        return outcomes
+      }
+      return queue.commit(group)
+    }
+  }
 
   private func process(_ batches: [WriteBatch]) -> [Outcome] {
     do throws(StoreError) {
       if belongsToCluster.withLock({ $0 }) { throw Self.withoutCluster }
       if let deletion { throw .unavailable(deletion) }
-      try state.waitForCapacity()
       let start = WallClock.monotonicNanoseconds()
       let last = state.committed.index
       let decision = try GroupDecision(batches, after: last) { () throws(StoreError) in
@@ -303,12 +315,12 @@ package final class RaftStore: PhysicalStore {
   /// Writes the changes in memory to the state database, and deletes the part of the log that is no longer needed.
   func flush() throws(StoreError) {
     defer {
-      volume?.measure()
+      usingDisk { volume?.measure() }
       flushCount.update { $0 &+= 1 }
     }
     guard let flushed = try stepUsingReserve() else { return }
     if let cluster = cluster.withLock({ $0 }) {
-      cluster.compact(to: flushed, keeping: CommitIndex(max(0, settings.trailingLogs)))
+      usingDisk { cluster.compact(to: flushed, keeping: CommitIndex(max(0, settings.trailingLogs))) }
     } else if !belongsToCluster.withLock({ $0 }) {
       compactLog(upTo: flushed.index)
     }
@@ -316,7 +328,7 @@ package final class RaftStore: PhysicalStore {
 
   private func stepUsingReserve() throws(StoreError) -> LogPosition? {
     while true {
-      do throws(StoreError) { return try state.step() } catch {
+      do throws(StoreError) { return try usingDisk(state.step) } catch {
         // A restore has closed the old state, and could not open the new one.
         if case .outcomeUnknown(let text) = error { cluster.withLock { $0 }?.fail(text) }
         guard error == .full, let volume else { throw error }
@@ -332,7 +344,7 @@ package final class RaftStore: PhysicalStore {
   private func compactLog(upTo index: CommitIndex) {
     let trailing = state.isImporting ? 0 : CommitIndex(max(0, settings.trailingLogs))
     // The files close after the exclusive part.
-    _ = queue.exclusively { () -> [any StoredFile] in
+    _ = exclusively { () -> [any StoredFile] in
       do throws(StoreError) {
         return try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: 0))
       } catch {
@@ -340,13 +352,13 @@ package final class RaftStore: PhysicalStore {
         return []
       }
     }
-    let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
+    let preparation = exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
       log.segments.preparation()
     }
     guard let prepare = preparation ?? nil else { return }
     // If there is no space, the commit that needs the next segment creates it or fails.
-    guard let segment = try? prepare() else { return }
-    queue.exclusively { log.segments.install(segment) }
+    guard let segment = try? usingDisk(prepare) else { return }
+    exclusively { log.segments.install(segment) }
   }
 
   // MARK: Status and closing

@@ -16,6 +16,8 @@ package struct RaftStoreSettings: Sendable {
   package var trailingLogs = 10_000
   /// The largest value in bytes.
   package var maxEntrySize = 1 << 20
+  /// The size of the changes in memory at which writers wait until the state database has them.
+  package var maxPendingBytes: Int = 32 << 20
   /// Called after each sync of the log, on leaders and followers.
   package var observeSync: SyncObserver?
   /// For a server: keep a reserve on the volume, return unused space, and look for damage in the background. Commands

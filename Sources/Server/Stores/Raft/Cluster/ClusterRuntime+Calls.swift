@@ -10,7 +10,6 @@ extension ClusterRuntime {
       complete(outcomes.isEmpty ? batches.map { _ in .failure(Self.stopped) } : outcomes)
     }
     do throws(StoreError) {
-      try state.waitForCapacity()
       guard let term = running.withLock({ $0.machine.flatMap { $0.replica.isLeading ? $0.replica.term : nil } }) else {
         throw ReplicatedState.notLeader
       }

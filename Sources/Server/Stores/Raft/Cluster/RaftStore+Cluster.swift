@@ -127,7 +127,7 @@ extension RaftStore {
   package func leaveCluster() { cluster.withLock { $0 }?.stop() }
 
   private func betweenCommits(_ body: () throws(StoreError) -> Void) throws(StoreError) {
-    let result = queue.exclusively { () -> Result<Void, StoreError> in
+    let result = exclusively { () -> Result<Void, StoreError> in
       do throws(StoreError) { return .success(try body()) } catch { return .failure(error) }
     }
     guard let result else { throw .unavailable("the store is closed") }

@@ -31,6 +31,8 @@ final class OverlaidState: Sendable {
     var isStepRequested = false
     /// The size of the changes that makes a step due.
     var stepBytes = OverlaidState.stepBytes
+    /// The size of the changes at which writers wait for the next step.
+    var maxPendingBytes: Int = .max
     var gets: UInt64 = 0
     var lists: UInt64 = 0
 
@@ -63,7 +65,8 @@ final class OverlaidState: Sendable {
   }
 
   private static let stepBytes = 16 << 20
-  private static let memoryBytes = 96 << 20
+  /// The size of the changes that a start replays into memory if the disk is too full to write them.
+  private static let maxReplayedBytes: Int = 192 << 20
   private static let importStepBytes = 4 << 20
   private static let stagingStepBytes = 1 << 20
 
@@ -124,7 +127,7 @@ final class OverlaidState: Sendable {
           memory.flushed = memory.committed
         } catch {
           // If the disk is full, the server still starts and reads. The changes stay in memory.
-          guard error == .full, memory.active.byteCount < 2 * memoryBytes else { throw error }
+          guard error == .full, memory.active.byteCount < maxReplayedBytes else { throw error }
           limit = 2 * memory.active.byteCount
         }
       }
@@ -229,10 +232,13 @@ final class OverlaidState: Sendable {
   /// Makes writers wait while too many changes are in memory, and refuses them if the disk cannot be written. Below
   /// that limit, a failed step does no harm: the log contains everything, and each attempt starts from the last
   /// complete step.
+  ///
+  /// Never call this from within the commit queue: the thread that frees the capacity needs the queue, too.
   func waitForCapacity() throws(StoreError) {
     if disk.damage != nil { throw LMDBState.refusal }
     let failure = memory.wait { memory -> StoreError?? in
-      let limit = memory.isImporting ? 2 * Self.importStepBytes : Self.memoryBytes
+      if memory.isStopping { return .some(.unavailable("the store is closed")) }
+      let limit = memory.isImporting ? 2 * Self.importStepBytes : memory.maxPendingBytes
       let mustStage = memory.isStaging && memory.flushFailure == nil && memory.byteCount >= 3 * Self.stagingStepBytes
       if memory.byteCount < limit && !mustStage { return .some(nil) }
       return memory.flushFailure.map { .some($0) }
@@ -400,6 +406,13 @@ final class OverlaidState: Sendable {
   }
 
   func limitSteps(to bytes: Int) { memory.update { $0.stepBytes = min($0.stepBytes, bytes) } }
+
+  /// Makes writers wait at this size. A step is due at half of it, so that writing goes on during a step.
+  func limitPending(to bytes: Int) {
+    memory.withLock { $0.maxPendingBytes = bytes }
+    limitSteps(to: bytes / 2)
+  }
+
   func requestStep() { memory.update { $0.isStepRequested = true } }
 
   /// The size of the changes that the state database does not contain yet.

@@ -20,6 +20,7 @@ extension Connection {
     var received = 0
     var last = false
     while !inputEnded, !last {
+      if let outcome = admitBody(isDrained: false, worker) { return outcome }
       switch receive(worker, last: &last) {
       case .bytes(let count):
         if case .betweenRequests = parser.phase { requestStart = WallClock.monotonicNanoseconds() }
@@ -34,7 +35,32 @@ extension Connection {
     }
     if inputEnded { return .close }
     if reactor.isStopping, case .betweenRequests = parser.phase { return .close }
-    return .wait
+    return admitBody(isDrained: true, worker) ?? .wait
+  }
+
+  /// Nil if the server may read on.
+  private func admitBody(isDrained: Bool, _ worker: Worker) -> Outcome? {
+    guard case .body = parser.phase else { return nil }
+    let (received, length) = parser.bodyProgress
+    let wasAdmitted = intake.isAdmitted
+    let step = intake.step(received: received, of: length, isDrained: isDrained, now: WallClock.monotonicNanoseconds())
+    {
+      reactor.reserveBody(of: request(parser.current, body: []), length: length, token: token)
+    }
+    if intake.isAdmitted, !wasAdmitted { parser.allocateBody() }
+    switch step {
+    case .read: return nil
+    case .wait: return hangup & Self.failureEvents == 0 ? .wait : .close
+    case .refuse: return refuseHTTP1(.overloaded, worker)
+    }
+  }
+
+  private func request(_ head: RequestHead, body: [UInt8]) -> HTTPRequest {
+    HTTPRequest(
+      method: head.method, path: head.path, query: head.query, headers: head.headers, body: body, listener: listener,
+      remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
+      protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
+      arrived: requestStart)
   }
 
   /// Responds to the requests that these bytes complete. Nil if all bytes are processed and all responses are sent.
@@ -59,11 +85,9 @@ extension Connection {
   private func respond(
     _ head: RequestHead, _ body: [UInt8], _ rest: UnsafeBufferPointer<UInt8>, _ worker: Worker
   ) -> Outcome? {
-    var request = HTTPRequest(
-      method: head.method, path: head.path, query: head.query, headers: head.headers, body: body, listener: listener,
-      remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
-      protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
-      arrived: requestStart)
+    var request = request(head, body: body)
+    request.bodyReservation = intake.reservation
+    intake = BodyIntake()
     request.completeBody(in: parser.spooledBody.take())
     guard let response = reactor.respond(to: request, for: .http1(self, unsent: worker.output), worker) else {
       worker.output = []
@@ -121,7 +145,7 @@ extension Connection {
     }
     // Large bodies are sent without another copy.
     outbound.append(worker.output)
-    worker.output.removeAll(keepingCapacity: true)
+    worker.clearOutput()
     outbound.append(bytes)
   }
 
@@ -149,6 +173,7 @@ extension Connection {
   func refuseHTTP1(_ failure: HTTPFailure, _ worker: Worker) -> Outcome {
     let response = reactor.handler.failure(failure, listener: listener)
     failed += 1
+    intake = BodyIntake()
     var body: [UInt8] = []
     if case .bytes(let bytes) = response.body { body = bytes }
     let framing = ResponseEncoder.framing(status: response.status, length: body.count)
@@ -170,7 +195,7 @@ extension Connection {
     _ keepsAlive: Bool, _ rest: UnsafeBufferPointer<UInt8>, _ worker: Worker
   ) -> Outcome {
     outbound.append(worker.output)
-    worker.output.removeAll(keepingCapacity: true)
+    worker.clearOutput()
     leftover = [UInt8](rest)
     stage = .streaming
     let reactor = reactor

@@ -85,7 +85,7 @@ extension Connection {
     }
     // The next event of this worker may belong to another connection.
     outbound.append(worker.output)
-    worker.output.removeAll(keepingCapacity: true)
+    worker.clearOutput()
     return .yield
   }
 

@@ -45,7 +45,8 @@ struct RequestParser {
   /// An unfinished head, or an unfinished line of a trailer section.
   private var partial: [UInt8] = []
   private var progress = HeadProgress()
-  private var current = RequestHead()
+  /// The head of the request whose body is being read.
+  private(set) var current = RequestHead()
   private var body: [UInt8] = []
   /// What comes before `body`, if that is too much for memory. The caller takes it with the request.
   var spooledBody: SpoolFile?
@@ -70,6 +71,16 @@ struct RequestParser {
 
   /// Memory that the unfinished request uses.
   var bufferedBytes: Int { partial.count + body.count }
+
+  /// The bytes of the unfinished body that have arrived, and their declared number.
+  var bodyProgress: (received: Int, length: Int?) {
+    let received = body.count + (spooledBody?.count ?? 0)
+    guard case .length(let length) = current.framing else { return (received, nil) }
+    return (received, length)
+  }
+
+  /// Allocates the memory of an admitted body at once. A client could claim any length, so the amount is limited.
+  mutating func allocateBody() { body.reserveCapacity(min(bodyProgress.length ?? 0, 2 << 20)) }
 
   /// Consumes bytes up to the next event. Except after `incomplete` and `failure`, the caller passes the rest again.
   mutating func consume(_ input: UnsafeBufferPointer<UInt8>) -> (consumed: Int, event: Event) {
@@ -193,8 +204,7 @@ struct RequestParser {
     case .none: return finish()
     case .length(let length):
       guard length <= maxBody else { throw .bodyTooLarge }
-      // Untouched pages use no memory, but a client could still claim any length, so the reservation is limited.
-      body.reserveCapacity(min(length, 2 << 20))
+      body.reserveCapacity(min(length, BodyIntake.smallBytes))
       state = .body(remaining: length)
     case .chunked: state = .chunkSize(value: 0, digits: 0)
     }

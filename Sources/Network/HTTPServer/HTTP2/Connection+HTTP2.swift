@@ -10,6 +10,7 @@ extension Connection {
     var received = 0
     var last = false
     while true {
+      session.admitBodies(isDrained: last)
       switch sendFrames(session, worker) {
       case .bytes: break
       case .blocked: return addCounts(session, .wait)
@@ -42,7 +43,7 @@ extension Connection {
       let result = flush()
       guard case .bytes = result else { return result }
       guard session.send(to: &worker.output) else {
-        worker.output.removeAll(keepingCapacity: true)
+        worker.clearOutput()
         return .failed
       }
       if worker.output.isEmpty { return .bytes(0) }

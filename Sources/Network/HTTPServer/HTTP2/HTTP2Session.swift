@@ -49,6 +49,8 @@ final class HTTP2Session: @unchecked Sendable {
   var served = 0
   var failed = 0
 
+  /// The window of the connection, and of a stream whose body is admitted. Other streams keep the protocol's initial
+  /// window, which is what stops a client from sending a body that has to wait.
   private static let windowBytes: Int32 = 1 << 20
 
   /// Nil if there is no memory.
@@ -69,8 +71,6 @@ final class HTTP2Session: @unchecked Sendable {
       nghttp2_settings_entry(
         settings_id: Int32(NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS.rawValue),
         value: UInt32(clamping: limits.maxConcurrentHTTP2Streams)),
-      nghttp2_settings_entry(
-        settings_id: Int32(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE.rawValue), value: UInt32(Self.windowBytes)),
       nghttp2_settings_entry(
         settings_id: Int32(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE.rawValue), value: UInt32(clamping: limits.headerBytes)),
     ]
@@ -146,7 +146,9 @@ final class HTTP2Session: @unchecked Sendable {
     }
     var stalled = false
     for stream in streams.values {
-      if stream.isReceiving { parking.deadline = min(parking.deadline, stream.deadline(timeouts)) }
+      if stream.isReceiving {
+        parking.deadline = min(parking.deadline, stream.deadline(timeouts), stream.intake.nextStep(after: now))
+      }
       if stream.hasUnsentBytes { stalled = true }
       if let feed = stream.feed, !stream.hasUnsentBytes {
         parking.deadline = min(parking.deadline, feed.deadline)
@@ -286,6 +288,7 @@ final class HTTP2Session: @unchecked Sendable {
     bufferedBytes -= stream.body.count
     stream.body = []
     stream.spooledBody = nil
+    stream.intake = BodyIntake()
     var response = reactor.handler.failure(failure, listener: listener)
     switch response.body {
     case .bytes: break
@@ -384,10 +387,12 @@ final class HTTP2Session: @unchecked Sendable {
   }
 
   fileprivate func data(_ id: Int32, _ bytes: UnsafeBufferPointer<UInt8>) {
+    // A body that waits must not use up the window of the connection's other streams.
+    nghttp2_session_consume_connection(session, bytes.count)
     guard let stream = streams[id], !stream.isRefused else { return }
+    if stream.intake.isAdmitted { nghttp2_session_consume_stream(session, id, bytes.count) }
     let before = stream.body.count
-    if settings.maxRequestBytes > 0, bytes.count > settings.maxRequestBytes - before - (stream.spooledBody?.count ?? 0)
-    {
+    if settings.maxRequestBytes > 0, bytes.count > settings.maxRequestBytes - stream.receivedBytes {
       fail(stream, .bodyTooLarge)
       return
     }
@@ -398,6 +403,32 @@ final class HTTP2Session: @unchecked Sendable {
       stream.spooledBody?.drain(&stream.body)
     }
     bufferedBytes += stream.body.count - before
+  }
+
+  /// Opens the windows of the streams whose bodies may be read, and refuses the bodies that get no memory.
+  /// - Parameter isDrained: whether the server has read everything that has arrived.
+  func admitBodies(isDrained: Bool) {
+    for stream in streams.values where stream.isReceiving && !stream.isRefused {
+      let wasAdmitted = stream.intake.isAdmitted
+      let step = stream.intake.step(
+        received: stream.receivedBytes, of: stream.contentLength, isDrained: isDrained,
+        now: WallClock.monotonicNanoseconds()
+      ) {
+        reactor.reserveBody(
+          of: request(of: stream, stream.headers, body: []), length: stream.contentLength, token: token)
+      }
+      if step == .refuse { fail(stream, .overloaded) }
+      guard stream.intake.isAdmitted, !wasAdmitted else { continue }
+      nghttp2_session_set_local_window_size(session, UInt8(NGHTTP2_FLAG_NONE.rawValue), stream.id, Self.windowBytes)
+      nghttp2_session_consume_stream(session, stream.id, stream.receivedBytes)
+    }
+  }
+
+  private func request(of stream: HTTP2Stream, _ headers: HTTPHeaders, body: [UInt8]) -> HTTPRequest {
+    HTTPRequest(
+      method: stream.method, path: stream.path, query: stream.query, headers: headers, body: body, listener: listener,
+      remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS, protocolName: "HTTP/2.0",
+      clientCertificates: certificates, arrived: stream.started)
   }
 
   fileprivate func streamEnds(_ id: Int32) {
@@ -419,10 +450,9 @@ final class HTTP2Session: @unchecked Sendable {
     running += 1
     let body = stream.body
     stream.body = []
-    var request = HTTPRequest(
-      method: stream.method, path: stream.path, query: stream.query, headers: stream.takeHeaders(), body: body,
-      listener: listener, remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
-      protocolName: "HTTP/2.0", clientCertificates: certificates, arrived: stream.started)
+    var request = request(of: stream, stream.takeHeaders(), body: body)
+    request.bodyReservation = stream.intake.reservation
+    stream.intake = BodyIntake()
     request.completeBody(in: stream.spooledBody.take())
     ready.append((stream.id, request))
   }
@@ -467,6 +497,7 @@ final class HTTP2Session: @unchecked Sendable {
     guard nghttp2_option_new(&option) == 0 else { return nil }
     defer { nghttp2_option_del(option) }
     nghttp2_option_set_no_closed_streams(option, 1)
+    nghttp2_option_set_no_auto_window_update(option, 1)
     var session: OpaquePointer?
     let owner = Unmanaged.passUnretained(self).toOpaque()
     guard nghttp2_session_server_new2(&session, callbacks, owner, option) == 0 else { return nil }

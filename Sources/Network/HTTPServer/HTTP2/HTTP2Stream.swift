@@ -20,6 +20,7 @@ final class HTTP2Stream {
   var body: [UInt8] = []
   /// What comes before `body`, if that is too much for memory.
   var spooledBody: SpoolFile?
+  var intake: BodyIntake = BodyIntake()
   /// The client has not ended the request.
   var isReceiving = true
   /// The server has responded before the request was complete, and ignores the rest.
@@ -36,9 +37,11 @@ final class HTTP2Stream {
 
   var isHead: Bool { method == "HEAD" }
 
+  var receivedBytes: Int { body.count + (spooledBody?.count ?? 0) }
+
   var hasUnsentBytes: Bool { sentBytes < responseBody.count || channel?.hasBytes == true }
 
-  func deadline(_ timeouts: ClientTimeouts) -> UInt64 { Connection.deadline(started, timeouts.request) }
+  func deadline(_ timeouts: ClientTimeouts) -> UInt64 { intake.timeout(Connection.deadline(started, timeouts.request)) }
 
   func add(name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>, limits: ServerLimits) {
     // The calculation of SETTINGS_MAX_HEADER_LIST_SIZE (RFC 9113, section 6.5.2).

@@ -8,6 +8,20 @@ package protocol HTTPHandler: Sendable {
   /// The response to a request that the server refused before it was complete, or that `handle` took too long for. The
   /// body must be `.bytes`. The connection closes after it.
   func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse
+
+  /// Reserves the memory for a large body, before most of it is read. Nil lets the server read it at once.
+  /// - Parameters:
+  ///   - head: the request without its body.
+  ///   - length: nil if the client has not declared it.
+  ///   - wake: tells the server, from any thread, that a reservation no longer waits.
+  func reserveBody(of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void)
+    -> (any HTTPBodyReservation)?
+}
+
+extension HTTPHandler {
+  package func reserveBody(
+    of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void
+  ) -> (any HTTPBodyReservation)? { nil }
 }
 
 /// Why the server responds to a request in the place of the handler.
@@ -21,7 +35,7 @@ package enum HTTPFailure: Error, Sendable, Equatable {
   /// A transfer coding other than `chunked`.
   case notImplemented
   case unsupportedVersion
-  /// The limit of unfinished requests or of streams is reached.
+  /// The limit of unfinished requests or of streams is reached, or the handler has no memory for the body.
   case overloaded
   /// The handler has not responded within `ListenerSettings.handlerTimeout`. It still runs.
   case tooSlow

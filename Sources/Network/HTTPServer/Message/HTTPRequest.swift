@@ -13,6 +13,8 @@ package struct HTTPRequest: Sendable {
   package var body: [UInt8]
   /// A large body that `ListenerSettings.spool` has chosen. `body` is empty then.
   package var spooledBody: SpoolFile?
+  /// Keeps the memory of a large body reserved while the request exists.
+  var bodyReservation: (any HTTPBodyReservation)?
   /// The index of the listener in the list that the server was created with.
   package var listener: Int
   /// The peer's numeric address. Empty for a Unix socket.

@@ -22,6 +22,6 @@ extension Reactor {
     guard AvailableMemory.allows(bodyBytes: request.body.count) else {
       return handler.failure(.overloaded, listener: request.listener)
     }
-    return handler.handle(request)
+    return withExtendedLifetime(request.bodyReservation) { handler.handle(request) }
   }
 }

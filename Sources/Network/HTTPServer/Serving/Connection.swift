@@ -45,6 +45,8 @@ final class Connection: @unchecked Sendable {
   var transport: Transport
   var stage = Stage.opening
   var parser: RequestParser
+  /// For the body that `parser` is reading.
+  var intake: BodyIntake = BodyIntake()
   var session: HTTP2Session?
   var messages: MessageConnection?
   var certificates: [[UInt8]] = []
@@ -70,7 +72,9 @@ final class Connection: @unchecked Sendable {
   var served = 0
   var failed = 0
 
-  static let hangupEvents = EPOLLRDHUP.rawValue | EPOLLHUP.rawValue | EPOLLERR.rawValue
+  /// The events after which the client can get no response.
+  static let failureEvents: UInt32 = EPOLLHUP.rawValue | EPOLLERR.rawValue
+  static let hangupEvents = EPOLLRDHUP.rawValue | failureEvents
   /// How many bytes of a client are read before others run.
   static let maxBytesPerPass = 1 << 20
   private static let lingerTime: UInt64 = 2_000_000_000
@@ -131,6 +135,7 @@ final class Connection: @unchecked Sendable {
     session?.abandon()
     session = nil
     messages = nil
+    intake = BodyIntake()
     transport.close()
   }
 
@@ -197,6 +202,7 @@ final class Connection: @unchecked Sendable {
     let result = transport.read(into: worker.input)
     switch result {
     case .bytes(let count):
+      worker.usedInput = max(worker.usedInput, count)
       // After a short read, the socket is empty. But the end of the stream may have been reported already.
       last = !isTLS && count < worker.input.count && hangup == 0
     case .blocked:
@@ -229,7 +235,7 @@ final class Connection: @unchecked Sendable {
 
   /// Sends the worker's output. The rest stays in the queue.
   func send(_ worker: Worker) -> Transport.Transfer {
-    defer { worker.output.removeAll(keepingCapacity: true) }
+    defer { worker.clearOutput() }
     guard outbound.isEmpty else {
       outbound.append(worker.output)
       return flush()
@@ -264,6 +270,7 @@ final class Connection: @unchecked Sendable {
       let count = recv(descriptor, worker.input.baseAddress, worker.input.count, 0)
       if count == 0 { return .close }
       if count < 0 { return errno == EAGAIN ? .wait : .close }
+      worker.usedInput = max(worker.usedInput, count)
       received += count
     }
     return .yield
@@ -289,7 +296,7 @@ final class Connection: @unchecked Sendable {
         parking.deadline = Self.deadline(requestStart, timeouts.header)
         parking.isIdle = true
       case .head: parking.deadline = Self.deadline(requestStart, timeouts.header)
-      case .body, .failed: parking.deadline = Self.deadline(requestStart, timeouts.request)
+      case .body, .failed: parking.deadline = min(bodyDeadline, intake.nextStep(after: now))
       }
     case .http2 where outbound.isEmpty: session?.park(&parking, now: now)
     case .messages where outbound.isEmpty:
@@ -304,6 +311,8 @@ final class Connection: @unchecked Sendable {
     return parking
   }
 
+  private var bodyDeadline: UInt64 { intake.timeout(Self.deadline(requestStart, timeouts.request)) }
+
   static func deadline(_ start: UInt64, _ limit: TimeSpan) -> UInt64 {
     limit.nanoseconds > 0 ? start &+ UInt64(limit.nanoseconds) : .max
   }
@@ -314,6 +323,8 @@ final class Connection: @unchecked Sendable {
     switch stage {
     case .http1:
       if case .betweenRequests = parser.phase { return .close }
+      // A worker looks at the reservation again.
+      if intake.reservation != nil, WallClock.monotonicNanoseconds() < bodyDeadline { return .yield }
       return refuse(.timeout, worker)
     case .http2: return expireHTTP2(worker)
     // A worker continues, because the source of the messages may need the store.

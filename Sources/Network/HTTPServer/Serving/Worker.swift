@@ -1,3 +1,4 @@
+internal import CSystem
 internal import Glibc
 internal import Primitives
 
@@ -5,6 +6,8 @@ internal import Primitives
 final class Worker: FiberWorker {
   let reactor: Reactor
   let input: UnsafeMutableRawBufferPointer
+  /// The length of the part of `input` that contains bytes of requests.
+  var usedInput: Int = 0
   /// Responses that are not sent yet. Empty between events.
   var output: [UInt8] = []
   var date: DateLine
@@ -23,8 +26,19 @@ final class Worker: FiberWorker {
     input.deallocate()
   }
 
+  /// Empties `output`, and zeroes it, because responses contain keys.
+  func clearOutput() {
+    output.withUnsafeMutableBytes { coffer_zero($0.baseAddress, $0.count) }
+    output.removeAll(keepingCapacity: true)
+  }
+
   /// A connection, a job or a listener is ready.
   func serve(_ event: CarrierEvent) {
+    // Requests contain keys, and an idle worker would keep them.
+    defer {
+      coffer_zero(input.baseAddress, usedInput)
+      usedInput = 0
+    }
     if event.token == Reactor.jobToken {
       switch reactor.jobs.pop() {
       case .resume(let token)?:

@@ -1,4 +1,4 @@
-"""Faults of real machines for a `Program`: a wrong clock, and volumes that are small or read-only."""
+"""Faults of real machines for a `Program`: a wrong clock, and volumes that are small, read-only or hanging."""
 
 import contextlib
 import os
@@ -69,3 +69,18 @@ class Volume:
 
     def free(self) -> None:
         os.remove(self.filler)
+
+
+class HangingDisk:
+    """Make it before the server starts."""
+
+    def __init__(self, server: Program) -> None:
+        preload(server, "hanging_disk")
+        self.flag = Path(server.folder, "hanging-disk")
+        server.environment["HANGING_DISK_FLAG"] = str(self.flag)
+
+    def begin(self) -> None:
+        self.flag.touch()
+
+    def end(self) -> None:
+        self.flag.unlink()

@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// Identifies the tenant and mount whose share of the server's workers a request uses.
-struct ShareOwner: Hashable {
+struct ShareOwner: Hashable, Sendable {
   /// The name of the request's top-level namespace. Nil for the root namespace.
   var tenant: ByteKey?
   var mount: ObjectIdentifier?
@@ -15,6 +15,9 @@ struct ShareOwner: Hashable {
 }
 
 extension ShareOwner {
+  /// The share of all request bodies without a valid token. It is as large as that of a tenant, which has no such name.
+  static let unauthenticated: ShareOwner = ShareOwner(tenant: ByteKey(""))
+
   /// Chooses from a request's path alone which share of the server's workers it uses, on a standby that has not loaded
   /// the mounts. Clients choose the paths, so these are hashed into a few shares only.
   init(unresolved path: String) {
@@ -23,29 +26,35 @@ extension ShareOwner {
   }
 }
 
-/// Divides a capacity for concurrent requests among tenants and mounts. Each can take only a fraction of what is free,
-/// so something is left for the next one.
+/// Divides a capacity, such as workers or bytes, among tenants and mounts. Each can take only a fraction of what is
+/// free, so something is left for the next one.
 struct ShareUsage {
-  /// The number of concurrent requests that a tenant, or a mount of the root namespace, may have even if others have
-  /// taken the whole capacity.
-  private static let guaranteed: Int = 4
-
+  /// What a tenant, or a mount of the root namespace, may have even if others have taken the whole capacity.
+  private let guaranteed: Int
   private let capacity: Int
   private var total: Int = 0
   private var ofTenants: Int = 0
   private var byTenant: [ByteKey: Int] = [:]
   private var byOwner: [ShareOwner: Int] = [:]
 
-  init(capacity: Int) { self.capacity = capacity }
+  init(capacity: Int, guaranteed: Int = 4) {
+    self.capacity = capacity
+    self.guaranteed = guaranteed
+  }
 
-  /// Whether a tenant's or mount's share of the server's capacity has room for one more concurrent request. Without
-  /// competition, the root namespace can use the whole capacity and a tenant half of it, and one mount gets three
-  /// quarters of what its namespace can use.
-  func hasRoom(for owner: ShareOwner) -> Bool {
-    let own = byOwner[owner] ?? 0
-    guard let tenant = owner.tenant else { return own < max(Self.guaranteed, 3 * (capacity - total)) }
-    let used = byTenant[tenant] ?? 0
-    return used < Self.guaranteed || own + used < 2 * min(capacity - total, capacity * 3 / 4 - ofTenants)
+  func isUsed(by owner: ShareOwner) -> Bool { byOwner[owner] != nil }
+
+  /// Whether the owner's share has room for one more request. Without competition, the root namespace can use the whole
+  /// capacity and a tenant half of it, and one mount gets three quarters of what its namespace can use.
+  ///
+  /// The cost of an owner's first request is not looked at, so that cheap requests of others cannot keep it out.
+  func hasRoom(for owner: ShareOwner, cost: Int = 1) -> Bool {
+    let extra = isUsed(by: owner) ? cost - 1 : 0
+    let own = (byOwner[owner] ?? 0) + extra
+    let free = capacity - total - extra
+    guard let tenant = owner.tenant else { return own < max(guaranteed, 3 * free) }
+    let used = (byTenant[tenant] ?? 0) + extra
+    return used < guaranteed || own + used < 2 * min(free, capacity * 3 / 4 - ofTenants - extra)
   }
 
   mutating func add(_ count: Int, to owner: ShareOwner) {
@@ -58,7 +67,8 @@ struct ShareUsage {
   }
 }
 
-/// Decides which requests run, wait or are refused, so that one busy mount or tenant cannot take all workers.
+/// Decides which requests run, wait or are refused, so that one busy mount or tenant cannot take all workers, or the
+/// whole budget for request bodies.
 ///
 /// A request runs if its owner's share has room, and otherwise waits in that owner's first-in, first-out line. A burst
 /// keeps waiting while its mount makes progress. A request is refused if the owner's share of waiting places is full,
@@ -67,7 +77,7 @@ struct AdmissionQueue<Waiter> {
   enum Decision { case run, wait, refuse }
 
   private struct Line {
-    var waiting: [(waiter: Waiter, since: UInt64)] = []
+    var waiting: [(waiter: Waiter, cost: Int, since: UInt64)] = []
     var lastProgress: UInt64
   }
 
@@ -77,27 +87,34 @@ struct AdmissionQueue<Waiter> {
   private static var longestWait: UInt64 { 60_000_000_000 }
 
   private var running: ShareUsage
-  /// Counts the requests that run or wait. Each of them occupies a worker of the HTTP server.
+  /// Counts the requests that run or wait, whatever they cost.
   private var present: ShareUsage
   private var lines: [ShareOwner: Line] = [:]
 
+  init(running: ShareUsage, present: ShareUsage) {
+    self.running = running
+    self.present = present
+  }
+
   init(running: Int, present: Int) {
-    self.running = ShareUsage(capacity: running)
-    self.present = ShareUsage(capacity: present)
+    self.init(running: ShareUsage(capacity: running), present: ShareUsage(capacity: present))
   }
 
   var hasWaiters: Bool { !lines.isEmpty }
 
+  /// Whether the owner's running requests keep others waiting: its own, or those of an owner with none that runs.
+  func isContended(_ owner: ShareOwner) -> Bool { lines.keys.contains { $0 == owner || !running.isUsed(by: $0) } }
+
   /// Decides whether a new request runs, waits or is refused.
-  /// - Parameter waiter: creates the request's entry in its mount's queue, or returns nil if the request must not wait.
-  mutating func arrive(_ owner: ShareOwner, now: UInt64, waiter: () -> Waiter?) -> Decision {
+  /// - Parameter waiter: creates the request's entry in the line, or returns nil if the request must not wait.
+  mutating func arrive(_ owner: ShareOwner, cost: Int = 1, now: UInt64, waiter: () -> Waiter?) -> Decision {
     guard present.hasRoom(for: owner) else { return .refuse }
-    let runs = lines[owner] == nil && running.hasRoom(for: owner)
+    let runs = lines[owner] == nil && running.hasRoom(for: owner, cost: cost)
     if runs {
-      running.add(1, to: owner)
+      running.add(cost, to: owner)
     } else {
       guard let waiter = waiter() else { return .refuse }
-      lines[owner, default: Line(lastProgress: now)].waiting.append((waiter, now))
+      lines[owner, default: Line(lastProgress: now)].waiting.append((waiter, cost, now))
     }
     present.add(1, to: owner)
     return runs ? .run : .wait
@@ -105,14 +122,31 @@ struct AdmissionQueue<Waiter> {
 
   /// Frees a finished request's place in its tenant's and mount's share of the server's workers.
   /// - Returns: the waiting requests that may run now.
-  mutating func finish(_ owner: ShareOwner, now: UInt64) -> [Waiter] {
-    running.add(-1, to: owner)
+  mutating func finish(_ owner: ShareOwner, cost: Int = 1, now: UInt64) -> [Waiter] {
+    running.add(-cost, to: owner)
     present.add(-1, to: owner)
     lines[owner]?.lastProgress = now
+    return startWaiters()
+  }
+
+  /// Removes a request that no longer wants to wait.
+  /// - Returns: the waiting requests that may run now.
+  mutating func cancel(_ owner: ShareOwner, where isMeant: (Waiter) -> Bool) -> [Waiter] {
+    if let index = lines[owner]?.waiting.firstIndex(where: { isMeant($0.waiter) }) {
+      lines[owner]?.waiting.remove(at: index)
+      if lines[owner]?.waiting.isEmpty == true { lines[owner] = nil }
+      present.add(-1, to: owner)
+    }
+    return startWaiters()
+  }
+
+  private mutating func startWaiters() -> [Waiter] {
     var started: [Waiter] = []
     for next in Array(lines.keys) {
-      while running.hasRoom(for: next), let waiter = takeFirst(of: next) {
-        running.add(1, to: next)
+      while let cost = lines[next]?.waiting.first?.cost, running.hasRoom(for: next, cost: cost),
+        let waiter = takeFirst(of: next)
+      {
+        running.add(cost, to: next)
         started.append(waiter)
       }
     }

@@ -9,17 +9,12 @@ extension Exchange {
   /// The namespace that the header and the path name together, and the path relative to it.
   func addressedNamespace() throws -> (namespace: Namespace, rest: String) {
     let isProbe = request.namespaceHeader != .root && node.probePaths.contains(request.path)
-    do { return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader) } catch {
-      // A leader that the others have replaced does not know their new namespaces.
-      try node.composition.cluster?.confirmReads()
-      throw error
-    }
+    return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader)
   }
 
   /// Before the first namespace exists, a program that works for a tenant must not read or write the root instead.
   func checkIgnoredHeader() throws {
     if request.headers.values("x-coffer-require-namespace").isEmpty { return }
-    try node.composition.cluster?.confirmReads()
     throw NamespaceTree.notFound
   }
 

@@ -15,19 +15,35 @@ extension Node {
 
   /// For a request that a standby serves or forwards. Nil if its share is used up.
   package func admitting<R>(_ path: String, header: NamespaceHeader, bodyBytes: Int, _ body: () -> R) -> R? {
-    let ticket = shares.admit(bodyBytes: bodyBytes) {
-      guard let (namespace, relative) = try? knownState?.namespaces.resolve(path, header: header) else {
-        if case .path(let namespace) = header { return ShareOwner(unresolved: namespace) }
-        return ShareOwner(unresolved: path)
-      }
-      guard let (mount, rest) = namespace.mounts.resolve(relative) else {
-        return namespace.id.isRoot ? ShareOwner(unresolved: relative) : ShareOwner(namespace, nil, nil)
-      }
-      return ShareOwner(namespace, mount, try? mount.engine.match(rest, isList: false)?.route.traits)
-    }
+    let ticket = shares.admit(bodyBytes: bodyBytes) { owner(of: path, header: header) }
     guard let ticket else { return nil }
     defer { shares.release(ticket) }
     return body()
+  }
+
+  /// Reserves the memory for the large body of a request with a valid token. See `BodyBudget.reserve`.
+  package func reserveBody(
+    _ length: Int?, for path: String, header: NamespaceHeader, wake: @escaping @Sendable () -> Void
+  ) -> BodyBudget.Reservation {
+    bodies.reserve(length, for: owner(of: path, header: header), wake: wake)
+  }
+
+  /// Reserves the memory for any other large body, in a share of its own, so that it keeps no mount waiting.
+  package func reserveUnauthenticatedBody(_ length: Int?, wake: @escaping @Sendable () -> Void)
+    -> BodyBudget.Reservation
+  {
+    bodies.reserve(length, for: .unauthenticated, wake: wake)
+  }
+
+  private func owner(of path: String, header: NamespaceHeader) -> ShareOwner {
+    guard let (namespace, relative) = try? knownState?.namespaces.resolve(path, header: header) else {
+      if case .path(let namespace) = header { return ShareOwner(unresolved: namespace) }
+      return ShareOwner(unresolved: path)
+    }
+    guard let (mount, rest) = namespace.mounts.resolve(relative) else {
+      return namespace.id.isRoot ? ShareOwner(unresolved: relative) : ShareOwner(namespace, nil, nil)
+    }
+    return ShareOwner(namespace, mount, try? mount.engine.match(rest, isList: false)?.route.traits)
   }
 
   /// The engine and the route that would serve a read. Nil if there is none.

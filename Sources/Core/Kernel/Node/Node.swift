@@ -29,6 +29,7 @@ package final class Node: Sendable {
   package let timekeeper: Timekeeper
   package let problemList: ProblemList
   package let shares: WorkerShares
+  let bodies: BodyBudget
   package let profiling = Profiling()
   let followers: StandbyFollowers = StandbyFollowers()
   let pending: PendingUnsealing = PendingUnsealing()
@@ -49,6 +50,7 @@ package final class Node: Sendable {
     time = context.time
     self.settings = settings
     shares = WorkerShares(outboundRequests: settings.namespaceLimits.outboundRequests)
+    bodies = BodyBudget(bytes: settings.bodyBudgetBytes)
 
     let ceremonies = Locked(Ceremonies())
     sealStore = SealStore(context: context)

@@ -24,6 +24,8 @@ package struct NodeSettings: Sendable {
   package var rawStorageEndpoint = false
   package var introspectionEndpoint = false
   package var namespaceLimits: NamespaceLimits = NamespaceLimits()
+  /// The bytes of large request bodies that the node reads and processes at a time.
+  package var bodyBudgetBytes: Int = 16 << 20
   package var hostname = ""
   package var raftNodeID = ""
   package var nodeName: String { raftNodeID.isEmpty ? hostname : raftNodeID }

@@ -87,9 +87,11 @@ final class Exchange {
     var limitHeaders: [(name: String, value: String)] = []
     defer { leave() }
     do {
-      try resolve()
+      // Whether a namespace or a mount exists is stored data, too.
+      let resolved = Result { try resolve() }
       try admit()
-      try confirmReads()
+      try confirmLeadership()
+      try resolved.get()
       if let limit = checkRateLimits() {
         if let refusal = limit.refusal { return refuse(limit, refusal) }
         limitHeaders = limit.headers
@@ -164,12 +166,10 @@ final class Exchange {
     mountSnapshot?.timings?.observe(operation, milliseconds: milliseconds, at: now, node.composition.metrics)
   }
 
-  /// In a cluster, a leader that the others have replaced must not respond with old data. Writes need no such check,
-  /// because only the real leader can commit them. Routes that work while sealed tell about this node alone.
-  private func confirmReads() throws {
-    let traits = route?.traits ?? []
-    guard !operation.isWrite || traits.isSuperset(of: .pureUpdates), !traits.contains(.beforeUnseal) else { return }
-    try node.composition.cluster?.confirmReads()
+  /// A leader that the others have replaced must not act on its old data. Writes need this check as much as reads: one
+  /// that is refused, changes nothing, or only calls another system commits nothing that could reveal the new leader.
+  private func confirmLeadership() throws {
+    if route?.traits.contains(.aboutNode) != true { try node.composition.cluster?.confirmReads() }
   }
 
   // MARK: Resolve

@@ -17,7 +17,7 @@ private enum Fields {
 extension SystemEngine {
   static let monitoringRoutes: [Route<SystemEngine>] = [
     Route(
-      "metrics", fields: [Fields.format.description],
+      "metrics", traits: .aboutNode, fields: [Fields.format.description],
       summary: "The server's metrics",
       [.read: { try metrics($1) }]),
     Route(

@@ -12,7 +12,9 @@ private enum Fields {
 
 extension SystemEngine {
   static let problemRoutes: [Route<SystemEngine>] = [
-    Route("problems", summary: "The problems of the cluster and of all its nodes", [.read: { try problems($1) }]),
+    Route(
+      "problems", traits: .aboutNode, summary: "The problems of the cluster and of all its nodes",
+      [.read: { try problems($1) }]),
     Route(
       "problems/test", traits: .keepsConfiguration, outbound: [.update], summary: "Send a test notification",
       help: "It fails unless the receiver accepts the message.", [.update: { try notify($1) }]),

@@ -16,7 +16,7 @@ extension SystemEngine {
     Route(
       "internal/ui/resultant-acl", summary: "All rules of the caller's policies", [.read: { try resultantACL($1) }]),
     Route(
-      "internal/ui/feature-flags", traits: [.unauthenticated, .beforeUnseal],
+      "internal/ui/feature-flags", traits: [.unauthenticated, .beforeUnseal, .aboutNode],
       summary: "Feature flags of the user interface",
       [.read: { _, _ in Reply(.plain(JSONText(["feature_flags": .null] as JSONObject))) }]),
     Route(

@@ -18,17 +18,19 @@ private enum Fields {
 extension SystemEngine {
   static let healthRoutes: [Route<SystemEngine>] = [
     Route(
-      "health", traits: [.probe, .unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .nonBlocking],
+      "health",
+      traits: [.probe, .unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .errorsWithoutMessage, .nonBlocking],
       fields: [Fields.standbyOK.description, Fields.perfStandbyOK.description]
         + Fields.codes.map { Field.int($0.0, "The HTTP status to return for this state.").description },
       summary: "Whether the node is initialized, unsealed and active",
       [.read: { try health($1) }, .header: { try health($1) }]),
     Route(
-      "leader", traits: [.probe, .unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .nonBlocking],
+      "leader",
+      traits: [.probe, .unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .errorsWithoutMessage, .nonBlocking],
       summary: "The leader of the cluster",
       [.read: { try leader($1) }]),
     Route(
-      "seal-backend-status", traits: [.unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage],
+      "seal-backend-status", traits: [.unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .errorsWithoutMessage],
       summary: "The status of the seals", [.read: { try sealBackendStatus($1) }]),
   ]
 

@@ -34,7 +34,7 @@ extension SystemEngine {
       "storage/raft/bootstrap", summary: "Start a cluster with this node", [.update: { try bootstrap($1) }]),
     Route(
       "storage/raft/join",
-      traits: [.unauthenticated, .beforeUnseal, .unaudited, .returnsNodeState, .errorsWithoutMessage],
+      traits: [.unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .returnsNodeState, .errorsWithoutMessage],
       fields: [
         Fields.leader.description, Fields.automatic.description, Fields.serverName.description,
         Fields.authority.description,

@@ -15,10 +15,11 @@ extension SystemEngine {
   static let sealRoutes: [Route<SystemEngine>] = [
     Route(
       "seal-status",
-      traits: [.probe, .unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .nonBlocking],
+      traits: [.probe, .unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .errorsWithoutMessage, .nonBlocking],
       summary: "Whether the node is sealed, and the progress of unsealing", [.read: { try sealStatus($1.session) }]),
     Route(
-      "unseal", traits: [.unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .returnsNodeState],
+      "unseal",
+      traits: [.unauthenticated, .beforeUnseal, .aboutNode, .unaudited, .errorsWithoutMessage, .returnsNodeState],
       fields: [Fields.key.description, Fields.reset.description, Fields.migrate.description],
       summary: "Submit one share of the unseal key", [.update: { try unseal($1) }]),
     Route(
@@ -26,7 +27,7 @@ extension SystemEngine {
       [.update: { try seal($1) }]),
     // On a sealed node, the request succeeds without a token, because the node cannot check tokens.
     Route(
-      "seal", traits: [.unauthenticated, .beforeUnseal, .errorsWithoutMessage, .returnsNodeState],
+      "seal", traits: [.unauthenticated, .beforeUnseal, .aboutNode, .errorsWithoutMessage, .returnsNodeState],
       summary: "Seal the node",
       [.update: { try sealWithoutLeading($1) }]),
   ]

@@ -1,10 +1,10 @@
 """`max_request_duration` ends a request, whatever it waits for."""
 
 import contextlib
-import signal
 from pathlib import Path
 
 from harness.client import Client
+from harness.faults import HangingDisk
 from harness.ports import free_port
 from harness.program import Connection
 from harness.waiting import eventually
@@ -15,6 +15,7 @@ def test_a_write_that_waits_for_its_commit_is_answered_and_takes_effect_later(se
     hasty = f'listener "tcp" {{\n address = "127.0.0.1:{port}"\n tls_disable = true\n max_request_duration = "1s"\n}}'
     leader = servers.prepare(extra=hasty)
     follower = servers.prepare(node="two", joins=leader)
+    disk = HangingDisk(follower)
     for node in (leader, follower):
         # The leader must not give up before the request's time is over.
         file = Path(node.folder, "server.hcl")
@@ -27,12 +28,13 @@ def test_a_write_that_waits_for_its_commit_is_answered_and_takes_effect_later(se
         return sum(member["voter"] for member in admin.read("sys/storage/raft/configuration")["config"]["servers"])
 
     eventually(lambda: voters() == 2, "both nodes vote")
-    follower.process.send_signal(signal.SIGSTOP)
+    # The follower still confirms the leader, but stores nothing.
+    disk.begin()
     try:
         with contextlib.closing(Connection(port, leader.root, timeout=30)) as connection:
             answer = connection.request("PUT", "/v1/sys/policies/acl/late", {"policy": "# Nothing."})
     finally:
-        follower.process.send_signal(signal.SIGCONT)
+        disk.end()
     assert answer.status == 503
     assert answer.json["errors"] == [
         "the request took longer than max_request_duration allows; it may still take effect"

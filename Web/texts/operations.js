@@ -242,8 +242,6 @@ export const operations = {
     done: (size) => `Downloaded ${size}`,
     none: 'This server has no storage to save',
     noneHint: 'Snapshots need integrated storage. A development server keeps its data in memory.',
-    standby: 'This node is a standby. Only the leader hands out snapshots, and takes those of more than 128 MB.',
-    openLeader: 'Open this page on the leader',
     restore: 'Restore a snapshot',
     restoreText:
       'This replaces all data on all nodes. What was stored since the snapshot is lost, and tokens that were revoked ' +

@@ -25,7 +25,18 @@ package final class CurlHTTPClient: HTTPClient {
   deinit { for loop in loops.withLock({ $0 }).values { loop.stop() } }
 
   package func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
-    try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: nil) }
+    try follow(request) { (request) throws(HTTPClientError) in
+      try perform(request, .never) { (transfer, loop) throws(HTTPClientError) in try finish(transfer, on: loop) }
+    }
+  }
+
+  package func open(
+    _ request: OutboundRequest, streamField: String
+  ) throws(HTTPClientError) -> (response: OutboundResponse, rest: (any IncomingBody)?) {
+    try perform(request, .ifField(streamField)) { (transfer, loop) throws(HTTPClientError) in
+      if transfer.waitUntilOpen() { return (transfer.head, TransferBody(transfer, on: loop)) }
+      return (try finish(transfer, on: loop), nil)
+    }
   }
 
   // `withoutActuallyEscaping` puts the length of this file's path into the program. Builds must not depend on it.
@@ -34,7 +45,11 @@ package final class CurlHTTPClient: HTTPClient {
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
   ) throws(HTTPClientError) -> OutboundResponse {
     try withoutActuallyEscaping(receive) { receive throws(HTTPClientError) in
-      try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: receive) }
+      try follow(request) { (request) throws(HTTPClientError) in
+        try perform(request, .ifSuccessful) { (transfer, loop) throws(HTTPClientError) in
+          try finish(transfer, on: loop, receive: receive)
+        }
+      }
     }
   }
   #sourceLocation()
@@ -57,9 +72,11 @@ package final class CurlHTTPClient: HTTPClient {
     }
   }
 
-  private func perform(
-    _ request: OutboundRequest, receive: ((ArraySlice<UInt8>) -> Bool)?
-  ) throws(HTTPClientError) -> OutboundResponse {
+  /// Starts a transfer, and returns what `wait` makes of it.
+  private func perform<R>(
+    _ request: OutboundRequest, _ streaming: IncomingResponse.Streaming,
+    wait: (Transfer, TransferLoop) throws(HTTPClientError) -> R
+  ) throws(HTTPClientError) -> R {
     LockedSection.mustBeOutside()
     try CurlLibrary.load()
     let url = try TargetURL(request.url)
@@ -67,13 +84,15 @@ package final class CurlHTTPClient: HTTPClient {
     var isSlow = named.map { slowLookups.isSlow($0.host) } ?? false
     while true {
       let handle = try EasyHandle()
-      try handle.apply(request, to: url, environment, isStream: receive != nil)
+      try handle.apply(request, to: url, environment, isStream: streaming == .ifSuccessful)
       try upload?.attach(to: handle)
       if isSlow, let named {
         try handle.resolve(named, to: slowLookups.addresses(of: named.host, isObsolete: request.isObsolete))
       }
-      let transfer = Transfer(request, to: url, handle, isStream: receive != nil)
-      do throws(HTTPClientError) { return try run(transfer, receive: receive) } catch {
+      let transfer = Transfer(request, to: url, handle, streaming: streaming)
+      let loop = try runningLoop(for: request.access)
+      loop.post(.start(transfer))
+      do throws(HTTPClientError) { return try wait(transfer, loop) } catch {
         guard let named else { throw error }
         if isSlow { slowLookups.forgetAddresses(of: named.host) }
         // Nothing was sent yet, so the request can be repeated.
@@ -92,11 +111,9 @@ package final class CurlHTTPClient: HTTPClient {
     return isAddress ? nil : target
   }
 
-  private func run(
-    _ transfer: Transfer, receive: ((ArraySlice<UInt8>) -> Bool)?
+  private func finish(
+    _ transfer: Transfer, on loop: TransferLoop, receive: ((ArraySlice<UInt8>) -> Bool)? = nil
   ) throws(HTTPClientError) -> OutboundResponse {
-    let loop = try runningLoop(for: transfer.request.access)
-    loop.post(.start(transfer))
     while true {
       switch transfer.next() {
       case .end(let result): return try result.get()

@@ -12,6 +12,19 @@ package protocol HTTPClient: Sendable {
   func stream(
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
   ) throws(HTTPClientError) -> OutboundResponse
+
+  /// Like `send`, but a response with the header field `streamField` is returned as soon as its head has arrived. Its
+  /// body follows in `rest`, and `OutboundLimits.total` no longer applies. Redirects are not followed.
+  func open(
+    _ request: OutboundRequest, streamField: String
+  ) throws(HTTPClientError) -> (response: OutboundResponse, rest: (any IncomingBody)?)
+}
+
+extension HTTPClient {
+  /// A client without streams of this kind returns every response whole.
+  package func open(
+    _ request: OutboundRequest, streamField: String
+  ) throws(HTTPClientError) -> (response: OutboundResponse, rest: (any IncomingBody)?) { (try send(request), nil) }
 }
 
 /// Why there is no response.

@@ -34,8 +34,10 @@ package struct OutboundRequest: Sendable {
     self.body = body
   }
 
+  package var isRead: Bool { Self.isRead(method: method) }
+
   /// In Coffer's API, all other methods can act twice, even PUT.
-  package var isRead: Bool { ["GET", "HEAD", "LIST", "SCAN"].contains(method) }
+  package static func isRead(method: String) -> Bool { ["GET", "HEAD", "LIST", "SCAN"].contains(method) }
 }
 
 /// Which servers to trust, and the client's own certificate.

@@ -30,8 +30,10 @@ struct ConfiguredServer {
   let reloadConfiguration: @Sendable () throws -> ServerConfiguration
 
   func plan() throws -> ServerPlan {
+    let endpoints = ClusterEndpoints.choose(
+      among: configuration.listeners.compactMap(\.clusterEndpoint), clusterAddress: settings().clusterAddress)
     var plan = ServerPlan(
-      settings: settings(), seals: try seals(), openStorage: openStorage,
+      settings: settings(), seals: try seals(), openStorage: { try openStorage($0, $1, $2, endpoints) },
       listeners: try listeners())
     if case .raft(let raft) = configuration.storage {
       plan.nodeSocket = NodeSocket.listener(folder: raft.path)
@@ -82,7 +84,7 @@ struct ConfiguredServer {
     plan.pidFile = configuration.pidFile
     if let limit = configuration.maxOutboundRequests { plan.limits.maxOutboundRequests = Int(clamping: limit) }
     plan.limits.maxConnections = min(plan.limits.maxConnections, DescriptorBudget.clients)
-    plan.summary = summary()
+    plan.summary = summary(endpoints)
     plan.snapshotStorages = SnapshotStorages(environment: environment, http: http).all
     let reloadConfiguration = reloadConfiguration
     plan.reloadConfiguration = {
@@ -142,6 +144,7 @@ struct ConfiguredServer {
     if let limit = configuration.maxOutboundRequests {
       settings.namespaceLimits.outboundRequests = Int(clamping: limit)
     }
+    if let size = configuration.maxInFlightRequestSize { settings.bodyBudgetBytes = Int(clamping: size) }
     settings.tidiesNewPKIMounts = configuration.tidiesNewPKIMounts
     settings.hostname = HostName.current
     settings.raftNodeID = nodeID
@@ -205,8 +208,13 @@ struct ConfiguredServer {
     configuration.listeners.compactMap(\.clusterAddress).first.map { "https://" + $0 } ?? ""
   }
 
-  private func summary() -> [(String, String)] {
+  private func summary(_ endpoints: [ClusterEndpoints.Endpoint]) -> [(String, String)] {
     var lines = [("Api Address", configuration.apiAddress ?? listenerAddress)]
+    if case .raft = configuration.storage, !configuration.disableClustering, !endpoints.isEmpty {
+      lines.append(("Cluster Address", settings().clusterAddress))
+      let texts = endpoints.map { ListenerConfiguration.text($0.host, $0.port) }
+      lines.append(("Cluster Listeners", texts.joined(separator: ", ")))
+    }
     for (index, listener) in configuration.listeners.enumerated() {
       let text =
         switch listener.address {
@@ -243,7 +251,9 @@ struct ConfiguredServer {
 
   // MARK: Storage
 
-  private func openStorage(_ log: LogSink, _ metrics: MetricsRegistry, _ http: any HTTPClient) throws -> OpenedStorage {
+  private func openStorage(
+    _ log: LogSink, _ metrics: MetricsRegistry, _ http: any HTTPClient, _ endpoints: [ClusterEndpoints.Endpoint]
+  ) throws -> OpenedStorage {
     switch configuration.storage {
     case .memory: return OpenedStorage(store: MemoryStore())
     case .raft(let raft):
@@ -251,6 +261,7 @@ struct ConfiguredServer {
       settings.snapshotThreshold = Int(clamping: raft.snapshotThreshold)
       settings.trailingLogs = Int(clamping: raft.trailingLogs)
       settings.maxEntrySize = Int(clamping: raft.maxEntrySize)
+      if let size = raft.maxPendingSize { settings.maxPendingBytes = Int(clamping: size) }
       settings.maintainsFolder = true
       let syncs = metrics.summary("vault.raft.fsync")
       settings.observeSync = { syncs.observe(since: $0) }
@@ -284,7 +295,8 @@ struct ConfiguredServer {
             committedIndex: status.committedIndex, appliedIndex: status.appliedIndex, term: status.term,
             nodeID: status.nodeID)
         },
-        cluster: ClusterNode(cluster(raft, settings.nodeID), store: store, http: http, log: log.logger("cluster")),
+        cluster: ClusterNode(
+          cluster(raft, settings.nodeID, endpoints), store: store, http: http, log: log.logger("cluster")),
         migrationSource: migration, repair: repair)
     }
   }
@@ -300,7 +312,9 @@ struct ConfiguredServer {
       hostname: hostname, hasPeers: !raft.retryJoin.isEmpty)
   }
 
-  private func cluster(_ raft: RaftConfiguration, _ name: String) -> ClusterNodeSettings {
+  private func cluster(_ raft: RaftConfiguration, _ name: String, _ endpoints: [ClusterEndpoints.Endpoint])
+    -> ClusterNodeSettings
+  {
     var cluster = ClusterNodeSettings(name: name, folder: raft.path + "/raft")
     let node = settings()
     cluster.apiAddress = node.apiAddress
@@ -312,12 +326,7 @@ struct ConfiguredServer {
     if let version = raft.protocolVersion {
       cluster.protocolVersion = min(Int(clamping: version), ProtocolVersion.newest)
     }
-    for listener in configuration.listeners {
-      guard let (host, port) = listener.clusterEndpoint else { continue }
-      cluster.host = host
-      cluster.port = port
-      break
-    }
+    if !endpoints.isEmpty { cluster.endpoints = endpoints }
     return cluster
   }
 

@@ -1,3 +1,4 @@
+internal import CSystem
 internal import ClusterNode
 internal import CommandFramework
 internal import EngineAPI
@@ -27,13 +28,16 @@ struct ServerProcess {
   func run(_ printLine: (String) -> Void) throws {
     defer { plan.cleanUp() }
     // Before any thread starts, because threads inherit the blocked signals.
-    let signals = Signals()
+    let blockedSignals = Signals()
     // A write beyond the limit for files then fails as on a full disk.
     signal(SIGXFSZ, SIG_IGN)
     ProcessMemory.limitArenas()
     ProcessMemory.forbidDumps()
+    ProcessMemory.zeroWhenFreed()
     let logFile = try plan.log.file.map { try LogFile(path: $0, rotation: plan.log.rotation, clock: .system) }
     let log = LogSink(format: plan.log.format, level: plan.log.level, output: Self.output(logFile))
+    coffer_report_crashes(
+      "\(Version.number) \(Version.commit)".trimmingWhitespace(), logFile?.path, plan.log.format == .json)
     try ProcessMemory.lock(plan.locksMemory, log: log.logger("core"))
     let metrics = MetricsRegistry(naming: plan.metrics)
     let startup =
@@ -63,6 +67,7 @@ struct ServerProcess {
     restore?.source.progress = { startup?.report($0) }
     try restore?.fill(node, plan, log: log.logger("storage"))
     startup?.storageIsReady()
+    let signals = try ServerSignals(blockedSignals, shutdownTimeout: plan.shutdownTimeout, log: log.logger("core"))
     try plan.certificate?.prepare(log: log.logger("http"))
     let systemd = SystemdNotifier()
     node.lifecycle.watch(systemd)
@@ -79,7 +84,7 @@ struct ServerProcess {
     try node.sealStore.checkAtStart()
     let labels = try plan.podLabels?(http, log.logger("service_registration"), node)
     labels?.start()
-    opened.cluster?.start(node, handler: gateway(node, plan.listeners))
+    opened.cluster?.start(node, gateway: gateway(node, plan.listeners))
     tracer?.start()
     try server.start()
     opened.cluster?.joinLater(plan.joinTargets)

@@ -1,8 +1,9 @@
 internal import ClusterTransport
 internal import Consensus
 internal import EngineAPI
+package import Gateway
 package import HTTPClientAPI
-package import HTTPServer
+internal import HTTPServer
 package import Kernel
 package import Primitives
 package import RaftStore
@@ -29,6 +30,7 @@ package final class ClusterNode: ClusterControl {
   let log: Logger
   let heartbeats = Heartbeats()
   let uploads: ForwardedUploads
+  let relayedStreams: RelayedStreams = RelayedStreams(limit: DescriptorBudget.relayedStreams)
   let joining = Locked(JoiningState())
   let handoverRule = Locked(HandoverRule())
   /// When to ask the members for their leader, in monotonic nanoseconds. Nil while this node reaches it.
@@ -36,7 +38,7 @@ package final class ClusterNode: ClusterControl {
   /// The nodes that the configuration names, or that Kubernetes may run.
   let configuredPeers = Locked<[JoinTarget]>([])
   let links = Locked<Links?>(nil)
-  let server = Locked<(node: Node, handler: any HTTPHandler)?>(nil)
+  let server = Locked<(node: Node, gateway: HTTPGateway)?>(nil)
   private let removed: Locked<Bool>
   private let isStopped = ConditionLocked(false)
   /// One thread at a time connects this node, or changes the members.
@@ -60,9 +62,9 @@ package final class ClusterNode: ClusterControl {
   }
 
   /// Begins to take part in the cluster, if the data belongs to one.
-  /// - Parameter handler: responds to the requests that standbys pass on.
-  package func start(_ node: Node, handler: any HTTPHandler) {
-    server.withLock { $0 = (node, handler) }
+  /// - Parameter gateway: responds to the requests that standbys pass on.
+  package func start(_ node: Node, gateway: HTTPGateway) {
+    server.withLock { $0 = (node, gateway) }
     do throws(EngineError) { try takePart() } catch {
       log.error("cannot take part in the cluster yet", [("error", error.messages.joined(separator: "; "))])
     }

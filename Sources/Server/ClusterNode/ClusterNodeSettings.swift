@@ -8,8 +8,7 @@ package struct ClusterNodeSettings: Sendable {
   /// The folder for the identity of the node.
   package var folder: String
   /// Where to listen for the other nodes.
-  package var host = ""
-  package var port = 0
+  package var endpoints: [(host: String, port: Int)] = [("", 0)]
   /// The node never listens for other nodes, so it cannot begin or join a cluster.
   package var staysAlone = false
   /// URLs for clients and for other nodes.
@@ -44,6 +43,6 @@ package struct ClusterNodeSettings: Sendable {
   /// Host and port of the cluster address.
   var peerAddress: String {
     let address = ClusterNode.peerAddress(clusterAddress)
-    return address.isEmpty ? "\(host):\(port)" : address
+    return address.isEmpty ? endpoints.first.map { "\($0.host):\($0.port)" } ?? "" : address
   }
 }

@@ -6,6 +6,8 @@ internal import Primitives
 package enum DescriptorBudget {
   package static var clients: Int { limit / 2 }
   static var peers: Int { limit / 4 }
+  /// The streams that a standby passes on. Those of several standbys leave room in the leader's `peers`.
+  static var relayedStreams: Int { min(2048, limit / 32) }
 
   /// The server raises its soft limit to this.
   private static var limit: Int {

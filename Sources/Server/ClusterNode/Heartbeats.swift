@@ -17,6 +17,8 @@ struct Heartbeats: Sendable {
 
   /// See `ProtocolVersion`.
   let agreedVersion = Locked(1)
+  /// On a standby: the lowest version among the members that have reported to the leader.
+  let reportedVersion: Locked<Int> = Locked(1)
 
   static let interval = TimeSpan.milliseconds(500)
   /// The interval while a new leader is not ready yet. Clients wait for its first response.
@@ -56,6 +58,7 @@ extension ClusterNode {
       let clocks = status.configuration.members.compactMap { member in
         peers.clock(of: member.id, uptime: now).map { (String(member.id), JSONValue.int($0.nanoseconds)) }
       }
+      report["reported_protocol"] = .int(lowestReportedVersion(in: status.configuration))
       report["clocks"] = .object(JSONObject(clocks))
       report["shared_problems"] = .strings(node?.sharedProblems.map(\.kind.rawValue) ?? [])
     }
@@ -112,6 +115,8 @@ extension ClusterNode {
       contact.duration = TimeSpan(nanoseconds: Int64(clamping: now - sent))
       let halfway = clock.now() - TimeSpan(nanoseconds: contact.duration.nanoseconds / 2)
       contact.clockSkew = Timestamp(nanoseconds: reply["time"]?.int64Value ?? halfway.nanoseconds) - halfway
+      let reported = Int(clamping: reply["reported_protocol"]?.int64Value ?? 1)
+      heartbeats.reportedVersion.withLock { $0 = min(settings.protocolVersion, reported) }
       heartbeats.contact.withLock { $0 = (member.id, now, contact) }
       updateAgreedVersion(told: reply["agreed_protocol"]?.int64Value)
     }

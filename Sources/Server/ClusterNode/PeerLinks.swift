@@ -1,6 +1,7 @@
 internal import ClusterTransport
 internal import Consensus
 internal import EngineAPI
+internal import Gateway
 internal import HTTPServer
 internal import Kernel
 internal import Primitives
@@ -54,7 +55,7 @@ extension ClusterNode {
     limits.headerBytes = 256 << 10
     limits.maxConnections = min(limits.maxConnections, DescriptorBudget.peers)
     let server = try HTTPServer(
-      listeners: [PeerServer.listener(host: settings.host, port: settings.port, identity)], limits: limits,
+      listeners: settings.endpoints.map { PeerServer.listener(host: $0.host, port: $0.port, identity) }, limits: limits,
       handler: PeerServer(network, calls),
       log: { [log] level, message in log.log(LogLevel(api: level) ?? .info, message) })
     try server.start()
@@ -85,6 +86,13 @@ extension ClusterNode {
     calls.respond = { [weak self] request, member in
       self?.respond(request, from: member) ?? HTTPResponse(status: 503)
     }
+    calls.reserveBody = { [weak self] head, length, wake in
+      guard let resolved = ForwardedRequest.resolved(in: head) else { return nil }
+      return self?.server.withLock { $0 }?.gateway.reserveBody(of: resolved, length: length, wake: wake)
+    }
+    calls.failure = { [weak self] failure in
+      self?.server.withLock { $0 }?.gateway.failure(failure, listener: 0) ?? HTTPResponse(status: failure.status)
+    }
     return calls
   }
 
@@ -102,10 +110,13 @@ extension ClusterNode {
         return HTTPResponse(status: 204)
       } catch { return HTTPResponse(status: 503) }
     default:
-      guard let request = uploads.complete(request), let server = server.withLock({ $0 }), server.node.state != nil,
-        let forwarded = ForwardedRequest.read(request)
-      else { return HTTPResponse(status: 503, headers: [(ForwardedRequest.refusal, "true")]) }
-      return server.handler.handle(forwarded)
+      if let request = uploads.complete(request), let server = server.withLock({ $0 }), server.node.state != nil {
+        if let resolved = ForwardedRequest.resolved(in: request) {
+          return RelayedStreams.marked(server.gateway.handle(resolved))
+        }
+        if let received = ForwardedRequest.read(request) { return server.gateway.handle(received) }
+      }
+      return HTTPResponse(status: 503, headers: [(ForwardedRequest.refusal, "true")])
     }
   }
 }

@@ -7,7 +7,7 @@ internal import Primitives
 package enum ProtocolVersion {
   /// Versions 4 and 5 add no message. They say that a node reads namespaces and approvals (`DataFormat`), and version 2
   /// of the keyring (`PlaintextCheck`).
-  package static let newest = 5
+  package static let newest = 6
 
   /// Standbys ask the leader what is committed, and serve reads.
   static let standbyReads = 2
@@ -16,6 +16,9 @@ package enum ProtocolVersion {
   /// Messages travel on long-lived connections, on which standbys also ask about rate limits. None of it is stored,
   /// so any two nodes that know it use it.
   static let frames: Int = 3
+  /// Standbys forward requests as their own listeners have resolved them, and pass streams on. None of it is stored, so
+  /// a member that has been down since the leader's start does not keep it off.
+  static let resolvedRequests: Int = 6
   /// Later nodes name their version when they join.
   static let lastUnannounced: Int = 3
 }
@@ -33,6 +36,12 @@ extension ClusterNode {
       }
       if older.allSatisfy({ $0.report != nil }) || end.hasPassed || wait(.milliseconds(50)) { return older.map(\.name) }
     }
+  }
+
+  /// On the leader: the lowest version among this node and the members that have reported to it.
+  func lowestReportedVersion(in configuration: ClusterConfiguration) -> Int {
+    let reports = heartbeats.reports.withLock { $0 }
+    return configuration.members.compactMap { reports[$0.id]?.protocolVersion }.reduce(settings.protocolVersion, min)
   }
 
   /// The leader has a new report.

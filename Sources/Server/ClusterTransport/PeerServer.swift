@@ -10,6 +10,15 @@ package struct PeerServer: HTTPUpgradeHandler {
     package var knowsAllMembers: @Sendable () -> Bool = { false }
     /// Responds to all other requests of members.
     package var respond: @Sendable (HTTPRequest, Member) -> HTTPResponse = { _, _ in HTTPResponse(status: 404) }
+    /// `HTTPHandler.reserveBody` for the requests of members.
+    package var reserveBody:
+      @Sendable (_ head: HTTPRequest, _ length: Int?, _ wake: @escaping @Sendable () -> Void) -> (
+        any HTTPBodyReservation
+      )? = {
+        _, _, _ in nil
+      }
+    /// `HTTPHandler.failure`. A standby passes the response on to its client.
+    package var failure: @Sendable (HTTPFailure) -> HTTPResponse = { HTTPResponse(status: $0.status) }
 
     package init(sendState: @escaping @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void) {
       self.sendState = sendState
@@ -69,5 +78,9 @@ package struct PeerServer: HTTPUpgradeHandler {
     return HTTPResponse(status: 204)
   }
 
-  package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { HTTPResponse(status: failure.status) }
+  package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { calls.failure(failure) }
+
+  package func reserveBody(
+    of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void
+  ) -> (any HTTPBodyReservation)? { sender(of: head) == nil ? nil : calls.reserveBody(head, length, wake) }
 }

@@ -30,6 +30,23 @@ enum Forwarding {
         "malformed x-forwarded-for configuration or request, hops to skip (\(settings.hopSkips)) would skip before "
           + "earliest chain link (chain length \(chain.count))")
     }
-    return (chain[chain.count - 1 - settings.hopSkips], 0)
+    guard let client = address(in: chain[chain.count - 1 - settings.hopSkips]) else {
+      throw .invalid("malformed x-forwarded-for header: the client is not a valid IP address")
+    }
+    return client
+  }
+
+  /// Parses an IP address, which some gateways send with a port: `203.0.113.7:4711` or `[2001:db8::7]:4711`.
+  private static func address(in text: String) -> (address: String, port: Int)? {
+    var host = Substring(text)
+    var port: UInt16? = 0
+    if let colon = text.lastIndex(of: ":"), text[..<colon].hasSuffix("]") || text.firstIndex(of: ":") == colon {
+      host = text[..<colon]
+      port = UInt16(text[text.index(after: colon)...])
+    }
+    if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
+    // The zone of a link-local address means nothing outside the proxy's machine.
+    guard let port, let bytes = IPAddress.unmappedBytes(String(host.prefix { $0 != "%" })) else { return nil }
+    return (IPAddress.text(bytes), Int(port))
   }
 }

@@ -58,4 +58,15 @@ package struct ListenerBehaviour: Sendable {
   package var checksPrintable = true
 
   package init() {}
+
+  /// Adds the `responseHeaders` for a status, in place of those with the same names.
+  func setResponseHeaders(for status: Int, in headers: inout [(name: String, value: String)]) {
+    if responseHeaders.isEmpty { return }
+    for key in ["default", "\(status / 100)xx", String(status)] {
+      for header in responseHeaders[key] ?? [] {
+        headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
+        headers.append(header)
+      }
+    }
+  }
 }

@@ -10,7 +10,7 @@ internal import WebInterface
 /// Converts HTTP requests to requests of the kernel, and its responses to HTTP. It makes no decisions about
 /// permissions.
 package struct HTTPGateway: HTTPHandler {
-  private let node: Node
+  let node: Node
   private let pipeline: RequestPipeline
   private let standbyPipeline: StandbyPipeline
   private let listeners: [ListenerBehaviour]
@@ -26,14 +26,32 @@ package struct HTTPGateway: HTTPHandler {
     statuses = StatusCounters(node.composition.metrics)
   }
 
-  private static let apiPrefix = "/v1/"
+  static let apiPrefix = "/v1/"
   private static let metricsPath = "sys/metrics"
   private static let replicationStatus: StringSet = [
     "sys/replication/status", "sys/replication/dr/status", "sys/replication/performance/status",
   ]
 
-  package func handle(_ request: HTTPRequest) -> HTTPResponse {
+  package func handle(_ request: HTTPRequest) -> HTTPResponse { handle(request, behaviour(request.listener)) }
+
+  /// Processes a request that another node has received.
+  package func handle(_ resolved: ResolvedRequest) -> HTTPResponse {
+    var behaviour = resolved.rules
+    behaviour.nodeHeaders = self.behaviour(0).nodeHeaders
+    return handle(resolved.request, behaviour)
+  }
+
+  /// Applies the listener's rules for proxies to a request, and lets `forward` get the leader's response to the result.
+  func forward(_ request: HTTPRequest, by forward: (ResolvedRequest) -> HTTPResponse?) -> HTTPResponse? {
     let behaviour = behaviour(request.listener)
+    do throws(EngineError) {
+      guard var response = forward(try ResolvedRequest(request, behaviour)) else { return nil }
+      behaviour.setResponseHeaders(for: response.status, in: &response.headers)
+      return response
+    } catch { return message(.errors(error.status, error.messages), request, behaviour) }
+  }
+
+  private func handle(_ request: HTTPRequest, _ behaviour: ListenerBehaviour) -> HTTPResponse {
     guard let origin = CrossOrigin(request, node: node) else {
       return message(route(request, behaviour), request, behaviour)
     }
@@ -68,7 +86,9 @@ package struct HTTPGateway: HTTPHandler {
       case .overloaded: "the server is overloaded; try again"
       case .tooSlow: "the request took longer than max_request_duration allows; it may still take effect"
       }
-    return message(.errors(failure.status, [text]), nil, behaviour(listener))
+    var response = WireResponse.errors(failure.status, [text])
+    if failure == .overloaded { response.headers.append(("Retry-After", "1")) }
+    return message(response, nil, behaviour(listener))
   }
 
   /// Whether each node responds to requests for metrics itself, without a token.
@@ -102,7 +122,7 @@ package struct HTTPGateway: HTTPHandler {
     }
   }
 
-  private func behaviour(_ listener: Int) -> ListenerBehaviour {
+  func behaviour(_ listener: Int) -> ListenerBehaviour {
     listeners.indices.contains(listener) ? listeners[listener] : ListenerBehaviour()
   }
 
@@ -224,7 +244,7 @@ package struct HTTPGateway: HTTPHandler {
   }
 
   /// The path below the API's prefix, decoded.
-  private static func path(_ target: String, _ operation: Operation) throws(EngineError) -> String {
+  static func path(_ target: String, _ operation: Operation) throws(EngineError) -> String {
     guard isText(target) else { throw notText(operation) }
     // Most paths contain no escapes. Searching the whole target is faster than searching a slice.
     if !target.containsByte(where: { $0 == UInt8(ascii: "%") }) { return target.part(from: apiPrefix.utf8.count) }
@@ -341,15 +361,12 @@ package struct HTTPGateway: HTTPHandler {
     // Some clients compare this value exactly, also for empty responses.
     headers.append(("Content-Type", response.contentType.isEmpty ? "application/json" : response.contentType))
     headers.append(Self.transportSecurity)
-    if !behaviour.responseHeaders.isEmpty {
-      let status = String(response.status)
-      for key in ["default", "\(status.prefix(1))xx", status] {
-        for header in behaviour.responseHeaders[key] ?? [] {
-          headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
-          headers.append(header)
-        }
-      }
+    switch response.body {
+    case .bytes: break
+    // By default, nginx sends nothing of a response until its buffer is full.
+    case .stream, .messages: headers.append(("X-Accel-Buffering", "no"))
     }
+    behaviour.setResponseHeaders(for: response.status, in: &headers)
     headers += behaviour.nodeHeaders
     if let namespace = request?.headers["x-vault-namespace"], !namespace.isEmpty {
       // Vault's free edition adds a slash.

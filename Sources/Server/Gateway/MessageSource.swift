@@ -1,5 +1,5 @@
 internal import EngineAPI
-internal import HTTPServer
+package import HTTPServer
 internal import Kernel
 internal import Primitives
 
@@ -13,14 +13,20 @@ struct MessageSource: HTTPMessageSource {
     switch stream.next() {
     case .messages(let messages): .messages(messages)
     case .nothing(let time): .nothing(atMost: time)
-    case .end(let code, let reason): .end(Self.end(code, reason))
+    case .end(let code, let reason): .end(HTTPStreamEnd(code, reason))
     }
   }
 
-  var endOfServer: HTTPStreamEnd { Self.end(1001, "the server stops") }
+  var endOfServer: HTTPStreamEnd { .serverStops }
+}
 
-  private static func end(_ code: UInt16, _ reason: String) -> HTTPStreamEnd {
-    HTTPStreamEnd(code: code, reason: reason, lastLine: lastLine(reason))
+extension HTTPStreamEnd {
+  package static let serverStops: HTTPStreamEnd = HTTPStreamEnd(1001, "the server stops")
+  /// The end of a stream that a standby passes on, if the leader has given no reason.
+  package static let leaderLost: HTTPStreamEnd = HTTPStreamEnd(1001, "the connection to the leader broke")
+
+  fileprivate init(_ code: UInt16, _ reason: String) {
+    self.init(code: code, reason: reason, lastLine: Self.lastLine(reason))
   }
 
   /// The same object as in other responses with an error. Nothing if the stream ends as planned.

@@ -5,7 +5,11 @@ internal import Primitives
 /// Passes requests on to the leader of the cluster.
 package protocol RequestForwarder: Sendable {
   /// Nil if this node has become the leader itself.
-  func forward(_ request: HTTPRequest) -> HTTPResponse?
+  /// - Parameter received: the request as it arrived, for leaders that know no `ResolvedRequest`.
+  func forward(_ resolved: ResolvedRequest, received: HTTPRequest) -> HTTPResponse?
+
+  /// Whether `forward` can pass on one more streamed response.
+  func canRelayStream() -> Bool
 
   /// Waits for a short time if a leader is known, but has not yet responded to this node's report.
   func awaitLeaderContact()
@@ -29,13 +33,12 @@ package struct StandbyGateway: HTTPHandler {
     "sys/health", "sys/init", "sys/leader", "sys/seal", "sys/seal-status", "sys/storage/raft/join", "sys/unseal",
     "sys/internal/ui/feature-flags",
   ]
-  /// What concerns the process of the leader, or cannot be passed on. Clients have to ask the leader itself.
+  /// What concerns the process of the leader. Clients have to ask the leader itself.
   private static let redirectedPaths: StringSet = [
-    "sys/config/state/sanitized", "sys/host-info", "sys/in-flight-req", "sys/metrics", "sys/monitor",
+    "sys/config/state/sanitized", "sys/host-info", "sys/in-flight-req", "sys/metrics",
   ]
   /// The limit for bodies in memory. Only snapshots are larger.
   package static let longestForwardedBody = 128 << 20
-  private static let redirectedFolders = ["sys/pprof/", "sys/events/subscribe/"]
 
   package func handle(_ request: HTTPRequest) -> HTTPResponse {
     guard node.standby != nil, request.path.hasPrefix("/v1/"),
@@ -44,14 +47,18 @@ package struct StandbyGateway: HTTPHandler {
     if let refusal = gateway.refusal(of: request) { return refusal }
     let path = String(decoding: bytes, as: UTF8.self)
     if Self.ownPaths.contains(path) || gateway.hasOpenMetrics(request) { return gateway.handle(request) }
+    let isStream = Self.isStream(path, request.method) || subscribesInNamespace(path, request)
     // Any value means that the client wants no forwarding.
-    if request.headers["x-vault-no-request-forwarding"] != nil || Self.isRedirected(path, request.method)
-      || subscribesInNamespace(path, request) || request.body.count > Self.longestForwardedBody
+    if request.headers["x-vault-no-request-forwarding"] != nil || Self.redirectedPaths.contains(path)
+      || path.hasPrefix("sys/pprof/") || request.body.count > Self.longestForwardedBody
+      || isStream && !forwarder.canRelayStream()
     {
       return redirect(request)
     }
     let admitted = node.admitting(path, header: request.namespace, bodyBytes: request.body.count) {
-      gateway.handleOnStandby(request) ?? forwarder.forward(request)
+      // Only the leader has the events.
+      (isStream ? nil : gateway.handleOnStandby(request))
+        ?? gateway.forward(request) { forwarder.forward($0, received: request) }
     }
     guard let admitted else {
       var refusal: HTTPResponse = .error(503, WorkerShares.refusal)
@@ -64,12 +71,12 @@ package struct StandbyGateway: HTTPHandler {
     return response
   }
 
-  private static func isRedirected(_ path: String, _ method: String) -> Bool {
-    redirectedPaths.contains(path) || redirectedFolders.contains { path.hasPrefix($0) }
+  private static func isStream(_ path: String, _ method: String) -> Bool {
+    path == "sys/monitor" || path.hasPrefix("sys/events/subscribe/")
       || path == "sys/storage/raft/snapshot" && method == "GET"
   }
 
-  /// The path of a secret can look the same. If this node cannot tell, the client has to ask the leader.
+  /// The path of a secret can look the same. If this node cannot tell, it counts as a subscription.
   private func subscribesInNamespace(_ path: String, _ request: HTTPRequest) -> Bool {
     guard path.contains("/sys/events/subscribe/") else { return false }
     return (try? node.route(of: path, header: request.namespace)).map { $0.engine == "system" } ?? true
@@ -83,6 +90,10 @@ package struct StandbyGateway: HTTPHandler {
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse {
     gateway.failure(failure, listener: listener)
   }
+
+  package func reserveBody(
+    of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void
+  ) -> (any HTTPBodyReservation)? { gateway.reserveBody(of: head, length: length, wake: wake) }
 }
 
 extension HTTPResponse {

@@ -44,10 +44,11 @@ package struct ListenerConfiguration: Sendable, Equatable {
   package var disableUnauthenticatedRootGeneration = false
 
   /// Where to listen for other nodes.
-  package var clusterEndpoint: (host: String, port: Int)? {
-    guard let text = clusterAddress, let colon = text.lastIndex(of: ":"),
-      let port = Int(text[text.index(after: colon)...])
-    else { return nil }
+  package var clusterEndpoint: (host: String, port: Int)? { clusterAddress.flatMap(Self.endpoint) }
+
+  /// Splits `host:port`. The host loses its brackets.
+  package static func endpoint(_ text: String) -> (host: String, port: Int)? {
+    guard let colon = text.lastIndex(of: ":"), let port = Int(text[text.index(after: colon)...]) else { return nil }
     return (text[..<colon].filter { $0 != "[" && $0 != "]" }, port)
   }
 

@@ -41,6 +41,8 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var defaultMaxRequestDuration = TimeSpan.seconds(90)
   /// Maximum number of requests that wait for other systems at the same time. Nil for the server's default.
   package var maxOutboundRequests: Int64?
+  /// The budget for large request bodies, in bytes. Nil for the server's default.
+  package var maxInFlightRequestSize: Int64?
   package var maxNamespaces: Int64?
   package var maxNamespaceDepth: Int64?
   package var maxNamespaceMounts: Int64?
@@ -106,6 +108,8 @@ package struct RaftConfiguration: Sendable, Equatable {
   package var snapshotThreshold = Int64.max
   /// In bytes.
   package var maxEntrySize: Int64 = 1 << 20
+  /// The size of unflushed changes at which writers wait, in bytes. Nil for the store's default.
+  package var maxPendingSize: Int64?
   /// The version of the protocol between the nodes. Nil for the newest.
   package var protocolVersion: Int64?
   /// How long nodes tolerate silence between them and the leader. Nil for the cluster's default.

@@ -54,6 +54,7 @@ struct StorageReader {
     raft.trailingLogs = try stanza.int("trailing_logs", in: 0 ... .max) ?? raft.trailingLogs
     if let count = try stanza.int("snapshot_threshold", in: 0 ... .max), count > 0 { raft.snapshotThreshold = count }
     raft.maxEntrySize = try stanza.int("max_entry_size", in: 4096...(1 << 30)) ?? raft.maxEntrySize
+    raft.maxPendingSize = try stanza.int("max_pending_size", in: 1...(96 << 20))
     raft.protocolVersion = try stanza.int("protocol_version", in: 1 ... .max)
     raft.leaderTimeout = try leaderTimeout(stanza)
     // This key has no effect, but an invalid value is still an error.
@@ -120,6 +121,8 @@ struct StorageReader {
       "node_id": "The name of the node. Default: its host name. Variable: `VAULT_RAFT_NODE_ID`.",
       "retry_join": "Stanza: another node, which an empty node joins. Repeatable.",
       "max_entry_size": "The largest value in bytes. Default: 1 MiB.",
+      "max_pending_size":
+        "How many bytes of changes the state database may lack before writers wait, up to 96 MiB. Default: 32 MiB.",
       "snapshot_threshold": """
       How many log entries a start has to replay at most. Default: no limit, which means the changes of the last \
       second, up to 16 MiB.

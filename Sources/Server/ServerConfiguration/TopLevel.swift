@@ -57,6 +57,9 @@ struct TopLevel {
     for document in documents {
       configuration.maxOutboundRequests =
         try document.int("max_outbound_requests", in: 1...10_000) ?? configuration.maxOutboundRequests
+      configuration.maxInFlightRequestSize =
+        try document.int("max_in_flight_request_size", in: (64 << 10)...(1 << 40))
+        ?? configuration.maxInFlightRequestSize
       configuration.maxNamespaces = try document.int("max_namespaces", in: 0...1_000_000) ?? configuration.maxNamespaces
       configuration.maxNamespaceDepth =
         try document.int("max_namespace_depth", in: 1...64) ?? configuration.maxNamespaceDepth

@@ -8,12 +8,11 @@ import { cluster } from '../../lib/session.js';
 import { download } from '../../parts/download.js';
 import { button } from '../../parts/fields.js';
 import { withUnit } from '../../parts/operations/chart.js';
-import { pageAt } from '../../parts/operations/cluster.js';
 import { restoreDialog } from '../../parts/operations/restore.js';
 import { editSchedule, scheduleTable } from '../../parts/operations/schedule-table.js';
 import { mayUseSchedule, readSchedules } from '../../parts/operations/schedules.js';
 import { page, section } from '../../parts/page.js';
-import { empty, message } from '../../parts/states.js';
+import { empty } from '../../parts/states.js';
 import { toast } from '../../parts/toast.js';
 import { operations } from '../../texts/operations.js';
 
@@ -32,14 +31,8 @@ export const needs = () => ({
 /** Null for a server without Raft. @param {unknown} _place @param {AbortSignal} signal */
 export async function load(_place, signal) {
   if ((await read('sys/seal-status', { signal, quiet: true })).body.storage_type !== 'raft') return null;
-  const [{ body: leader }, schedules, canSchedule] = await Promise.all([
-    read('sys/leader', { signal, quiet: true }),
-    readSchedules(signal),
-    mayUseSchedule('new', 'update'),
-  ]);
-  // A standby redirects downloads to the leader, and the content security policy forbids following it.
-  const isStandby = Boolean(leader.ha_enabled && !leader.is_self);
-  return { isStandby, atLeader: pageAt(leader.leader_address, path), schedules, canSchedule };
+  const [schedules, canSchedule] = await Promise.all([readSchedules(signal), mayUseSchedule('new', 'update')]);
+  return { schedules, canSchedule };
 }
 
 async function save() {
@@ -53,14 +46,13 @@ async function save() {
 export function render({ data, can }) {
   if (!data)
     return page({ title: t.title, about: t.about }, empty({ icon: 'database', title: t.none, text: t.noneHint }));
-  const { isStandby, atLeader, schedules, canSchedule } = data;
+  const { schedules, canSchedule } = data;
   const actions = [
     can.restore && button(t.restore, () => restoreDialog(can.force), { icon: icon('upload') }),
-    can.save && !isStandby && button(t.download, save, { kind: 'primary', icon: icon('download') }),
+    can.save && button(t.download, save, { kind: 'primary', icon: icon('download') }),
   ];
   return page(
     { title: t.title, about: t.about, actions },
-    isStandby && message('info', t.standby, ' ', atLeader && h('a', { href: atLeader }, t.openLeader)),
     section(
       operations.schedules.title,
       h(

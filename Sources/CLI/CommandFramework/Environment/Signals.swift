@@ -3,7 +3,7 @@ package import Primitives
 
 /// Receives the signals for a program that keeps running, on one thread, one at a time.
 package struct Signals: Sendable {
-  package enum SignalRequest { case stop, reload }
+  package enum SignalRequest: Sendable { case stop, reload }
 
   private var set = sigset_t()
 

@@ -11,22 +11,32 @@ struct IncomingResponse {
     case tooLarge
   }
 
+  /// Which bodies are passed on in pieces.
+  enum Streaming: Equatable {
+    case never
+    case ifSuccessful
+    case ifField(String)
+  }
+
   /// So much of a streamed body waits for the caller.
   private static let streamedBytes = 256 << 10
 
   private let maxBytes: Int
-  private let isStream: Bool
+  private let streaming: Streaming
   private var response = OutboundResponse(status: 0)
   private var hasBody = false
+  /// Whether the head is complete, and the body is passed on in pieces.
+  private(set) var isStreamed: Bool = false
 
-  /// - Parameter isStream: pass the body of a 2xx response on in pieces.
-  init(maxBytes: Int, isStream: Bool) {
+  init(maxBytes: Int, streaming: Streaming) {
     self.maxBytes = maxBytes
-    self.isStream = isStream
+    self.streaming = streaming
   }
 
   var hasStarted: Bool { response.status != 0 }
-  private var isStreamed: Bool { isStream && (200..<300).contains(response.status) }
+
+  /// Whether the caller has asked for the head of this response before its body.
+  var opensEarly: Bool { if case .ifField = streaming { isStreamed } else { false } }
 
   /// A status line, a field or the empty line after them, with its line end.
   mutating func take(line: UnsafeRawBufferPointer) {
@@ -38,6 +48,13 @@ struct IncomingResponse {
       // Also after an interim response such as 100 Continue, whose fields do not count.
       let status = text.drop { $0 != 0x20 }.dropFirst().prefix { $0 != 0x20 }
       response = OutboundResponse(status: Int(String(decoding: status, as: UTF8.self)) ?? 0)
+      isStreamed = false
+    } else if text.isEmpty {
+      switch streaming {
+      case .never: break
+      case .ifSuccessful: isStreamed = (200..<300).contains(response.status)
+      case .ifField(let name): isStreamed = response[header: name] != nil
+      }
     } else if let colon = text.firstIndex(of: UInt8(ascii: ":")) {
       let name = String(decoding: text[..<colon], as: UTF8.self)
       let value = String(decoding: text[(colon + 1)...], as: UTF8.self)

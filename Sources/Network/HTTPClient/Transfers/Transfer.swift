@@ -19,14 +19,25 @@ final class Transfer: @unchecked Sendable {
     var isPaused = false
     /// Set while the caller waits.
     private var waiting: Latch?
+    /// Tells a caller that does not wait that there is news.
+    var observer: (@Sendable () -> Void)?
 
     init(_ response: IncomingResponse) { self.response = response }
 
     mutating func wait(for latch: Latch) { waiting = latch }
 
-    mutating func takeWaiting() -> Latch? {
-      defer { waiting = nil }
-      return waiting
+    /// Returns the function that wakes the caller, which must run without the lock.
+    mutating func takeWaker() -> (@Sendable () -> Void)? {
+      guard let latch = waiting.take() else { return observer }
+      return { latch.open() }
+    }
+
+    mutating func takeStep() -> Step? {
+      if let piece = response.takePiece() {
+        defer { isPaused = false }
+        return .piece(piece, mustResume: isPaused)
+      }
+      return hasEnded ? .end(failure.map { .failure($0) } ?? .success(response.whole)) : nil
     }
   }
 
@@ -40,12 +51,12 @@ final class Transfer: @unchecked Sendable {
   private(set) var hasRefusedRepetition: Bool = false
   private let shared: Locked<Shared>
 
-  init(_ request: OutboundRequest, to url: TargetURL, _ handle: EasyHandle, isStream: Bool) {
+  init(_ request: OutboundRequest, to url: TargetURL, _ handle: EasyHandle, streaming: IncomingResponse.Streaming) {
     self.request = request
     self.url = url
     self.handle = handle
     deadlines = TransferDeadlines(request.limits, now: WallClock.monotonicNanoseconds())
-    shared = Locked(Shared(IncomingResponse(maxBytes: request.limits.responseBytes, isStream: isStream)))
+    shared = Locked(Shared(IncomingResponse(maxBytes: request.limits.responseBytes, streaming: streaming)))
   }
 
   // MARK: The caller
@@ -55,11 +66,7 @@ final class Transfer: @unchecked Sendable {
     while true {
       let latch = Latch()
       let step = shared.withLock { shared -> Step? in
-        if let piece = shared.response.takePiece() {
-          defer { shared.isPaused = false }
-          return .piece(piece, mustResume: shared.isPaused)
-        }
-        if shared.hasEnded { return .end(shared.failure.map { .failure($0) } ?? .success(shared.response.whole)) }
+        if let step = shared.takeStep() { return step }
         shared.wait(for: latch)
         return nil
       }
@@ -67,6 +74,28 @@ final class Transfer: @unchecked Sendable {
       latch.wait()
     }
   }
+
+  /// Waits for the head of a stream that opens early, or else for the end. Returns whether it is such a stream.
+  func waitUntilOpen() -> Bool {
+    while true {
+      let latch = Latch()
+      let isStream = shared.withLock { shared -> Bool? in
+        if shared.response.opensEarly || shared.hasEnded { return shared.response.opensEarly }
+        shared.wait(for: latch)
+        return nil
+      }
+      if let isStream { return isStream }
+      latch.wait()
+    }
+  }
+
+  /// Like `next`, but returns nil instead of waiting.
+  func poll() -> Step? { shared.withLock { $0.takeStep() } }
+
+  /// Sets the function that tells when `poll` has news.
+  func observe(_ observer: @escaping @Sendable () -> Void) { shared.withLock { $0.observer = observer } }
+
+  var hasEnded: Bool { shared.withLock { $0.hasEnded } }
 
   /// Status and fields, for a caller that has enough of the body.
   var head: OutboundResponse {
@@ -95,19 +124,24 @@ final class Transfer: @unchecked Sendable {
 
   func receive(line: UnsafeRawBufferPointer) {
     deadlines.hasMoved(WallClock.monotonicNanoseconds())
-    shared.withLock { $0.response.take(line: line) }
+    let (opens, wake) = shared.withLock { shared in
+      shared.response.take(line: line)
+      return (shared.response.opensEarly, shared.response.opensEarly ? shared.takeWaker() : nil)
+    }
+    if opens { deadlines.removeTotal() }
+    wake?()
   }
 
   func receive(body bytes: UnsafeRawBufferPointer) -> IncomingResponse.Intake {
     deadlines.hasMoved(WallClock.monotonicNanoseconds())
-    let (intake, latch) = shared.withLock { shared in
+    let (intake, wake) = shared.withLock { shared in
       let intake = shared.response.take(body: bytes)
       shared.isPaused = intake == .full
-      return (intake, shared.response.hasPiece ? shared.takeWaiting() : nil)
+      return (intake, shared.response.hasPiece ? shared.takeWaker() : nil)
     }
     deadlines.isPaused = intake == .full
     isTooLarge = intake == .tooLarge
-    latch?.open()
+    wake?()
     return intake
   }
 
@@ -120,12 +154,12 @@ final class Transfer: @unchecked Sendable {
 
   /// - Parameter failure: nil where the response is complete.
   func end(_ failure: HTTPClientError?) {
-    let latch = shared.withLock { shared in
+    let wake = shared.withLock { shared in
       shared.hasEnded = true
       shared.failure = failure
       shared.failure?.mayHaveArrived = deadlines.isConnected
-      return shared.takeWaiting()
+      return shared.takeWaker()
     }
-    latch?.open()
+    wake?()
   }
 }

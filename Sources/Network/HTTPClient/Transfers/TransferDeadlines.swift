@@ -8,7 +8,7 @@ struct TransferDeadlines {
   }
 
   private let connect: UInt64
-  private let total: UInt64?
+  private var total: UInt64?
   private let idle: UInt64?
   private var lastByte: UInt64
   /// While the caller does not read, the server need not send.
@@ -26,6 +26,9 @@ struct TransferDeadlines {
   }
 
   mutating func hasMoved(_ now: UInt64) { lastByte = now }
+
+  /// The response is a stream, which may take any time.
+  mutating func removeTotal() { total = nil }
 
   /// The earliest time at which something can be due.
   var next: UInt64 {

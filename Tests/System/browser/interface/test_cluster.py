@@ -59,7 +59,8 @@ def test_a_node_joins_is_sealed_and_is_removed(site, person):
     # A standby shows the same as the leader.
     person.address = site.address_of(second)
     person.log_in(root.token, to="/ui/operations/snapshots")
-    person.element("Open this page on the leader")
+    person.press("Download a snapshot")
+    person.await_text("Downloaded")
     person.follow("/ui/operations/health")
     root.write(RAFT + "autopilot/configuration", last_contact_threshold="2s")
     third.kill()

@@ -32,6 +32,37 @@ import Testing
     #expect(refused.status == 403 && refused.body == Array("no".utf8))
   }
 
+  @Test func aMarkedResponseOpensBeforeItsBody() throws {
+    let mayEnd = Latch()
+    let live = try LiveServer { request in
+      guard request.path == "/stream" else { return .text("whole") }
+      return HTTPResponse(
+        status: 200, headers: [("x-stream", "yes")],
+        body: .stream { writer in
+          mayEnd.wait()
+          try writer.write([1, 2])
+        })
+    }
+    let whole = try client.open(OutboundRequest("GET", "http://127.0.0.1:\(live.port)/"), streamField: "x-stream")
+    #expect(whole.rest == nil && whole.response.body == Array("whole".utf8))
+    let body = try #require(
+      try client.open(OutboundRequest("GET", "http://127.0.0.1:\(live.port)/stream"), streamField: "x-stream").rest)
+    let wakes = ConditionLocked(0)
+    body.start { wakes.update { $0 += 1 } }
+    mayEnd.open()
+    var received: [UInt8] = []
+    while true {
+      let seen = wakes.withLock { $0 }
+      switch body.next() {
+      case .bytes(let bytes): received += bytes
+      case .pending: _ = wakes.wait { $0 > seen ? true : nil }
+      case .end(let error):
+        #expect(error == nil && received == [1, 2])
+        return
+      }
+    }
+  }
+
   /// The server learns that nobody listens any more.
   @Test func aCallerThatHasEnough() throws {
     let hasEnded = Latch()

@@ -14,6 +14,7 @@ struct ForwardingTests {
     var rejectsAbsent = true
     /// Nil if the request is refused.
     var client: String?
+    var port = 0
   }
 
   static let cases = [
@@ -29,6 +30,14 @@ struct ForwardingTests {
     Case(peer: "192.0.2.1", headers: ["198.51.100.7"], client: nil),
     Case(peer: "192.0.2.1", headers: ["198.51.100.7"], rejectsUnauthorised: false, client: "192.0.2.1"),
     Case(peer: "192.0.2.1", rejectsAbsent: false, client: "192.0.2.1"),
+    Case(headers: ["198.51.100.7:4711"], client: "198.51.100.7", port: 4711),
+    Case(headers: ["[2001:DB8::7]:4711"], client: "2001:db8::7", port: 4711),
+    Case(headers: ["2001:db8::7"], client: "2001:db8::7"),
+    Case(headers: ["[2001:db8::7]"], client: "2001:db8::7"),
+    Case(headers: ["::ffff:198.51.100.7"], client: "198.51.100.7"),
+    Case(headers: ["unknown"], client: nil),
+    Case(headers: ["198.51.100.7:http"], client: nil),
+    Case(headers: ["198.51.100.7:"], client: nil),
     Case(peer: "", headers: ["198.51.100.7"], client: nil),
   ]
 
@@ -46,7 +55,7 @@ struct ForwardingTests {
     }
     let found = try Forwarding.client(of: request, settings)
     #expect(found.address == client)
-    #expect(found.port == (client == expected.peer ? 5 : 0))
+    #expect(found.port == (client == expected.peer ? 5 : expected.port))
   }
 
   @Test func ignoresTheHeaderWithoutTrustedProxies() throws {

@@ -1,6 +1,6 @@
 internal import ClusterTransport
 internal import Consensus
-internal import Gateway
+package import Gateway
 internal import HTTPClientAPI
 package import HTTPServer
 internal import Kernel
@@ -16,12 +16,12 @@ extension ClusterNode: RequestForwarder {
   private static let formerLeaderTimeout = TimeSpan.seconds(2)
   private static let crowd: Int = 32
 
-  package func forward(_ request: HTTPRequest) -> HTTPResponse? {
+  package func forward(_ resolved: ResolvedRequest, received: HTTPRequest) -> HTTPResponse? {
     let end = Deadline(after: Self.leaderTimeout)
     while let status = store.clusterStatus, let links = connected {
       if node?.state != nil { return nil }
       if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
-        switch send(request, to: leader, links) {
+        switch send(resolved, received: received, to: leader, links) {
         case .response(let response): return response
         case .unknown:
           return .error(503, "the connection to the leader broke: the request may have been processed or not")
@@ -38,6 +38,15 @@ extension ClusterNode: RequestForwarder {
     return .leaderNotFound
   }
 
+  package func canRelayStream() -> Bool { knowsResolvedRequests() && relayedStreams.hasRoom }
+
+  /// Whether the nodes know protocol 6. A node that has just started learns that from the leader's first response.
+  private func knowsResolvedRequests() -> Bool {
+    var isKnown: Bool { heartbeats.reportedVersion.withLock { $0 >= ProtocolVersion.resolvedRequests } }
+    if !isKnown { awaitLeaderContact() }
+    return isKnown
+  }
+
   package func awaitLeaderContact() {
     guard lacksLeaderContact else { return }
     let end = Deadline(after: Heartbeats.responseTimeout)
@@ -51,11 +60,18 @@ extension ClusterNode: RequestForwarder {
     case unknown
   }
 
-  private func send(_ request: HTTPRequest, to leader: Consensus.Member, _ links: Links) -> ForwardingOutcome {
-    let query = request.query.isEmpty ? "" : "?" + request.query
-    var outbound = PeerNetwork.request(request.method, request.path + query, to: leader, links.identity)
-    ForwardedRequest.write(request, to: &outbound)
-    outbound.isIdempotent = outbound.isRead
+  private func send(
+    _ resolved: ResolvedRequest, received request: HTTPRequest, to leader: Consensus.Member, _ links: Links
+  ) -> ForwardingOutcome {
+    var outbound: OutboundRequest
+    if knowsResolvedRequests() {
+      outbound = PeerNetwork.request("POST", ForwardedRequest.path, to: leader, links.identity)
+      ForwardedRequest.write(resolved, to: &outbound)
+    } else {
+      outbound = PeerNetwork.request(request.method, ForwardedRequest.target(of: request), to: leader, links.identity)
+      ForwardedRequest.write(request, to: &outbound)
+    }
+    outbound.isIdempotent = OutboundRequest.isRead(method: request.method)
     let others = forwardedRequests.withLock { count in
       defer { count += 1 }
       return count
@@ -68,9 +84,11 @@ extension ClusterNode: RequestForwarder {
     outbound.isObsolete = hasBeenReplaced(leader.id)
     if let outcome = upload(request, for: &outbound, to: leader, links) { return outcome }
     do throws(HTTPClientError) {
-      let response = try http.send(outbound)
-      return response[header: ForwardedRequest.refusal] == nil
-        ? .response(ForwardedRequest.response(response)) : .repeatable
+      let (head, rest) = try http.open(outbound, streamField: RelayedStreams.field)
+      guard head[header: ForwardedRequest.refusal] == nil else { return .repeatable }
+      var response = ForwardedRequest.response(head)
+      if let rest { response.body = relayedStreams.body(of: head, rest) }
+      return .response(response)
     } catch {
       let isLeaderGone = error.kind == .unreachable || error.kind == .tls
       return !error.mayHaveArrived || (outbound.isIdempotent && isLeaderGone) ? .repeatable : .unknown

@@ -1,11 +1,17 @@
+internal import Gateway
 internal import HTTPClientAPI
 internal import HTTPServer
 internal import Primitives
 
-/// A client's request on its way from a standby to the leader. Additional fields say what the leader cannot see itself:
-/// the client's address and certificates, and the listener. Fields of these names that a client sends are dropped.
+/// A client's request on its way from a standby to the leader.
+///
+/// Since protocol 6, it is a POST to `path`, with the envelope of a `ResolvedRequest` in a header field. Before, it is
+/// the client's own request with additional fields: the address and certificates of its connection, and the position of
+/// the listener. Fields of these names that a client sends are dropped.
 enum ForwardedRequest {
+  static let path: String = "/forward"
   private static let prefix = "coffer-peer-"
+  private static let envelope: String = prefix + "request"
   private static let client = prefix + "client"
   private static let certificate = prefix + "client-certificate"
   /// In a response: the node is not the leader, and has not begun to process the request.
@@ -16,6 +22,22 @@ enum ForwardedRequest {
     "connection", "content-length", "transfer-encoding", "host", "upgrade", "keep-alive", "te", "trailer", "expect",
     "accept-encoding", "proxy-connection", "date",
   ]
+
+  static func write(_ resolved: ResolvedRequest, to outbound: inout OutboundRequest) {
+    outbound.headers = [(envelope, resolved.envelope)]
+    outbound.body = resolved.request.body
+  }
+
+  /// Nil if the request does not have the form of protocol 6.
+  static func resolved(in request: HTTPRequest) -> ResolvedRequest? {
+    guard request.path == path, let text = request.headers[envelope] else { return nil }
+    return ResolvedRequest(envelope: text, carrier: request)
+  }
+
+  /// The path and query in the earlier form. In a URL, `#` would begin a fragment, which is not sent.
+  static func target(of request: HTTPRequest) -> String {
+    (request.path + (request.query.isEmpty ? "" : "?" + request.query)).replacing("#", with: "%23")
+  }
 
   static func write(_ request: HTTPRequest, to outbound: inout OutboundRequest) {
     outbound.headers = request.headers.all.filter { !ownFields.contains($0.name) && !$0.name.hasPrefix(prefix) }
@@ -43,8 +65,7 @@ enum ForwardedRequest {
   }
 
   static func response(_ response: OutboundResponse) -> HTTPResponse {
-    HTTPResponse(
-      status: response.status, headers: response.headers.filter { !ownFields.contains($0.name.lowercased()) },
-      body: .bytes(response.body))
+    let headers = response.headers.filter { !ownFields.contains($0.name.lowercased()) && !$0.name.hasPrefix(prefix) }
+    return HTTPResponse(status: response.status, headers: headers, body: .bytes(response.body))
   }
 }

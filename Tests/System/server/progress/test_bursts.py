@@ -1,0 +1,129 @@
+"""Bursts of large writes end, within a budget of memory, and small requests go on beside them."""
+
+import collections
+import contextlib
+import json
+import re
+import socket
+import subprocess
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from harness.client import Client
+from harness.programs import find
+from harness.server_certificate import ServerCertificate
+from harness.waiting import eventually
+
+pytestmark = pytest.mark.independent
+
+# Every limit that makes a request wait for another one, at or near its lowest value.
+LOW_LIMITS = {
+    "extra": "max_in_flight_request_size = 65536\nmax_outbound_requests = 1",
+    "storage": "max_pending_size = 1\nsnapshot_threshold = 1\ntrailing_logs = 0",
+}
+
+
+def prepared(server):
+    root = Client(server, server.root)
+    root.write("sys/mounts/kv", type="kv")
+    root.write("kv/small", a="b")
+    return root
+
+
+def burst(nodes, clients, rounds, size):
+    """Returns how often each status came. A request without a response raises an error."""
+    body = json.dumps({"value": "x" * size}).encode()
+
+    def write(number):
+        with contextlib.closing(nodes[number % len(nodes)].connection(timeout=120)) as connection:
+            return [connection.request("POST", f"/v1/kv/{number}", body).status for _ in range(rounds)]
+
+    with ThreadPoolExecutor(clients) as pool:
+        return collections.Counter(status for statuses in pool.map(write, range(clients)) for status in statuses)
+
+
+@contextlib.contextmanager
+def watched(server):
+    """Reads a small secret again and again, and gives the statuses and the server's anonymous memory in bytes."""
+    statuses, memory, ended = [], [], threading.Event()
+
+    def watch():
+        with contextlib.closing(server.connection(timeout=60)) as connection:
+            while not ended.wait(0.02):
+                text = Path(f"/proc/{server.process.pid}/status").read_text()
+                memory.append(int(re.search(r"RssAnon:\s+(\d+)", text)[1]) << 10)
+                statuses.append(connection.request("GET", "/v1/kv/small").status)
+
+    with ThreadPoolExecutor(1) as pool:
+        watcher = pool.submit(watch)
+        try:
+            yield statuses, memory
+        finally:
+            ended.set()
+        watcher.result()
+
+
+@pytest.mark.optimised
+@pytest.mark.parametrize("count", [1, 3])
+def test_all_requests_end_with_the_lowest_limits(servers, count):
+    nodes = [servers.start(audit=True, **LOW_LIMITS)] if count == 1 else servers.start_three(**LOW_LIMITS)
+    root = prepared(nodes[0])
+    with watched(nodes[0]) as (reads, _), ThreadPoolExecutor(2) as pool:
+        large, small = pool.submit(burst, nodes, 12, 2, 200_000), pool.submit(burst, nodes, 24, 3, 100)
+        assert set(large.result()) <= {204, 503} and large.result()[204] > 0
+        assert small.result() == {204: 72}
+    assert set(reads) == {200}
+    root.write("auth/token/create")
+
+
+@pytest.mark.parametrize("count", [1, 3])
+@pytest.mark.parametrize("rounds", [pytest.param(2, marks=pytest.mark.long), pytest.param(4, marks=pytest.mark.bench)])
+def test_128_clients_write_a_megabyte_each(servers, count, rounds):
+    nodes = [servers.start()] if count == 1 else servers.start_three()
+    root = prepared(nodes[0])
+    peaks = {}
+    for clients in (8, 128):
+        with watched(nodes[0]) as (reads, memory):
+            statuses = burst(nodes[:1], clients, rounds, 1_000_000)
+        assert set(statuses) <= {204, 503} and statuses[204] > 0 and set(reads) == {200}
+        peaks[clients] = f"{max(memory) / 1e6:.0f} MB ({statuses[204]} written, {statuses[503]} refused)"
+    root.write("auth/token/create")
+    print(f"\npeak anonymous memory of the leader of {count}, by clients that write 1 MB: {peaks}")
+
+
+def begin_slow_write(server, token):
+    connection = socket.create_connection(("127.0.0.1", server.port), 60)
+    head = f"POST /v1/kv/slow HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {token}\r\nContent-Length: 1000000\r\n\r\n"
+    connection.sendall(head.encode() + b" " * 40_000)
+    return connection
+
+
+def test_slow_senders_keep_nobody_out(servers):
+    server = servers.start(extra="max_in_flight_request_size = 4000000")
+    root = prepared(server)
+    with contextlib.ExitStack() as stack:
+        for _ in range(50):
+            stack.enter_context(begin_slow_write(server, "not-a-token"))
+        root.write("kv/beside-unauthenticated", value="x" * 500_000)
+        slow = [stack.enter_context(begin_slow_write(server, server.root)) for _ in range(4)]
+        root.write("kv/beside-own", value="x" * 60_000)
+        # The first sender has a reservation, for which the last one waits.
+        response = slow[0].recv(4096)
+        assert response.startswith(b"HTTP/1.1 503 ") and b"Retry-After: 1\r\n" in response
+    eventually(lambda: root.answer("POST", "kv/after", {"value": "x" * 500_000}).status == 204, "the budget is free")
+
+
+def test_bodies_of_one_http2_connection_take_turns(servers, tmp_path):
+    tls = ServerCertificate(tmp_path, ["127.0.0.1"])
+    server = servers.start(tls=tls, extra="max_in_flight_request_size = 65536")
+    root = prepared(server)
+    value = "".join(f"{number:08}" for number in range(40_000))
+    (tmp_path / "body").write_text(json.dumps({"value": value}))
+    command = [find("curl"), "--silent", "--http2", "--parallel", "--cacert", tls.authority, "--max-time", "120"]
+    command += ["--header", f"X-Vault-Token: {server.root}", "--data-binary", f"@{tmp_path}/body"]
+    command += ["--write-out", "%{http_version} %{http_code}\n", f"{server.url}/v1/kv/[1-10]"]
+    assert subprocess.run(command, capture_output=True, text=True).stdout.splitlines() == ["2 204"] * 10
+    assert root.read("kv/10")["value"] == value

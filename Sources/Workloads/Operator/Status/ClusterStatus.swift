@@ -157,8 +157,9 @@ package struct ClusterStatus {
     if open.isEmpty { return }
     let uids = StringSet(open.map { entries[$0].uid })
     func uid(_ event: KubernetesObject) -> String { event["involvedObject"]?["uid"]?.stringValue ?? "" }
-    func time(_ event: KubernetesObject) -> String {
-      event["lastTimestamp"]?.stringValue ?? event["eventTime"]?.stringValue ?? ""
+    // Times have whole seconds, and a resource often fails for one cause right after another.
+    func time(_ event: KubernetesObject) -> (String, UInt64) {
+      (event["lastTimestamp"]?.stringValue ?? event["eventTime"]?.stringValue ?? "", UInt64(event.resourceVersion) ?? 0)
     }
     var warnings: StringMap<String> = [:]
     let events = try list(.event) { $0["type"] == "Warning" && uids.contains(uid($0)) }

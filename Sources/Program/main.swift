@@ -16,4 +16,4 @@ let status = runCommand(
   environment: environment)
 // Without exit handlers: they would free the memory of libraries that other threads still use.
 fflush(nil)
-_exit(status)
+_exit(StandardOutput.exitStatus(after: status))

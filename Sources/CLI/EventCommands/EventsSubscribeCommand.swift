@@ -30,8 +30,12 @@ struct EventsSubscribeCommand: Command {
     query += call[Self.namespaces].map { ("namespaces", $0) }
     if !call[filter].isEmpty { query.append(("filter", call[filter])) }
     if call[timeout] > .zero { query.append(("timeout", call[timeout].goDescription)) }
-    let request = APIRequest("GET", "sys/events/subscribe/" + call.path(), query: query)
-    let client = try call.client()
+    var request = APIRequest("GET", "sys/events/subscribe/" + call.path(), query: query)
+    // The other thread may use the environment, because this one only waits until the stream begins.
+    nonisolated(unsafe) let writeError = call.environment.writeErrorBytes
+    request.warnOfSilentStart = { writeError(Array("Warning: \($0)\n".utf8)) }
+    var client = try call.client()
+    client.configuration.longestSilence = EventReader.longestSilence
     var lines = EventLines()
     _ = try call.attempt("Error subscribing to events") { () throws(APIError) in
       try client.raw(request) { piece in

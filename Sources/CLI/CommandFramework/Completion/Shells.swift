@@ -59,7 +59,7 @@ extension Completion {
       if new == old { continue }
       if shell == .fish && removing {
         _ = environment.files.remove(path)
-      } else if case .failure(let error) = environment.files.write(path, Array(new.utf8), 0o644) {
+      } else if case .failure(let error) = environment.files.write(path, Array(new.utf8), nil) {
         throw .local("Error changing \(path): \(error)")
       }
       changed.append(path)

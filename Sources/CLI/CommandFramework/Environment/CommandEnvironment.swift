@@ -117,12 +117,8 @@ package struct CommandEnvironment {
 /// Access to files.
 package struct FileAccess {
   package var read: (_ path: String) -> Result<[UInt8], FileError>
-  /// Replaces the file atomically and sets its mode.
-  package var write: (_ path: String, _ bytes: [UInt8], _ mode: UInt32) -> Result<Void, FileError>
-  /// Replaces the content of a file and keeps its mode. Follows symbolic links.
-  package var rewrite: (_ path: String, _ bytes: [UInt8]) -> Result<Void, FileError>
-  package var append: (_ path: String, _ bytes: ArraySlice<UInt8>) -> Result<Void, FileError>
-  package var rename: (_ from: String, _ to: String) -> Result<Void, FileError>
+  /// Begins to replace the content of a path. A nil mode keeps that of the existing file.
+  package var create: (_ path: String, _ mode: UInt32?) -> Result<any OutputFile, FileError>
   /// Removes a file or an empty folder. Succeeds if it does not exist.
   package var remove: (_ path: String) -> Result<Void, FileError>
   package var makeFolder: (_ path: String) -> Result<Void, FileError>
@@ -133,24 +129,27 @@ package struct FileAccess {
 
   package init(
     read: @escaping (_ path: String) -> Result<[UInt8], FileError>,
-    write: @escaping (_ path: String, _ bytes: [UInt8], _ mode: UInt32) -> Result<Void, FileError>,
-    rewrite: @escaping (_ path: String, _ bytes: [UInt8]) -> Result<Void, FileError>,
-    append: @escaping (_ path: String, _ bytes: ArraySlice<UInt8>) -> Result<Void, FileError>,
-    rename: @escaping (_ from: String, _ to: String) -> Result<Void, FileError>,
+    create: @escaping (_ path: String, _ mode: UInt32?) -> Result<any OutputFile, FileError>,
     remove: @escaping (_ path: String) -> Result<Void, FileError>,
     makeFolder: @escaping (_ path: String) -> Result<Void, FileError>,
     stream: @escaping (_ path: String, _ take: (ArraySlice<UInt8>) -> Bool) -> Result<Void, FileError>,
     names: @escaping (_ folder: String) -> [String]
   ) {
     self.read = read
-    self.write = write
-    self.rewrite = rewrite
-    self.append = append
-    self.rename = rename
+    self.create = create
     self.remove = remove
     self.makeFolder = makeFolder
     self.stream = stream
     self.names = names
+  }
+
+  /// Replaces the content of a path in one step. A nil mode keeps that of the existing file.
+  package func write(_ path: String, _ bytes: [UInt8], _ mode: UInt32?) -> Result<Void, FileError> {
+    do throws(FileError) {
+      let file = try create(path, mode).get()
+      try file.write(bytes[...])
+      return .success(try file.finish())
+    } catch { return .failure(error) }
   }
 }
 

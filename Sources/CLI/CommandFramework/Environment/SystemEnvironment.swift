@@ -9,7 +9,7 @@ extension CommandEnvironment {
   package static func system(version: String) -> CommandEnvironment {
     let variables = processVariables()
     var environment = CommandEnvironment(
-      variables: variables, writeOutput: { writeAll(1, $0[...]) }, writeErrorBytes: { writeAll(2, $0[...]) },
+      variables: variables, writeOutput: StandardOutput.write, writeErrorBytes: { writeAll(2, $0[...]) },
       readInput: { readAll(OpenFile(borrowing: 0)) }, readLine: { readTerminalLine(hidden: $0) }, files: .system,
       http: CurlHTTPClient(variables: variables),
       sleep: { WallClock.blockThread(for: $0) }, random: .system, clock: .system,
@@ -110,16 +110,12 @@ extension FileAccess {
           return readAll(file)
         }
       },
-      write: { path, bytes, mode in replace(path, bytes, mode: mode_t(mode)) },
-      rewrite: { path, bytes in
-        guard let resolved = File.resolved(path), let status = File.status(resolved) else {
-          return .failure(failure("open", path))
+      create: { path, mode in
+        let mode = mode ?? File.status(path).map { $0.st_mode & 0o7777 } ?? 0o644
+        do throws(FileError) { return .success(try SystemOutputFile(path, mode: mode)) } catch {
+          return .failure(error)
         }
-        return replace(resolved, bytes, mode: status.st_mode & 0o7777)
       },
-      append: { path, bytes in attempt(path) { try OpenFile(path, flags: O_WRONLY | O_APPEND | O_CREAT).write(bytes) }
-      },
-      rename: { from, to in Glibc.rename(from, to) == 0 ? .success(()) : .failure(failure("rename", to)) },
       remove: { path in Glibc.remove(path) == 0 || errno == ENOENT ? .success(()) : .failure(failure("remove", path)) },
       makeFolder: { path in
         var made = path.hasPrefix("/") ? "" : "."
@@ -141,25 +137,11 @@ extension FileAccess {
       })
   }
 
-  /// Writes a temporary file and renames it, so other programs never see incomplete content.
-  private static func replace(_ path: String, _ bytes: [UInt8], mode: mode_t) -> Result<Void, FileError> {
-    let temporary = path + ".new"
-    unlink(temporary)
-    return attempt(path) {
-      let file = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL, mode: mode)
-      do { try file.write(bytes) } catch {
-        unlink(temporary)
-        throw error
-      }
-      guard Glibc.rename(temporary, path) == 0 else { throw FileFailure(.rename, path) }
-    }
-  }
-
   /// Gives the errors of `body` Go's form.
   private static func attempt<Value>(_ path: String, _ body: () throws -> Value) -> Result<Value, FileError> {
     Result(catching: body).mapError { error in
       guard let cause = error as? FileFailure else { return FileError("\(path): \(error)") }
-      return failure(cause.action == .create ? "open" : cause.action.rawValue, path, code: cause.code)
+      return FileError(cause, path)
     }
   }
 

@@ -100,7 +100,7 @@ struct AutopilotSetConfigCommand: Command {
     let settings = body
     // Scripts expect no output.
     _ = try call.attempt { () throws(APIError) in
-      try client.raw(APIRequest("PUT", "sys/storage/raft/autopilot/configuration", body: settings))
+      try client.accepted(APIRequest("PUT", "sys/storage/raft/autopilot/configuration", body: settings))
     }
   }
 }

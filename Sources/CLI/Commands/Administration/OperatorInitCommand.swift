@@ -53,7 +53,7 @@ struct OperatorInitCommand: Command {
     let isInitialized: Bool
     do throws(CommandFailure) {
       let response = try call.attempt("Error checking init status") { () throws(APIError) in
-        try client.object(APIRequest("GET", "sys/init"))
+        try client.state(APIRequest("GET", "sys/init"))
       }
       isInitialized = response["initialized"]?.boolValue ?? false
     } catch {

@@ -31,7 +31,8 @@ struct OperatorRotateCommand: Command {
       policy.allow(.create, .update, .sudo, path: "sys/rotate")
       policy.allow(.read, path: "sys/key-status")
     }
-    _ = try call.attempt("Error rotating key") { () throws(APIError) in try client.raw(APIRequest("PUT", "sys/rotate"))
+    _ = try call.attempt("Error rotating key") { () throws(APIError) in
+      try client.accepted(APIRequest("PUT", "sys/rotate"))
     }
     try BarrierKey.show(call, client, output, title: "Success! Rotated key\n")
   }

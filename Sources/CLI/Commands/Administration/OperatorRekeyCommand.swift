@@ -54,7 +54,7 @@ struct OperatorRekeyCommand: Command {
       try call.attempt(what) { () throws(APIError) in try client.state(request) }
     }
     func done(_ what: String, _ request: APIRequest, _ message: String) throws(CommandFailure) {
-      _ = try call.attempt(what) { () throws(APIError) in try client.raw(request) }
+      _ = try call.attempt(what) { () throws(APIError) in try client.accepted(request) }
       output.line(message)
     }
     let area = call[verify] && !call[initiate] ? "verify" : "init"
@@ -71,7 +71,12 @@ struct OperatorRekeyCommand: Command {
     if call[cancel] {
       var request = APIRequest("DELETE", "\(base)/\(area)")
       if call.isSet(nonce) { request.body = JSONText(["nonce": .string(call[nonce])] as JSONObject).bytes }
-      return try done("Error canceling rekey", request, "Success! Canceled rekeying (if it was started)")
+      let what = "Error canceling rekey"
+      let message = "Success! Canceled rekeying (if it was started)"
+      guard area == "verify" else { return try done(what, request, message) }
+      // The server responds with the state of the verification, which begins anew.
+      _ = try attempt(what, request)
+      return output.line(message)
     }
     let state = try attempt("Error getting rekey status", APIRequest("GET", "\(base)/\(area)"))
     if call[status] { return show(state, output) }

@@ -50,7 +50,7 @@ struct OperatorSealCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let client = try call.client()
-    _ = try call.attempt("Error sealing") { () throws(APIError) in try client.raw(APIRequest("PUT", "sys/seal")) }
+    _ = try call.attempt("Error sealing") { () throws(APIError) in try client.accepted(APIRequest("PUT", "sys/seal")) }
     call.print("Success! Vault is sealed.")
   }
 }
@@ -62,7 +62,7 @@ struct OperatorStepDownCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let client = try call.client()
     _ = try call.attempt("Error stepping down") { () throws(APIError) in
-      try client.raw(APIRequest("PUT", "sys/step-down"))
+      try client.accepted(APIRequest("PUT", "sys/step-down"))
     }
     call.print("Success! Stepped down: \(client.configuration.address.origin)")
   }

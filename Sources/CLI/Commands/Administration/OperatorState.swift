@@ -40,6 +40,11 @@ extension APIClient {
   /// The fields of a response, whether they are in an envelope or not.
   func state(_ request: APIRequest) throws(APIError) -> JSONObject {
     let object = try object(request)
-    return object["request_id"] != nil ? object["data"]?.objectValue ?? object : object
+    if object["request_id"] != nil { return object["data"]?.objectValue ?? object }
+    guard Self.stateFields.contains(where: { object[$0] != nil }) else { throw Self.foreignResponse(request) }
+    return object
   }
+
+  /// Each response without an envelope has one of these fields. The JSON of a proxy has none.
+  private static let stateFields: [String] = ["sealed", "initialized", "root_token", "joined", "started", "complete"]
 }

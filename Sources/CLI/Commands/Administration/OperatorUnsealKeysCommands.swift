@@ -101,7 +101,7 @@ struct UnsealKeysStopCommand: Command {
     let body: JSONObject = ["key": .string(try UnsealKeyChange.share(call))]
     let path = "sys/unseal-keys/\(call.argument(0))/stop"
     _ = try call.attempt("Error stopping unseal keys") { () throws(APIError) in
-      try client.raw(APIRequest("PUT", path, body: body))
+      try client.accepted(APIRequest("PUT", path, body: body))
     }
     call.print("Success! The new unseal keys are removed.")
   }

@@ -35,7 +35,7 @@ struct RootGenerationClient {
 
   func cancel() throws(CommandFailure) {
     _ = try request("Error canceling root token generation") { (client) throws(APIError) in
-      try client.raw(APIRequest("DELETE", path))
+      try client.accepted(APIRequest("DELETE", path))
     }
   }
 

@@ -23,9 +23,9 @@ struct UnwrapCommand: Command {
     let token = call.path()
     var body: JSONObject?
     if !token.isEmpty && token != client.configuration.token { body = ["token": .string(token)] }
-    let secret = try call.attempt("Error unwrapping") { () throws(APIError) in
-      try client.put("sys/wrapping/unwrap", body)
-    }
+    var request = APIRequest("PUT", "sys/wrapping/unwrap", body: body)
+    request.acceptsBareObject = true
+    let secret = try call.attempt("Error unwrapping") { () throws(APIError) in try client.secret(request) }
     guard let secret else {
       if output.field.isEmpty && output.isTable {
         output.line("Successfully unwrapped. There was no data in the wrapped secret.")

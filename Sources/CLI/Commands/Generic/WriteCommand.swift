@@ -30,9 +30,9 @@ struct WriteCommand: Command {
     let path = call.path()
     let data = try DataArguments.parse(call.arguments.dropFirst(), call.environment)
     let client = try call.client()
-    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try client.put(path, data.isEmpty && call[force] ? nil : data)
-    }
+    var request = APIRequest("PUT", path, body: data.isEmpty && call[force] ? nil : data)
+    request.acceptsBareObject = true
+    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.secret(request) }
     // Logins can also use `write`.
     if let secret, secret.auth?.multiFactor != nil {
       if let finished = try MultiFactorLogin.finish(call, secret) { return try output.secret(finished) }

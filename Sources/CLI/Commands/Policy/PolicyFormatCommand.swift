@@ -31,7 +31,7 @@ struct PolicyFormatCommand: Command {
     do throws(HCLError) { text = try HCLFormatter.format(written) } catch {
       throw .local("Error printing result: \(error)")
     }
-    if case .failure(let error) = call.environment.files.rewrite(path, Array(text.utf8)) {
+    if case .failure(let error) = call.environment.files.write(path, Array(text.utf8), nil) {
       throw .local("Error writing result: \(error)")
     }
     call.print("Success! Formatted policy: \(call.argument(0))")

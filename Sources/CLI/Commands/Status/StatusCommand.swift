@@ -18,7 +18,7 @@ struct StatusCommand: Command {
     do throws(CommandFailure) {
       client = try call.client()
       status = try call.attempt("Error checking seal status") { () throws(APIError) in
-        try client.object(APIRequest("GET", "sys/seal-status"))
+        try client.state(APIRequest("GET", "sys/seal-status"))
       }
     } catch {
       // For this command, status 2 means sealed.

@@ -7,7 +7,7 @@ internal import ServerLogging
 final class EventReader {
   private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: .seconds(10))
   /// The server sends a sign of life every 20 seconds.
-  private static let longestSilence = TimeSpan.seconds(50)
+  static let longestSilence = TimeSpan.seconds(50)
 
   private let request: APIRequest
   private let linkAddress: String

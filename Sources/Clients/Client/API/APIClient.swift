@@ -16,6 +16,11 @@ package struct APIRequest: Sendable {
   package var intent: [UInt8]?
   /// See `OutboundRequest.isObsolete`.
   package var isObsolete: (@Sendable () -> Bool)?
+  /// For routes that may respond with a JSON object without the envelope. Anybody can have sent one, so the caller must
+  /// show it instead of reporting a success.
+  package var acceptsBareObject: Bool = false
+  /// For a stream that the server begins at once: gets a warning, on another thread, if nothing arrives for a while.
+  package var warnOfSilentStart: (@Sendable (String) -> Void)?
 
   package init(
     _ method: String, _ path: String, query: [(name: String, value: String)] = [], body: JSONObject? = nil
@@ -113,10 +118,14 @@ package struct APIClient {
       return rejection.envelope
     }
     guard (200..<300).contains(response.status) else { throw refusal(response, request, url) }
-    let secret = try Secret(body: response.body)
-    if secret == nil, absentIsNil, response.status != 204 {
-      throw .malformed("the answer of \(url) has status \(response.status), but no content")
+    guard let secret = try Secret(body: response.body) else {
+      if response.status == 204 || response.status == 202 && !absentIsNil { return nil }
+      throw .malformed("the response of \(url) has status \(response.status), but no content")
     }
+    if secret.hasEnvelope || request.method == "GET" || request.acceptsBareObject && secret.data != nil {
+      return secret
+    }
+    guard case .envelope = ResponseBody(response.body) else { throw Self.foreignResponse(request) }
     return secret
   }
 
@@ -125,9 +134,9 @@ package struct APIClient {
     let response = try raw(request)
     let parsed: JSONValue
     do throws(JSONError) { parsed = try JSONParser.parse(response.body, limits: .unlimited) } catch {
-      throw .malformed("answer is not JSON: \(error)")
+      throw .malformed("the response is not JSON: \(error)")
     }
-    guard case .object(let object) = parsed else { throw .malformed("answer is not a JSON object") }
+    guard case .object(let object) = parsed else { throw .malformed("the response is not a JSON object") }
     return object
   }
 
@@ -135,12 +144,8 @@ package struct APIClient {
   /// sends.
   package func raw(_ request: APIRequest, sink: BodySink? = nil) throws(APIError) -> OutboundResponse {
     let (response, url) = try exchange(request, sink: sink)
-    try check(response, request, url)
+    guard (200..<300).contains(response.status) else { throw refusal(response, request, url) }
     return response
-  }
-
-  private func check(_ response: OutboundResponse, _ request: APIRequest, _ url: String) throws(APIError) {
-    if !(200..<400).contains(response.status) { throw refusal(response, request, url) }
   }
 
   private func refusal(_ response: OutboundResponse, _ request: APIRequest, _ url: String) -> APIError {
@@ -164,13 +169,20 @@ package struct APIClient {
       throw .shown(showsInstead.text(outbound, path: RequestTarget.cleaned(request.path), isList: isList))
     }
     if sink != nil { outbound.limits.total = nil }
-    outbound.isObsolete = request.isObsolete
+    let start = StreamStart(warn: request.warnOfSilentStart)
+    outbound.isObsolete = start.watching(request.isObsolete)
+    let sink = sink.map { sink -> BodySink in { start.admits($0) && sink($0) } }
     var response = try attempt(outbound, intent: request.intent, sink: sink)
+    // A redirect out of the API leads to a page such as a login, which must not get the token.
     if configuration.followsRedirects, [301, 302, 307, 308].contains(response.status),
-      let location = response[header: "location"]
+      let location = response[header: "location"], location.prefix(while: { $0 != "?" }).contains("/v1/")
     {
       try redirect(&outbound, to: location)
       response = try attempt(outbound, intent: request.intent, sink: sink)
+    }
+    let isPage = start.isPage || response[header: "content-type"]?.lowercased().hasPrefix("text/html") == true
+    if (200..<300).contains(response.status), response.status != 204, isPage || response.body[...].beginsLikePage {
+      throw Self.foreignResponse(request)
     }
     let warnings = ServerWarnings.texts(in: response)
     if !warnings.isEmpty { warn(warnings) }

@@ -76,9 +76,9 @@ package struct Secret: Sendable {
     guard !body.allSatisfy({ $0 <= 0x20 }) else { return nil }
     let parsed: JSONValue
     do throws(JSONError) { parsed = try JSONParser.parse(body, limits: .unlimited) } catch {
-      throw .malformed("answer is not JSON: \(error)")
+      throw .malformed("the response is not JSON: \(error)")
     }
-    guard case .object(let object) = parsed else { throw .malformed("answer is not a JSON object") }
+    guard case .object(let object) = parsed else { throw .malformed("the response is not a JSON object") }
     self.init(object)
     hasEnvelope = hasMembers
     if hasEnvelope { return }

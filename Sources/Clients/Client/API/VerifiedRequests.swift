@@ -45,7 +45,7 @@ extension APIClient {
     return body.secret
   }
 
-  private static func foreignResponse(_ request: APIRequest) -> APIError {
+  package static func foreignResponse(_ request: APIRequest) -> APIError {
     .malformed("the response for \(request.path) is not one of the server; check the proxies before it")
   }
 }

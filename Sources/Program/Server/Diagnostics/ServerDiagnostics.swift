@@ -56,8 +56,7 @@ struct ServerDiagnostics: Diagnostics {
 
   private static var noFiles: FileAccess {
     FileAccess(
-      read: { _ in .failure(noFile) }, write: { _, _, _ in .failure(noFile) }, rewrite: { _, _ in .failure(noFile) },
-      append: { _, _ in .failure(noFile) }, rename: { _, _ in .failure(noFile) }, remove: { _ in .failure(noFile) },
+      read: { _ in .failure(noFile) }, create: { _, _ in .failure(noFile) }, remove: { _ in .failure(noFile) },
       makeFolder: { _ in .failure(noFile) }, stream: { _, _ in .failure(noFile) }, names: { _ in [] })
   }
 }

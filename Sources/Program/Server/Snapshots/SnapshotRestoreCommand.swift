@@ -45,7 +45,7 @@ struct SnapshotRestoreCommand: Command {
       client = environment.client(client.configuration)
     }
     // Scripts expect no output.
-    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.raw(request) }
+    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
   }
 
   private static func largeFile(_ path: String) -> UploadedFile? {

@@ -26,6 +26,7 @@ struct WatchRequest: Sendable {
   func run(token: SecretBytes?, report: @escaping (OpenWatch.Notice) -> Void) -> WatchRetry.End {
     var request = APIRequest("GET", OpenWatch.path, query: watch.query)
     request.isObsolete = { [watch] in watch.isOver }
+    request.warnOfSilentStart = { [log] in log.warn("secrets are read only at their interval", [("cause", $0)]) }
     do throws(APIError) {
       _ = try server.client(token: token).raw(request) { [watch] bytes in
         for notice in watch.receive(bytes) { report(notice) }

@@ -140,22 +140,12 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
         self.files[path].map { .success($0) }
           ?? .failure(FileError("open \(path): no such file or directory", isNotFound: true))
       },
-      write: { path, bytes, mode in
-        self.files[path] = bytes
-        self.modes[path] = mode
-        return .success(())
-      },
-      rewrite: { path, bytes in
-        self.files[path] = bytes
-        return .success(())
-      },
-      append: { path, bytes in
-        self.files[path, default: []] += bytes
-        return .success(())
-      },
-      rename: { from, to in
-        self.files[to] = self.files.removeValue(forKey: from)
-        return .success(())
+      create: { path, mode in
+        .success(
+          CollectedFile { bytes in
+            self.files[path] = bytes
+            if let mode { self.modes[path] = mode }
+          })
       },
       remove: { path in
         self.files[path] = nil
@@ -178,6 +168,16 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
         return self.files.keys.filter { $0.hasPrefix(folder) }.map { String($0.dropFirst(folder.count)) }
       })
   }
+}
+
+private final class CollectedFile: OutputFile {
+  private var bytes: [UInt8] = []
+  private let store: ([UInt8]) -> Void
+
+  init(store: @escaping ([UInt8]) -> Void) { self.store = store }
+
+  func write(_ more: ArraySlice<UInt8>) { bytes += more }
+  func finish() { store(bytes) }
 }
 
 let versionWritten = """

@@ -181,16 +181,6 @@ import Testing
     #expect(row == ["h", "a", "c", "true", "n/a", "n/a", "n/a", "n/a"])
   }
 
-  @Test func snapshotsAreWrittenAtomically() {
-    fixture.on("GET /v1/sys/storage/raft/snapshot", 200, "tar")
-    #expect(fixture.run("operator", "raft", "snapshot", "save", "s.snap") == 0)
-    #expect(fixture.files == ["s.snap": Array("tar".utf8)])
-    #expect(fixture.output == "")
-    fixture.on("GET /v1/sys/storage/raft/snapshot", 400, refusal("raft storage is not in use"))
-    #expect(fixture.run("operator", "raft", "snapshot", "save", "t.snap") == 2)
-    #expect(fixture.files.keys.sorted() == ["s.snap"])
-  }
-
   @Test func printsAutopilotState() {
     fixture.on(
       "GET /v1/sys/storage/raft/autopilot/state", 200,

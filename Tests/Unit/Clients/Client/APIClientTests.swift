@@ -76,8 +76,8 @@ private func client(_ http: ScriptedHTTPClient, _ address: String = "http://a:1"
       OutboundResponse(status: 200, body: Array("[]".utf8)))
     let client = try client(http)
     #expect(try client.read("sys/init")?.data?["initialized"] == true)
-    #expect(try client.put("x", nil) == nil)
-    #expect(try client.put("x", nil) == nil)
+    #expect(throws: APIError.self) { try client.put("x", nil) }
+    #expect(throws: APIError.self) { try client.put("x", nil) }
     #expect(throws: APIError.self) { try client.read("x") }
   }
 

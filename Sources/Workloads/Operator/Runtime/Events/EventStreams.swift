@@ -46,6 +46,7 @@ final class EventStreams: Sendable {
   private let sessions: SessionPool
   private let http: any HTTPClient
   private let report: @Sendable (SubscriptionReport) -> Void
+  private let warn: (@Sendable (String) -> Void)?
   private let clock: WallClock
   private let random: RandomSource
   private let background: BackgroundWork
@@ -53,7 +54,8 @@ final class EventStreams: Sendable {
 
   init(
     sessions: SessionPool, http: any HTTPClient, clock: WallClock = .steady, random: RandomSource = .system,
-    background: BackgroundWork = .threads, report: @escaping @Sendable (SubscriptionReport) -> Void
+    background: BackgroundWork = .threads, warn: (@Sendable (String) -> Void)? = nil,
+    report: @escaping @Sendable (SubscriptionReport) -> Void
   ) {
     self.sessions = sessions
     self.http = http
@@ -61,6 +63,7 @@ final class EventStreams: Sendable {
     self.random = random
     self.background = background
     self.report = report
+    self.warn = warn
   }
 
   /// Plans and ends streams, so that there is one for each of these paths. `openDue` opens them.
@@ -148,9 +151,11 @@ final class EventStreams: Sendable {
     request.limits.idle = OpenWatch.longestSilence
     // The stream of an earlier token knows nothing about the leases of the next one.
     let isOver: @Sendable () -> Bool = { stream.isStopped || watch.isOver || session.current?.id != token.id }
-    request.isObsolete = isOver
+    let start = StreamStart(warn: warn)
+    request.isObsolete = start.watching(isOver)
     for _ in 0..<2 {
       let response = try? http.stream(request) { bytes in
+        guard start.admits(bytes) else { return false }
         for notice in watch.receive(bytes) {
           let now = clock.now()
           if notice == .started { stream.progress.withLock { $0.retry.started(at: now) } }
@@ -167,7 +172,7 @@ final class EventStreams: Sendable {
     return .interrupted
   }
 
-  /// Where a standby sends clients, because it cannot pass events on. The HTTP client's own redirects would leave out
+  /// Where a standby sends clients if it cannot pass events on. The HTTP client's own redirects would leave out
   /// the token.
   private static func leader(_ response: OutboundResponse, from url: String) -> String? {
     guard response.status == 307, let location = response[header: "location"] else { return nil }

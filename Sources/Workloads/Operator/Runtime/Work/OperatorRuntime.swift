@@ -83,8 +83,10 @@ package final class OperatorRuntime: Sendable {
     self.calendar = calendar
     self.random = random
     self.background = background
-    streams = EventStreams(sessions: sessions, http: http, clock: clock, random: random, background: background) {
-      report in
+    let warn: @Sendable (String) -> Void = { log.warn("secrets are read only at their interval", [("cause", $0)]) }
+    streams = EventStreams(
+      sessions: sessions, http: http, clock: clock, random: random, background: background, warn: warn
+    ) { report in
       let now = clock.now()
       // A confirmation makes no attempt due, so no worker has to wake.
       if case .confirmed = report.notice { return state.withLock { $0.controller.report(report, now: now) } }

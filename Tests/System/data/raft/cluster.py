@@ -64,11 +64,11 @@ disable_mlock = true
         self.namespace.close()
         server_logs.release(self.log)
 
-    def call(self, method, path, body=None, timeout=30.0, token=None):
+    def call(self, method, path, body=None, timeout=30.0, token=None, headers=None):
         """Status and body; status 0 if there is no answer."""
         connection = http.client.HTTPConnection(self.address, 8200, timeout=timeout)
         try:
-            headers = {"X-Vault-Token": token or self.cluster.token}
+            headers = {"X-Vault-Token": token or self.cluster.token, **(headers or {})}
             connection.request(method, path, json.dumps(body) if body is not None else None, headers)
             response = connection.getresponse()
             content = response.read()
@@ -120,9 +120,12 @@ class Cluster(contextlib.ExitStack):
         status, answer = self.nodes[0].call("GET", "/v1/sys/storage/raft/configuration")
         return sum(server["voter"] for server in answer["data"]["config"]["servers"]) if status == 200 else 0
 
-    def leader(self):
+    def leader(self, without=None):
+        """The node `without` is not asked, because a paused one would make each attempt wait."""
+        nodes = [node for node in self.nodes if node is not without]
+
         def active():
-            return next((node for node in self.nodes if node.call("GET", "/v1/sys/health", timeout=1)[0] == 200), None)
+            return next((node for node in nodes if node.call("GET", "/v1/sys/health", timeout=1)[0] == 200), None)
 
         return eventually(active, "there is a leader")
 

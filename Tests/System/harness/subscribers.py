@@ -14,7 +14,7 @@ class WebSocket(Connection):
     def subscribe(self, path):
         key = base64.b64encode(os.urandom(16)).decode()
         self.open()
-        self.socket.sendall((f"GET /v1/sys/events/subscribe/{path} HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {self.token}\r\nUpgrade: websocket\r\n"
+        self.socket.sendall((f"GET /v1/sys/events/subscribe/{path} HTTP/1.1\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\nUpgrade: websocket\r\n"
                              f"Connection: Upgrade\r\nSec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n").encode())
         while b"\r\n\r\n" not in self.buffer:
             self.fill()
@@ -49,7 +49,7 @@ class Lines(Connection):
 
     def subscribe(self, path, namespace=""):
         self.open()
-        self.socket.sendall(f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
+        self.socket.sendall(f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
         while b"\r\n\r\n" not in self.buffer:
             self.fill()
         head, self.buffer = self.buffer.split(b"\r\n\r\n", 1)

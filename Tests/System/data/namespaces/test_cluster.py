@@ -1,12 +1,16 @@
 """Namespaces on three nodes: during an upgrade, on standbys, and after a failover."""
 
+import contextlib
+import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
 from harness.client import Client
+from harness.subscribers import Lines
 from harness.waiting import eventually
+from server.proxies.nodes import await_agreement
 
 from .tenants import await_deletion, create, holder, operator
 
@@ -104,13 +108,17 @@ def test_a_change_while_a_standby_loads_a_namespace_is_not_lost(nodes):
         ann.is_refused("GET", f"{name}/kv/x")
 
 
-def test_a_standby_forwards_the_header_and_redirects_streams(nodes):
+def test_a_standby_forwards_the_header_and_streams(nodes):
     standby = operator(nodes[2])
     create(standby, "b")
     answer = standby.answer("POST", "kv/y", {"v": "1"}, [("X-Vault-Namespace", "b")])
     assert (answer.status, answer.headers["x-vault-namespace"]) == (204, "b")
     assert standby.read("b/kv/y") == {"v": "1"}
-    assert standby.answer("GET", "b/sys/events/subscribe/*").status == 307
+    await_agreement(nodes[2])
+    with contextlib.closing(Lines(nodes[2].port, nodes[2].root, timeout=60)) as events:
+        events.subscribe("kv*", namespace="b/")
+        standby.write("b/kv/y", v="2")
+        assert json.loads(events.line())["data"]["namespace"] == "b/"
     assert standby.answer("GET", "sys/health", headers=[("X-Vault-Namespace", "nope")]).status == 429
 
 

@@ -53,5 +53,6 @@ def test_an_upgrade_loses_no_confirmed_write(servers, binary, release):
         writer.join()
     for node in nodes:
         assert set(confirmed) <= set(map(int, call(node, "LIST", "kv/").json["data"]["keys"]))
+        until(lambda node=node: call(node, "GET", "sys/storage/raft/snapshot").status == 200, "it serves snapshots")
     gap = max(later - earlier for earlier, later in itertools.pairwise(confirmed.values()))
     print(f"{len(confirmed)} writes, longest gap {gap:.1f} s")

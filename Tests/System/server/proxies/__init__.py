@@ -1,0 +1,1 @@
+"""Any node, behind any proxy."""

@@ -28,17 +28,23 @@ extension ClusterNode: RequestForwarder {
         case .repeatable: break
         }
       }
-      guard !end.hasPassed else { break }
-      // Too many waiting requests must not keep the node from responding to others.
-      let isWaiting: Void? = Blocking.callOut {
-        _ = store.waitForClusterChange(from: status, atMost: .milliseconds(50))
-      }
-      if isWaiting == nil { break }
+      guard !end.hasPassed, awaitChange(from: status) else { break }
     }
     return .leaderNotFound
   }
 
-  package func canRelayStream() -> Bool { knowsResolvedRequests() && relayedStreams.hasRoom }
+  package func canRelayStream() -> Bool {
+    // Like other requests, a stream waits for a leader, for example on a node that has just joined.
+    let end = Deadline(after: Self.leaderTimeout)
+    while let status = store.clusterStatus, status.leader == nil, !end.hasPassed, awaitChange(from: status) {}
+    return knowsResolvedRequests() && relayedStreams.hasRoom
+  }
+
+  /// Waits a moment for another status. Returns false if too many requests wait, because they must not keep the node
+  /// from responding to others.
+  private func awaitChange(from status: ClusterStatus) -> Bool {
+    Blocking.callOut { store.waitForClusterChange(from: status, atMost: .milliseconds(50)) } != nil
+  }
 
   /// Whether the nodes know protocol 6. A node that has just started learns that from the leader's first response.
   private func knowsResolvedRequests() -> Bool {

@@ -21,13 +21,13 @@ enum ProcessMemory {
   /// Less free memory than this is kept for the next requests.
   private static let keptBytes = 8 << 20
 
-  /// Limits the number of memory arenas if the address space is limited (`ulimit -v`). Each thread reserves 64 MiB of
-  /// addresses for its arena (malloc(3)), which would leave no addresses for requests. Call this before starting
-  /// threads.
+  /// Keeps the allocator from hoarding memory (mallopt(3)). By default, each of many threads has an arena, which keeps
+  /// the free memory of the largest burst that it has seen, and takes 64 MiB of a limited address space (`ulimit -v`).
+  /// Call this before starting threads.
   static func limitArenas() {
-    var limit = rlimit()
-    guard getrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &limit) == 0, limit.rlim_cur != rlim_t.max else { return }
     mallopt(Int32(M_ARENA_MAX), 2)
+    mallopt(Int32(M_TRIM_THRESHOLD), 1 << 20)
+    mallopt(Int32(M_MMAP_THRESHOLD), 4 << 20)
   }
 
   /// For a process with few requests, which should need little memory. Call this before starting threads.

@@ -15,11 +15,11 @@ final class ServerSignals: Sendable {
     let thread = BackgroundThread { [requests] in
       while signals.next() == .reload { requests.update { _ = $0.insert(.reload) } }
       requests.update { _ = $0.insert(.stop) }
-      Self.sleep(shutdownTimeout)
-      Self.sleep(Self.closingTime)
+      WallClock.blockThread(for: shutdownTimeout)
+      WallClock.blockThread(for: Self.closingTime)
       // Writing the log can hang, too.
       BackgroundThread { log.error("the shutdown has not finished in time; exiting without it") }?.detach()
-      Self.sleep(.milliseconds(200))
+      WallClock.blockThread(for: .milliseconds(200))
       _exit(1)
     }
     guard let thread else { throw CommandFailure.local("The system cannot start a thread for signals.") }
@@ -30,6 +30,4 @@ final class ServerSignals: Sendable {
   func next() -> Signals.SignalRequest {
     requests.wait { $0.contains(.stop) ? .stop : $0.remove(.reload) } ?? .stop
   }
-
-  private static func sleep(_ time: TimeSpan) { _ = ConditionLocked(()).wait(atMost: time) { _ -> Void? in nil } }
 }

@@ -346,6 +346,13 @@ let workloads = Folder(
         "Schedules", "TemplateFunctions", "YAML",
       ]),
     Module(
+      "Handover",
+      at: "Operator/Handover",
+      imports: [
+        "ExternalSecrets", "KubernetesClient", "KubernetesOperator", "Reconciliation", "ResourceDefinitions",
+        "VaultSecrets",
+      ]),
+    Module(
       "InjectedWorkloads",
       at: "Operator/InjectedWorkloads",
       imports: ["Injector", "KubernetesClient", "Reconciliation", "VaultSecrets", "WorkloadAccess"]),
@@ -432,8 +439,8 @@ let cli = Folder(
     Module(
       "KubernetesCommands",
       imports: [
-        "Agent", "Client", "CommandFramework", "HTTPClient", "Injector", "InjectorServer", "KubernetesClient",
-        "KubernetesOperator", "ManifestCheck", "MemoryFiles", "Reconciliation", "ResourceDefinitions", "SocketStream",
+        "Agent", "Client", "CommandFramework", "Handover", "HTTPClient", "Injector", "InjectorServer",
+        "KubernetesClient", "ManifestCheck", "MemoryFiles", "Reconciliation", "ResourceDefinitions", "SocketStream",
         "WorkloadStatus",
       ]),
     Module(
@@ -456,6 +463,7 @@ let program = Folder(
         "CloudCredentials", "ClusterNode", "CommandFramework", "Commands", "CommandTable", "ConfigurationAsCode",
         "ConfigurationCommands", "Cryptography", "CSystem", "CubbyholeEngine", "DatabaseEngine", "EngineAPI",
         "ExternalSecrets", "FileAuditDevice", "Gateway", "GCPCKMSSeal", "GCPMethod", "GCSSnapshotStorage",
+        "Handover",
         "GitHubMethod", "HTTPAuditDevice", "HTTPClient", "HTTPClientAPI", "HTTPServer", "IdentityEngine",
         "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",

@@ -7,7 +7,7 @@ extension CommandTopic {
       [
         KubernetesLoginCommand(), ManifestsCommand(), TakeOverCommand(), CheckCommand(), MissingAgentsCommand(),
         RemoveFinalizersCommand(), KubernetesStatusCommand(), CheckUpgradeCommand(), ReleaseSecretsCommand(),
-        ImportSecretsCommand(),
+        ImportSecretsCommand(), AdoptDefinitionsCommand(),
       ]
     }
   }

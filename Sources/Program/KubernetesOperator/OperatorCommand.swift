@@ -17,7 +17,8 @@ struct OperatorCommand: Command {
   static let serve = Flag<[String]>(
     "serve", "The resources to serve, separated by commas: vso, eso. By default, both.")
   static let installDefinitions = Flag<Bool>(
-    "install-crds", "Create missing resource definitions. The operator always does this in a pod.")
+    "install-crds",
+    "Create missing resource definitions, and upgrade Coffer's own. The operator always does this in a pod.")
   static let operatorNamespace = Flag<String>(
     "operator-namespace", variable: "OPERATOR_NAMESPACE",
     "The operator's own namespace. By default, the pod's, or coffer.")
@@ -67,11 +68,7 @@ struct OperatorCommand: Command {
     }
     let log = LogSink(
       format: call[Self.logFormat] == "json" ? .json : .standard, level: level, output: LogSink.descriptor(2))
-    var families: [ResourceFamily] = []
-    for name in Self.parts(call[Self.serve]) {
-      guard let family = ResourceFamily(rawValue: name) else { throw .local("-serve takes vso and eso, not \(name)") }
-      families.append(family)
-    }
+    let families = try ResourceFamily.parse(call[Self.serve])
     let namespaces = Self.parts(call[Self.namespace])
     if !namespaces.isEmpty && families.isEmpty { throw .local("-namespace needs -serve") }
     if call[Self.replaceMissingAgents] && !call[Self.injectedWorkloads] {

@@ -1,6 +1,7 @@
 internal import CommandFramework
 internal import ExternalSecrets
 internal import HTTPClientAPI
+internal import Handover
 internal import InjectedWorkloads
 internal import InjectorServer
 internal import JSONText
@@ -85,7 +86,7 @@ struct OperatorProcess {
     let lease = ObjectName(namespace: settings.account.namespace, name: settings.lease)
     let election = LeaderElection(client, lease: lease, identity: instance)
     let work = LeaderWork {
-      try runtime(limitedBy: election, instance: instance)
+      try leaderWork(limitedBy: election, instance: instance)
     } failed: {
       log.error("the operator stopped: \($0)")
     }
@@ -151,7 +152,7 @@ struct OperatorProcess {
     return monitor
   }
 
-  private func runtime(limitedBy election: LeaderElection, instance: String) throws -> OperatorRuntime {
+  private func leaderWork(limitedBy election: LeaderElection, instance: String) throws -> LeaderWork.Work {
     let api = client.limited(by: { election.timeLeft() })
     let log = log.logger("operator")
     var secrets = VaultSecretsSettings(
@@ -162,20 +163,24 @@ struct OperatorProcess {
     let tenants = settings.tenants
     let addresses = AddressPolicy(
       settings.addresses, allowed: tenants.allowed, mounts: tenants.mounts, isStrict: tenants.isStrict)
-    var runtime = OperatorRuntime.Settings(addresses: addresses, account: settings.account)
-    runtime.keepsTokens = settings.keepsTokens
-    runtime.isServed = { [others] type in type.group != ResourceFamily.vso.group || !others.isRunning(.vso) }
-    return OperatorRuntime(
+    var options = OperatorRuntime.Settings(addresses: addresses, account: settings.account)
+    options.keepsTokens = settings.keepsTokens
+    let setup = OperatorSetup(
+      namespace: settings.account.namespace, responsibility: Responsibility { [others] in others.isRunning($0) }
+    ) { [secrets] in reconcilers(secrets, $0) }
+    let runtime = OperatorRuntime(
       api: api, watches: api, http: http, events: RecordedEvents(recorder: recorder(api, instance: instance)),
-      reconcilers: reconcilers(secrets), scopes: scopes,
-      settings: runtime, log: log, metrics: metrics)
+      reconcilers: setup.exclusiveReconcilers, scopes: scopes, settings: options, log: log, metrics: metrics)
+    guard settings.noticesOtherOperators else { return (runtime, runtime.run) }
+    let responder = HandoverResponder(api, runtime, setup) { log.warn($0) }
+    return (runtime, { try responder.responding(api, while: runtime.run) })
   }
 
   private func serves(_ family: ResourceFamily) -> Bool {
     settings.families.isEmpty || settings.families.contains(family)
   }
 
-  private func reconcilers(_ secrets: VaultSecretsSettings) -> [any Reconciler] {
+  private func reconcilers(_ secrets: VaultSecretsSettings, _ responsibility: Responsibility) -> [any Reconciler] {
     var reconcilers: [any Reconciler] = []
     if serves(.vso) {
       reconcilers += [
@@ -185,7 +190,7 @@ struct OperatorProcess {
     }
     if serves(.eso) {
       let identity = OwnIdentity(account: settings.account, namespaces: settings.tenants.identityNamespaces)
-      let selection = StoreSelection(identity: identity) { [others] in others.isRunning(.eso) }
+      let selection = StoreSelection(identity: identity) { responsibility.isOriginalRunning(.eso) }
       reconcilers += ExternalSecretsResources.reconcilers(
         selection, key: secrets.digestKey, isClusterWide: settings.namespaces.isEmpty)
     }
@@ -233,69 +238,6 @@ struct OperatorProcess {
       }
     }
     throw KubernetesError(status: 0, "the Secret \(name) has no key")
-  }
-}
-
-/// Starts and stops the runtime as this replica gains and loses the lease.
-final class LeaderWork: Sendable {
-  private struct State: Sendable {
-    var runtime: OperatorRuntime?
-    var isWanted = false
-    var isRunning = false
-  }
-
-  private let state = ConditionLocked(State())
-  private let make: @Sendable () throws -> OperatorRuntime
-  private let failed: @Sendable (any Error) -> Void
-
-  init(_ make: @escaping @Sendable () throws -> OperatorRuntime, failed: @escaping @Sendable (any Error) -> Void) {
-    self.make = make
-    self.failed = failed
-  }
-
-  /// A replica that waits for the lease is ready, too.
-  var isReady: Bool { state.withLock { $0.runtime?.isReady ?? !$0.isRunning } }
-
-  /// Returns at once.
-  func start() {
-    let mustStart = state.withLock { state in
-      state.isWanted = true
-      defer { state.isRunning = true }
-      return !state.isRunning
-    }
-    guard mustStart else { return }
-    let thread = BackgroundThread { self.run() }
-    if let thread { thread.detach() } else { state.update { $0.isRunning = false } }
-  }
-
-  func reconsider(group: String) { state.withLock { $0.runtime }?.reconsider(group: group) }
-
-  /// Returns when the work has ended.
-  func stop() {
-    let runtime = state.withLock { state in
-      state.isWanted = false
-      return state.runtime
-    }
-    runtime?.stop()
-    _ = state.wait { $0.isRunning ? nil : true }
-  }
-
-  private func run() {
-    while state.withLock({ $0.isWanted }) {
-      do {
-        let runtime = try make()
-        let isWanted = state.withLock { state in
-          state.runtime = runtime
-          return state.isWanted
-        }
-        if isWanted { try runtime.run() }
-      } catch {
-        failed(error)
-        _ = state.wait(atMost: .seconds(5)) { $0.isWanted ? nil : true }
-      }
-      state.withLock { $0.runtime = nil }
-    }
-    state.update { $0.isRunning = false }
   }
 }
 

@@ -1,14 +1,22 @@
+internal import Handover
 internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 internal import ServerLogging
 internal import ServerMetrics
 
-/// Notices whether the original operators run in the cluster. Exactly one operator serves an object.
+/// Watches whether the original operators run in the cluster, and reports each change.
 final class OtherOperators: Sendable {
-  /// The pods of each operator, by uid. Without an entry, it is not known yet whether there are any.
-  private let pods = Locked(StringMap<StringSet>())
-  private let watches = Locked<[any RunningWatch]>([])
+  private struct State: Sendable {
+    var presences: [ResourceFamily: OperatorPresence] = [:]
+    /// What was reported last. Without an entry, it is not known yet whether the operator runs.
+    var isRunning: [ResourceFamily: Bool] = [:]
+    var watches: [any RunningWatch] = []
+    var hasNews: Bool = false
+    var isStopped: Bool = false
+  }
+
+  private let state: ConditionLocked<State> = ConditionLocked(State())
   private let needsRight: Bool
   private let log: Logger
   private let metrics: MetricsRegistry
@@ -21,7 +29,7 @@ final class OtherOperators: Sendable {
     self.metrics = metrics
   }
 
-  /// Watches the pods of the whole cluster.
+  /// Watches the pods and Leases of the whole cluster.
   /// - Parameter changed: called when it becomes known whether an operator runs, and when it begins or stops to run.
   ///   There is a message if people should know.
   func start(
@@ -29,45 +37,77 @@ final class OtherOperators: Sendable {
     changed: @escaping @Sendable (ResourceFamily, _ message: String?) -> Void
   ) throws(KubernetesError) {
     for family in families {
-      let scope = WatchScope(.pod, selector: "app.kubernetes.io/name=\(family.operatorName)", onlyMetadata: true)
-      let watch = try source.watch(scope) { error in
-        self.log.warn("watching the pods of other operators failed: \(error)")
-        guard error.status == 403, !self.needsRight, self.pods.withLock({ $0[family.rawValue] == nil }) else { return }
-        self.log.warn("the resources of \(family.operatorName) are served even if it runs")
-        self.observe(family, .replaced([]), changed)
-      } receive: {
-        self.observe(family, $0, changed)
+      let presence = OperatorPresence(family)
+      state.withLock { $0.presences[family] = presence }
+      for scope in presence.scopes {
+        let watch = try source.watch(scope) {
+          self.fail(family, scope, $0)
+        } receive: {
+          self.observe(family, scope, $0)
+        }
+        state.withLock { $0.watches.append(watch) }
       }
-      watches.withLock { $0.append(watch) }
     }
+    guard let thread = BackgroundThread({ self.report(changed) }) else {
+      throw KubernetesError(status: 0, "the system cannot start another thread")
+    }
+    thread.detach()
   }
 
-  func stop() { for watch in watches.withLock({ $0 }) { watch.stop() } }
+  func stop() {
+    let watches = state.update { state in
+      state.isStopped = true
+      return state.watches
+    }
+    for watch in watches { watch.stop() }
+  }
 
-  /// True until the first list of pods is there, so that never two operators serve an object. False if nobody watches.
+  /// True until the first lists are there, so that never two operators serve an object. False if nobody watches.
   func isRunning(_ family: ResourceFamily) -> Bool {
-    if watches.withLock({ $0.isEmpty }) { return false }
-    return pods.withLock { $0[family.rawValue] }.map { !$0.isEmpty } ?? true
+    state.withLock { $0.presences[family] != nil && $0.isRunning[family] ?? true }
   }
 
-  private func observe(_ family: ResourceFamily, _ event: WatchEvent, _ changed: (ResourceFamily, String?) -> Void) {
-    let (before, now) = pods.withLock { pods in
-      var known = pods[family.rawValue] ?? []
-      let before = pods[family.rawValue].map { !$0.isEmpty }
-      switch event {
-      case .replaced(let all): known = StringSet(all.map(\.uid))
-      case .changed(let pod): known.insert(pod.uid)
-      case .deleted(let pod): known.remove(pod.uid)
-      }
-      pods[family.rawValue] = known
-      return (before, !known.isEmpty)
+  private func observe(_ family: ResourceFamily, _ scope: WatchScope, _ event: WatchEvent) {
+    let (now, calendar) = (WallClock.uptime.now(), WallClock.system.now())
+    state.update { state in
+      state.presences[family]?.observe(scope, event, now: now, calendar: calendar)
+      state.hasNews = true
     }
-    guard before != now else { return }
-    metrics.gauge("vault.operator.other_operator_running", [("operator", family.rawValue)]).set(now ? 1 : 0)
-    guard now || before != nil else { return changed(family, nil) }
-    let message = Self.message(family, isRunning: now)
-    log.info(message)
-    changed(family, message)
+  }
+
+  private func fail(_ family: ResourceFamily, _ scope: WatchScope, _ error: KubernetesError) {
+    // Without the right for Leases, the pods decide.
+    guard error.status == 403, scope.type == .lease || !needsRight else {
+      return log.warn("watching the \(scope.type.plural) of other operators failed: \(error)")
+    }
+    guard state.withLock({ $0.presences[family]?.hasListed(scope) == false }) else { return }
+    log.warn(
+      scope.type == .lease
+        ? "\(family.operatorName) is not recognised by its Lease: \(error)"
+        : "the resources of \(family.operatorName) are served even if it runs: \(error)")
+    observe(family, scope, .replaced([]))
+  }
+
+  /// A Lease ends without an event, so this also looks once a second.
+  private func report(_ changed: (ResourceFamily, String?) -> Void) {
+    while state.wait(atMost: .seconds(1), until: { $0.hasNews || $0.isStopped ? $0.isStopped : nil }) != true {
+      let now = WallClock.uptime.now()
+      let changes = state.withLock { state in
+        state.hasNews = false
+        var changes: [(family: ResourceFamily, before: Bool?, isRunning: Bool)] = []
+        for (family, presence) in state.presences {
+          guard let isRunning = presence.isRunning(now: now), isRunning != state.isRunning[family] else { continue }
+          changes.append((family, state.isRunning.updateValue(isRunning, forKey: family), isRunning))
+        }
+        return changes
+      }
+      for (family, before, isRunning) in changes {
+        metrics.gauge("vault.operator.other_operator_running", [("operator", family.rawValue)]).set(isRunning ? 1 : 0)
+        let message = isRunning || before != nil ? Self.message(family, isRunning: isRunning) : nil
+        if let message { log.info(message) }
+        changed(family, message)
+      }
+    }
   }
 
   private static func message(_ family: ResourceFamily, isRunning: Bool) -> String {

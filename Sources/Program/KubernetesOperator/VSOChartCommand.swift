@@ -1,17 +1,14 @@
 internal import CommandFramework
 internal import HTTPClient
+internal import Handover
 internal import KubernetesClient
 internal import KubernetesCommands
-internal import KubernetesOperator
 internal import Primitives
 internal import ResourceDefinitions
 internal import ServerLogging
 
 /// `coffer kubernetes vso-chart`: the operator and the hooks in the Helm chart of the Vault Secrets Operator.
 struct VSOChartCommand: Command {
-  /// The lease of the original, so that the two never work at the same time while one image replaces the other.
-  private static let lease = "b0d477c0.hashicorp.com"
-
   let words = ["kubernetes", "vso-chart"]
   let synopsis = "Run the operator in the chart of the Vault Secrets Operator"
   let details = """
@@ -32,7 +29,7 @@ struct VSOChartCommand: Command {
         access, http: CurlHTTPClient(variables: variables), version: call.environment.version)
       switch options.job {
       case .serve: try serve(options, client, namespace: access.namespace, variables: variables)
-      case .upgradeDefinitions: try installDefinitions(client, for: [.vso], report: { call.print($0) })
+      case .upgradeDefinitions: try installDefinitions(client, for: [.vso], adopts: true, report: { call.print($0) })
       case .uninstall:
         // Helm deletes the chart's own resources together with the operator.
         let lines = try FinalizerRemoval(client).run(
@@ -58,7 +55,8 @@ struct VSOChartCommand: Command {
       instance: variables["HOSTNAME"] ?? "operator")
     settings.probeAddress = options.probeAddress
     settings.tenants = options.tenants
-    settings.lease = Self.lease
+    // The lease of the original, so that the two never work at the same time while one image replaces the other.
+    settings.lease = ResourceFamily.vso.leaseName
     settings.noticesOtherOperators = false
     settings.keepsTokens = options.keepsTokens
     try OperatorProcess(client: client, http: CurlHTTPClient(variables: variables), settings: settings, log: log).run()

@@ -75,8 +75,7 @@ package final class SimulatedCluster: @unchecked Sendable {
     _ type: ResourceType, _ name: ObjectName, _ changes: JSONObject, subresource: String = ""
   ) throws(KubernetesError) -> KubernetesObject {
     guard let old = object(type, name) else { throw Self.notFound(type, name) }
-    let merged = Self.merge(.object(old.json), .object(changes)).objectValue ?? [:]
-    return try replace(type, KubernetesObject(merged), subresource: subresource)
+    return try replace(type, old.merging(changes), subresource: subresource)
   }
 
   package func delete(_ type: ResourceType, _ name: ObjectName, uid: String = "") throws(KubernetesError) {
@@ -113,15 +112,5 @@ package final class SimulatedCluster: @unchecked Sendable {
 
   private static func notFound(_ type: ResourceType, _ name: ObjectName) -> KubernetesError {
     KubernetesError(status: 404, reason: "NotFound", "\(type.plural) \"\(name.name)\" not found")
-  }
-
-  /// RFC 7386.
-  private static func merge(_ target: JSONValue, _ patch: JSONValue) -> JSONValue {
-    guard case .object(let changes) = patch else { return patch }
-    var result = target.objectValue ?? [:]
-    for member in changes.members {
-      result[member.name] = member.value.isNull ? JSONValue?.none : merge(result[member.name] ?? .null, member.value)
-    }
-    return .object(result)
   }
 }

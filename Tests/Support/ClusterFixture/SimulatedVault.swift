@@ -98,6 +98,8 @@ package final class SimulatedVault: @unchecked Sendable {
       // Another one for each request, and without a lease.
       count += 1
       return ServerResponse(status: 200, json: ["data": ["value": .string("\(count)")]], tokenID: token)
+    case _ where request.path.hasPrefix("pki/roles/"):
+      return ServerResponse(status: 200, json: ["data": ["generate_lease": false]], tokenID: token)
     case _ where request.path.hasPrefix("pki/issue/"):
       certificates += 1
       return ServerResponse(

@@ -3,12 +3,14 @@ internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 
-/// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, and which
-/// Secrets the operator has frozen (users see those as `Held`).
+/// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, which
+/// Secrets the operator has frozen (users see those as `Held`), and which CRDs Coffer 0.3.0 has damaged.
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 
-  func findings() -> [DoctorFinding] { check("placement", placement) + check("held secrets", frozenSecrets) }
+  func findings() -> [DoctorFinding] {
+    check("placement", placement) + check("held secrets", frozenSecrets) + check("CRDs", damagedDefinitions)
+  }
 
   private func check(_ name: String, _ body: () throws(KubernetesError) -> [DoctorFinding]) -> [DoctorFinding] {
     do throws(KubernetesError) { return try body() } catch { return [DoctorFinding(.skipped, name, "\(error)")] }
@@ -29,6 +31,24 @@ struct ClusterChecks {
         "most pods of the server in \(pods[0].name.namespace) run on the machine \(machine), so its loss stops the server",
         advice: "move one after the other, as after a lost machine: docs/operate/disaster-recovery.md")
     }
+  }
+
+  private func damagedDefinitions() throws(KubernetesError) -> [DoctorFinding] {
+    let installed = try InstalledDefinition.all(cluster)
+    let broken = installed.filter { !$0.unconvertibleVersions.isEmpty }.map(\.name)
+    let conflicting = installed.filter { $0.hasConflictingManager && !broken.contains($0.name) }.map(\.name)
+    let advice = "repair them with coffer kubernetes adopt-crds"
+    var findings: [DoctorFinding] = []
+    if !broken.isEmpty {
+      let text =
+        "these have a version that their conversion webhook does not know, so requests for their objects fail: "
+      findings.append(DoctorFinding(.failure, "CRDs", text + broken.joined(separator: ", "), advice: advice))
+    }
+    if !conflicting.isEmpty {
+      let text = "Coffer has changed these CRDs of another installation, whose next server-side apply will conflict: "
+      findings.append(DoctorFinding(.warning, "CRDs", text + conflicting.joined(separator: ", "), advice: advice))
+    }
+    return findings
   }
 
   private func frozenSecrets() throws(KubernetesError) -> [DoctorFinding] {

@@ -1,7 +1,7 @@
 internal import CommandFramework
 internal import HTTPClient
+internal import Handover
 internal import KubernetesClient
-internal import KubernetesOperator
 internal import Primitives
 internal import ResourceDefinitions
 
@@ -22,8 +22,9 @@ struct RemoveFinalizersCommand: Command {
   let synopsis = "Let resources be deleted after the operator is gone"
   let details = """
     The operator's resources have finalizers, so without the operator they and their namespaces cannot be deleted. This
-    command waits until the operator's pods have ended, and removes the finalizers. The resources and their Secrets stay.
-    Leases are not revoked; they expire. The Helm chart runs the command after "helm uninstall".
+    command waits until the operator's pods have ended, and removes the finalizers, also those that the External Secrets
+    Operator has left on stores and namespaces. The resources and their Secrets stay. Leases are not revoked; they
+    expire. The Helm chart runs the command after "helm uninstall".
 
     It changes nothing while the operator is installed. Without -namespace, it also leaves the resources of the Vault
     Secrets Operator and of the External Secrets Operator alone while these run.
@@ -32,11 +33,7 @@ struct RemoveFinalizersCommand: Command {
   let flags: [any AnyFlag] = [namespace, serve, operatorNamespace, kubeconfig, context]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    var families: [ResourceFamily] = []
-    for name in call[Self.serve] {
-      guard let family = ResourceFamily(rawValue: name) else { throw .local("-serve takes vso and eso, not \(name)") }
-      families.append(family)
-    }
+    let families = try ResourceFamily.parse(call[Self.serve])
     let variables = call.environment.variables
     let home = call[Self.operatorNamespace]
     do throws(KubernetesError) {
@@ -49,7 +46,14 @@ struct RemoveFinalizersCommand: Command {
       }
       try Self.awaitEnd(client, namespace: home, sleep: call.environment.sleep)
       for family in families.isEmpty ? ResourceFamily.allCases : families {
-        for line in try Self.remove(family, client, namespaces: call[Self.namespace]) { call.print(line) }
+        let namespaces = call[Self.namespace]
+        if namespaces.isEmpty, try family.isOriginalRunning(client, now: call.environment.clock.now()) {
+          call.print("\(family.operatorName) runs, so its finalizers stay.")
+          continue
+        }
+        for namespace in namespaces.isEmpty ? [nil] : namespaces.map({ Optional($0) }) {
+          try Self.remove(family, client, namespace: namespace, call)
+        }
       }
     } catch { throw .remote(error.description) }
   }
@@ -59,30 +63,28 @@ struct RemoveFinalizersCommand: Command {
     throws(KubernetesError)
   {
     for _ in 0..<secondsToWait {
-      if try !runs(deployment, client, namespace: namespace) { return }
+      let pods = try client.list(.pod, namespace: namespace, selector: "app.kubernetes.io/name=\(deployment)").objects
+      if pods.allSatisfy(\.hasEnded) { return }
       sleep(.seconds(1))
     }
     throw KubernetesError(status: 0, "the operator still has pods in the namespace \(namespace)")
   }
 
   private static func remove(
-    _ family: ResourceFamily, _ client: APIServerClient, namespaces: [String]
-  ) throws(KubernetesError) -> [String] {
-    let types = ResourceKind.types(.hasFinalizer, of: family)
+    _ family: ResourceFamily, _ client: APIServerClient, namespace: String?, _ call: Invocation
+  ) throws(KubernetesError) {
     let removal = FinalizerRemoval(client)
-    if namespaces.isEmpty {
-      let original = family.operatorName
-      if try runs(original, client, namespace: nil) { return ["\(original) runs, so its finalizers stay."] }
-      return try removal.run(types, namespace: nil)
+    for line in try removal.run(ResourceKind.types(.hasFinalizer, of: family), namespace: namespace) {
+      call.print(line)
     }
-    var lines: [String] = []
-    for namespace in namespaces { lines += try removal.run(types, namespace: namespace) }
-    return lines
-  }
-
-  private static func runs(_ name: String, _ client: APIServerClient, namespace: String?) throws(KubernetesError)
-    -> Bool
-  {
-    try !client.list(.pod, namespace: namespace, selector: "app.kubernetes.io/name=\(name)").objects.isEmpty
+    guard family == .eso else { return }
+    do throws(KubernetesError) {
+      let types = ResourceKind.types(.inheritsFinalizer) + [.namespace]
+      for line in try removal.run(types, namespace: namespace) { call.print(line) }
+    } catch {
+      // A role that covers the finalizers of Coffer is enough for the command.
+      guard error.status == 403 else { throw error }
+      call.warn("Finalizers of the External Secrets Operator may stay on stores and namespaces: \(error)")
+    }
   }
 }

@@ -24,7 +24,8 @@ struct ManifestsCommand: Command {
   )
   private static let image = Flag<String>("image", "Container image; by default, the one that \"make image\" builds.")
   private static let installNamespace = Flag<String>(
-    "install-namespace", default: "coffer", "Namespace in which the operator or the injector runs.")
+    "install-namespace", default: "coffer",
+    "Namespace in which the operator or the injector runs. Only the default gets a Pod Security label.")
   private static let injector = Flag<Bool>(
     "injector", "Print the agent injector instead of the operator. The agents use the first -address.")
   private static let port = Flag<Int64>(
@@ -42,8 +43,8 @@ struct ManifestsCommand: Command {
 
         $ coffer kubernetes manifests -address=https://vault.example.com:8200 | kubectl apply -f -
 
-    The operator creates the definitions of its resources itself. It never removes any, so resources
-    of other operators stay.
+    The operator creates the missing definitions of its resources itself, and leaves those of other
+    operators alone.
 
     With -injector, prints the webhook that adds agents to pods:
 
@@ -112,15 +113,11 @@ struct ManifestsCommand: Command {
   }
 
   private static func namespaceManifest(_ name: String, allowsHostNetwork: Bool = false) -> String {
-    """
-    apiVersion: v1
-    kind: Namespace
-    metadata:
-      name: \(Manifest.quoted(name))
-      labels:
-        pod-security.kubernetes.io/enforce: \(allowsHostNetwork ? "privileged" : "restricted")
-
-    """
+    let manifest = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: \(Manifest.quoted(name))\n"
+    // Another namespace can exist already, and the label would lock its pods out.
+    guard name == installNamespace.defaultValue else { return manifest }
+    let level = allowsHostNetwork ? "privileged" : "restricted"
+    return manifest + "  labels:\n    pod-security.kubernetes.io/enforce: \(level)\n"
   }
 
   private static func parts(_ values: [String]) -> [String] {

@@ -1,3 +1,4 @@
+internal import Handover
 internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
@@ -91,12 +92,21 @@ struct OperatorRights {
           resources: plurals(.generator, of: .eso, isNamespaced: false), verbs: ["get"]),
         AccessRule(
           reason: "Finds the namespaces that a selector means.", group: "", resources: ["namespaces"], verbs: Self.read),
+        AccessRule(
+          reason: """
+            Removes the finalizers that the External Secrets Operator has left on namespaces. The right covers every
+            change to them.
+            """, group: "", resources: ["namespaces"], verbs: ["patch"]),
       ]
     }
     rules.append(
       AccessRule(
         reason: "Notices when the original operators stop and start.", group: "", resources: ["pods"],
         verbs: ["list", "watch"]))
+    rules.append(
+      AccessRule(
+        reason: "The same by their leases.", group: "coordination.k8s.io", resources: ["leases"],
+        verbs: ["list", "watch"], names: ResourceFamily.allCases.map(\.leaseName)))
     return rules
   }
 
@@ -108,7 +118,7 @@ struct OperatorRights {
         reason: "Creates the definitions of the resources that it serves. RBAC cannot limit this to some names.",
         group: "apiextensions.k8s.io", resources: [type], verbs: ["create"]),
       AccessRule(
-        reason: "Adds what existing definitions lack.", group: "apiextensions.k8s.io", resources: [type],
+        reason: "Upgrades the definitions that it has created.", group: "apiextensions.k8s.io", resources: [type],
         verbs: ["get", "update"], names: served.flatMap(\.definitions).map(\.name)),
     ]
   }

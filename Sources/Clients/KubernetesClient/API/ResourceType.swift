@@ -9,8 +9,14 @@ package struct ResourceType: Sendable, Hashable {
   /// The name in URLs, such as `vaultstaticsecrets`.
   package let plural: String
   package let isNamespaced: Bool
+  /// A version with the same fields, which the client uses if the cluster does not serve `version`.
+  let olderVersion: String?
 
-  package init(group: String, version: String, kind: String, plural: String, isNamespaced: Bool = true) {
+  package init(
+    group: String, version: String, kind: String, plural: String, isNamespaced: Bool = true,
+    olderVersion: String? = nil
+  ) {
+    self.olderVersion = olderVersion
     self.group = group
     self.version = version
     self.kind = kind

@@ -14,6 +14,8 @@ package struct WatchScope: Sendable, Equatable {
   package var namespace: String?
   /// A label selector.
   package var selector = ""
+  /// Only the objects with this name. A role can limit its rights to such a watch.
+  package var name: String?
   /// Receives only `metadata`, for types with large or secret contents.
   package var onlyMetadata = false
   /// Keeps the records of who wrote which field. They are often longer than the rest.

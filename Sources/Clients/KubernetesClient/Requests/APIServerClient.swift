@@ -16,6 +16,7 @@ package struct APIServerClient: Sendable {
 
   package let access: ClusterAccess
   let http: any HTTPClient
+  let typesInOlderVersion: Locked<Set<ResourceType>> = Locked([])
   private let userAgent: String
   private let slots: RequestSlots
   private let pause: @Sendable (TimeSpan) -> Void
@@ -31,7 +32,7 @@ package struct APIServerClient: Sendable {
     self.access = access
     self.http = http
     self.pause = pause
-    userAgent = "coffer/\(version)"
+    userAgent = "\(FieldManager.coffer)/\(version)"
     slots = RequestSlots(Self.maximumRequests)
   }
 

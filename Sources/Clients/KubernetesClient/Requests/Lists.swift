@@ -24,9 +24,16 @@ extension APIServerClient {
     return try list(scope).objects
   }
 
-  /// Reads all pages.
   func list(
     _ scope: WatchScope, where isWanted: (KubernetesObject) -> Bool = { _ in true }
+  ) throws(KubernetesError) -> (objects: [KubernetesObject], resourceVersion: String) {
+    try inServedVersion(of: scope.type) { type throws(KubernetesError) in
+      try readPages(scope.with(type), where: isWanted)
+    }
+  }
+
+  private func readPages(
+    _ scope: WatchScope, where isWanted: (KubernetesObject) -> Bool
   ) throws(KubernetesError) -> (objects: [KubernetesObject], resourceVersion: String) {
     var objects: [KubernetesObject] = []
     var continuing = ""
@@ -64,6 +71,12 @@ extension APIServerClient {
 }
 
 extension WatchScope {
+  func with(_ type: ResourceType) -> WatchScope {
+    var scope = self
+    scope.type = type
+    return scope
+  }
+
   func listCall(size: Int, continuing: String) throws(KubernetesError) -> APICall {
     var call = try call("PartialObjectMetadataList")
     call.query.append(("limit", String(size)))
@@ -83,6 +96,7 @@ extension WatchScope {
   private func call(_ metadataKind: String) throws(KubernetesError) -> APICall {
     var call = APICall(method: "GET", path: try type.path(namespace: namespace))
     if !selector.isEmpty { call.query.append(("labelSelector", selector)) }
+    if let name { call.query.append(("fieldSelector", "metadata.name=" + name)) }
     // Without another type to choose from, the API server never sends whole objects instead.
     if onlyMetadata { call.accept = "application/json;as=\(metadataKind);g=meta.k8s.io;v=v1" }
     return call

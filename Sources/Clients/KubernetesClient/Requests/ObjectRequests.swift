@@ -6,7 +6,9 @@ internal import SecretMemory
 extension APIServerClient: KubernetesAPI {
   package func get(_ type: ResourceType, _ name: ObjectName) throws(KubernetesError) -> KubernetesObject? {
     do throws(KubernetesError) {
-      return try perform(APICall(method: "GET", path: try type.path(name)), for: type)
+      return try inServedVersion(of: type) { type throws(KubernetesError) in
+        try perform(APICall(method: "GET", path: try type.path(name)), for: type)
+      }
     } catch {
       if error.isMissingObject { return nil }
       throw error
@@ -14,28 +16,37 @@ extension APIServerClient: KubernetesAPI {
   }
 
   package func create(_ type: ResourceType, _ object: KubernetesObject) throws(KubernetesError) -> KubernetesObject {
-    let path = try type.path(namespace: type.isNamespaced ? object.name.namespace : nil)
-    return try perform(Self.write("POST", path, object), for: type)
+    try write("POST", type, object) { type throws(KubernetesError) in
+      try type.path(namespace: type.isNamespaced ? object.name.namespace : nil)
+    }
   }
 
   package func replace(
     _ type: ResourceType, _ object: KubernetesObject, subresource: String
   ) throws(KubernetesError) -> KubernetesObject {
-    let path = try type.path(object.name, subresource: subresource)
-    return try perform(Self.write("PUT", path, object), for: type)
+    try write("PUT", type, object) { type throws(KubernetesError) in
+      try type.path(object.name, subresource: subresource)
+    }
   }
 
-  private static func write(_ method: String, _ path: String, _ object: KubernetesObject) -> APICall {
-    var call = APICall(method: method, path: path, body: .object(object.json))
-    if !object.fieldManager.isEmpty { call.query = [("fieldManager", object.fieldManager)] }
-    if object.isDryRun { call.query.append(("dryRun", "All")) }
-    return call
+  private func write(
+    _ method: String, _ type: ResourceType, _ object: KubernetesObject,
+    path: (ResourceType) throws(KubernetesError) -> String
+  ) throws(KubernetesError) -> KubernetesObject {
+    try inServedVersion(of: type) { served throws(KubernetesError) in
+      var json = object.json
+      if type.olderVersion != nil { json["apiVersion"] = .string(served.apiVersion) }
+      var call = APICall(method: method, path: try path(served), body: .object(json))
+      if !object.fieldManager.isEmpty { call.query = [("fieldManager", object.fieldManager)] }
+      if object.isDryRun { call.query.append(("dryRun", "All")) }
+      return try perform(call, for: served)
+    }
   }
 
   package func patch(
     _ type: ResourceType, _ name: ObjectName, _ patch: KubernetesPatch, subresource: String
   ) throws(KubernetesError) -> KubernetesObject {
-    var call = APICall(method: "PATCH", path: try type.path(name, subresource: subresource))
+    var call = APICall(method: "PATCH", path: "")
     switch patch {
     case .merge(let change):
       call.body = .object(change)
@@ -52,7 +63,10 @@ extension APIServerClient: KubernetesAPI {
       call.contentType = "application/apply-patch+yaml"
       call.query = [("fieldManager", manager), ("force", String(force))]
     }
-    return try perform(call, for: type)
+    return try inServedVersion(of: type) { type throws(KubernetesError) in
+      call.path = try type.path(name, subresource: subresource)
+      return try perform(call, for: type)
+    }
   }
 
   package func delete(
@@ -64,7 +78,9 @@ extension APIServerClient: KubernetesAPI {
     var options: JSONObject = ["apiVersion": "v1", "kind": "DeleteOptions", "propagationPolicy": "Background"]
     if !conditions.isEmpty { options["preconditions"] = .object(conditions) }
     do throws(KubernetesError) {
-      _ = try perform(APICall(method: "DELETE", path: try type.path(name), body: .object(options)))
+      _ = try inServedVersion(of: type) { type throws(KubernetesError) in
+        try perform(APICall(method: "DELETE", path: try type.path(name), body: .object(options)))
+      }
     } catch {
       if !error.isMissingObject { throw error }
     }

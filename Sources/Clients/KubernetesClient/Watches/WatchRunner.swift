@@ -58,7 +58,9 @@ final class WatchRunner: RunningWatch {
           wait = .zero
         case .watch(let version):
           let start = WallClock.monotonicNanoseconds()
-          try follow(from: version, &machine)
+          try client.inServedVersion(of: scope.type) { type throws(KubernetesError) in
+            try follow(scope.with(type), from: version, &machine)
+          }
           wait = machine.ended(after: WallClock.elapsed(since: start), random: random)
         }
       } catch {
@@ -70,7 +72,8 @@ final class WatchRunner: RunningWatch {
     }
   }
 
-  private func follow(from version: String, _ machine: inout WatchMachine) throws(KubernetesError) {
+  private func follow(_ scope: WatchScope, from version: String, _ machine: inout WatchMachine) throws(KubernetesError)
+  {
     // A watch of a kind without changes may get no bookmarks, so it ends before its silence counts as a failure.
     // Watches that begin together do not end together.
     let seconds = 110 + Int64(random.below(60))

@@ -1,9 +1,9 @@
 internal import COpenSSL
-internal import GoTemplate
+package import GoTemplate
 internal import Primitives
 
-/// Sums that templates still use for names and comparisons. They protect nothing.
-enum Checksum {
+/// Sums that templates and older operators still use for names and comparisons. They protect nothing.
+package enum Checksum {
   /// Adler-32 (RFC 1950, section 8.2).
   static func adler32(_ bytes: [UInt8]) -> UInt32 {
     var a: UInt32 = 1
@@ -16,7 +16,7 @@ enum Checksum {
   }
 
   /// MD5 (RFC 1321).
-  static func md5(_ bytes: [UInt8]) throws(TemplateError) -> [UInt8] {
+  package static func md5(_ bytes: [UInt8]) throws(TemplateError) -> [UInt8] {
     var digest = [UInt8](repeating: 0, count: 16)
     var count = 0
     guard EVP_Q_digest(nil, "MD5", nil, bytes, bytes.count, &digest, &count) == 1, count == 16 else {

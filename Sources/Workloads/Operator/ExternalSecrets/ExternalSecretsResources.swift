@@ -22,6 +22,11 @@ package enum ExternalSecretsResources {
     return reconcilers
   }
 
+  /// The workloads that an ExternalSecret names in its annotation. Empty if that is malformed.
+  package static func restartTargets(of object: KubernetesObject) -> [RestartTarget] {
+    (try? ExternalSecretRestart.targets(of: object)) ?? []
+  }
+
   /// Watches beside that for ServiceAccounts.
   /// - Parameter namespace: nil for the whole cluster.
   package static func scopes(namespace: String?) -> [WatchScope] {

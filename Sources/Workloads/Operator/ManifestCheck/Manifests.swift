@@ -35,7 +35,10 @@ package struct Manifests: Sendable {
     }
     guard let json = value.objectValue, json["kind"]?.stringValue != nil else { return }
     var object = KubernetesObject(json)
-    if object.name.namespace.isEmpty, !Self.clusterKinds.contains(where: { $0 == object.kind }) {
+    if Self.clusterKinds.contains(where: { $0 == object.kind }) {
+      // Kustomize gives a namespace to custom resources of the whole cluster, too. The API server ignores it.
+      object.metadata["namespace"] = nil
+    } else if object.name.namespace.isEmpty {
       object.metadata["namespace"] = .string(defaultNamespace)
     }
     objects.append(object)

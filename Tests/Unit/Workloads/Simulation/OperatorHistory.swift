@@ -1,5 +1,6 @@
 import ClusterFixture
 import ExternalSecrets
+import Handover
 import JSONText
 import KubernetesClient
 import Primitives
@@ -84,7 +85,8 @@ final class OperatorHistory {
     let (api, http) = (ModelAPIServer(cluster, history.random), ModelConnection(server))
     let account = ObjectName(namespace: "operator", name: "operator")
     let runtime = OperatorRuntime(
-      api: api, watches: api, http: http, events: api, reconcilers: reconcilers, scopes: scopes,
+      api: api, watches: api, http: http, events: api,
+      reconcilers: reconcilers.map { ExclusiveReconciler($0, Responsibility()) }, scopes: scopes,
       settings: .init(addresses: AddressPolicy(["*"]), account: account), log: LogSink.silent.logger("operator"),
       metrics: MetricsRegistry(), clock: history.clock, calendar: history.calendar, random: history.random,
       background: server.watches.threads.background)

@@ -114,10 +114,19 @@
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get, list, watch]
+# Removes the finalizers that the External Secrets Operator has left on namespaces. The right covers every change to them.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [patch]
 {{- end }}
 # Notices when the original operators stop and start.
 - apiGroups: [""]
   resources: [pods]
+  verbs: [list, watch]
+# The same by their leases.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [b0d477c0.hashicorp.com, external-secrets-controller]
   verbs: [list, watch]
 {{- end }}
 
@@ -174,7 +183,7 @@
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   verbs: [create]
-# Adds what existing definitions lack.
+# Upgrades the definitions that it has created.
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames:

@@ -87,8 +87,16 @@ spec:
 {{- end }}
 {{- if include "coffer.operator.serves" (dict "root" . "family" "eso") }}
 - apiGroups: [external-secrets.io]
-  resources: [externalsecrets, pushsecrets]
+  resources: [externalsecrets, pushsecrets, secretstores]
   verbs: [get, list, patch]
+{{- if not .Values.operator.namespaces }}
+- apiGroups: [external-secrets.io]
+  resources: [clusterexternalsecrets, clustersecretstores]
+  verbs: [get, list, patch]
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get, list, patch]
+{{- end }}
 {{- end }}
 {{- if not .Values.operator.namespaces }}
 # Leaves the finalizers to the original operators if they run.

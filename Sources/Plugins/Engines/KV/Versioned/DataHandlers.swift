@@ -87,7 +87,7 @@ extension VersionedSecrets {
         metadata.delete(metadata.current, at: call.now, by: Self.author(call))
       else { return .none }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return .none.reporting(Self.event("data-delete", "data", key))
+      return .none.reporting(Self.event("data-delete", "data", key, metadata))
     }
   }
 
@@ -125,7 +125,7 @@ extension VersionedSecrets {
     transaction.put(Self.metadataKey(key), metadata.encoded)
     let state = VersionState(created: call.now, deletion: deletion)
     return .data(Self.description(of: metadata.current, state, metadata))
-      .reporting(Self.event(call.operation == .patch ? "data-patch" : "data-write", "data", key))
+      .reporting(Self.event(call.operation == .patch ? "data-patch" : "data-write", "data", key, metadata))
   }
 
   private static func value(_ call: Call) throws -> JSONValue {

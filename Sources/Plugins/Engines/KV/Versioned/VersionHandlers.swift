@@ -5,21 +5,24 @@ internal import StorageAPI
 extension VersionedSecrets {
   func deleteVersions(_ call: Call) throws -> Reply {
     let author = Self.author(call)
-    return try change(call, "delete", missing: "No version number provided") { metadata, numbers, _, _ in
+    return try change(call, "delete", field: "deleted_versions", missing: "No version number provided") {
+      metadata, numbers, _, _ in
       numbers.reduce(false) { metadata.delete($1, at: call.now, by: author) || $0 }
     }
   }
 
   func undeleteVersions(_ call: Call) throws -> Reply {
     let author = Self.author(call, operation: "undelete")
-    return try change(call, "undelete", missing: "No version number provided") { metadata, numbers, transaction, _ in
+    return try change(call, "undelete", field: "undeleted_versions", missing: "No version number provided") {
+      metadata, numbers, transaction, _ in
       let deletion = metadata.deletionTime(try configuration(&transaction), now: call.now)
       return numbers.reduce(false) { metadata.undelete($1, deletion: deletion, by: author) || $0 }
     }
   }
 
   func destroyVersions(_ call: Call) throws -> Reply {
-    try change(call, "destroy", missing: "no version number provided") { metadata, numbers, transaction, key in
+    try change(call, "destroy", field: "destroyed_versions", missing: "no version number provided") {
+      metadata, numbers, transaction, key in
       var isChanged = false
       for number in numbers where metadata.destroy(number) {
         transaction.delete(Self.versionKey(key, number))
@@ -30,9 +33,11 @@ extension VersionedSecrets {
   }
 
   /// Changes a key's metadata with `body`. Stores the result if `body` returns true.
-  /// - Parameter operation: the first part of the request's path.
+  /// - Parameters:
+  ///   - operation: the first part of the request's path.
+  ///   - field: the name under which the event lists the versions.
   private func change(
-    _ call: Call, _ operation: String, missing: String,
+    _ call: Call, _ operation: String, field: String, missing: String,
     _ body: (inout KeyMetadata, _ numbers: [Int64], inout Transaction, _ key: String) throws -> Bool
   ) throws -> Reply {
     let key = try Self.key(call)
@@ -43,7 +48,7 @@ extension VersionedSecrets {
         return .none
       }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return .none.reporting(Self.event(operation, operation, key))
+      return .none.reporting(Self.event(operation, operation, key, metadata, named: (field, numbers)))
     }
   }
 }

@@ -2,7 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 
-/// Combines an existing resource definition with ours. Everything that exists stays: another operator may need it.
+/// Upgrades a CRD that belongs to Coffer. Everything that exists stays: an adopted CRD has objects of other providers.
 enum DefinitionMerge {
   /// - Parameter existing: as the API server returned it.
   static func union(_ existing: KubernetesObject, _ ours: KubernetesObject) -> KubernetesObject {
@@ -22,7 +22,7 @@ enum DefinitionMerge {
       }
     }
     spec["versions"] = .array(versions)
-    // A list that exists belongs to whoever installed it, whose next apply would conflict with a change.
+    // Scripts can use the names that exist.
     if var names = spec["names"]?.objectValue {
       for list in ["shortNames", "categories"] where names[list] == nil { names[list] = ours.spec["names"]?[list] }
       spec["names"] = .object(names)

@@ -2,14 +2,14 @@ internal import JSONText
 package import KubernetesClient
 package import Primitives
 
-/// Creates the resource definitions that the cluster lacks, and adds to the existing ones what they lack. Never removes
-/// anything. Returns when the API server serves them.
+/// Creates the CRDs that the cluster lacks, and upgrades Coffer's own. Returns when the API server serves them.
 ///
 /// - Parameters:
+///   - adopts: makes the CRDs of other installations Coffer's own. Otherwise they stay as they are.
 ///   - pause: waits between two looks.
-///   - report: receives a line for each definition that was created or extended, or could not be.
+///   - report: receives a line for each CRD that was changed or could not be, and for each that limits Coffer.
 package func installDefinitions(
-  _ api: any KubernetesAPI, for families: [ResourceFamily] = ResourceFamily.allCases,
+  _ api: any KubernetesAPI, for families: [ResourceFamily] = ResourceFamily.allCases, adopts: Bool = false,
   pause: (TimeSpan) -> Void = WallClock.sleep, report: (String) -> Void = { _ in }
 ) throws(KubernetesError) {
   var created: [ResourceDefinition] = []
@@ -17,14 +17,14 @@ package func installDefinitions(
     if families.contains(.eso), definition.group == ResourceFamily.vso.group {
       definition.shortNames = VaultSecretsDefinitions.shortNames[definition.type].map { [$0] } ?? []
     }
-    if try install(definition, api, report) { created.append(definition) }
+    if try install(definition, adopts: adopts, api, report) { created.append(definition) }
   }
   for definition in created { try waitUntilServed(definition, api, pause) }
 }
 
 /// - Returns: whether the definition is new or changed.
 private func install(
-  _ definition: ResourceDefinition, _ api: any KubernetesAPI, _ report: (String) -> Void
+  _ definition: ResourceDefinition, adopts: Bool, _ api: any KubernetesAPI, _ report: (String) -> Void
 ) throws(KubernetesError) -> Bool {
   let type = ResourceType.customResourceDefinition
   var conflicts = 0
@@ -33,6 +33,16 @@ private func install(
       guard let existing = try api.get(type, ObjectName(name: definition.name)) else {
         _ = try api.create(type, definition.object)
         report("created the resource definition \(definition.name)")
+        return true
+      }
+      let installed = InstalledDefinition(definition: definition, object: existing)
+      guard installed.isOwn else {
+        guard adopts else {
+          if let line = installed.problem ?? installed.adviceOnVersions { report(line) }
+          return false
+        }
+        _ = try api.replace(type, try installed.adopted(), subresource: "")
+        report("adopted the resource definition \(definition.name)")
         return true
       }
       let merged = DefinitionMerge.union(existing, definition.object)
@@ -53,7 +63,7 @@ private func install(
   }
 }
 
-private func waitUntilServed(
+func waitUntilServed(
   _ definition: ResourceDefinition, _ api: any KubernetesAPI, _ pause: (TimeSpan) -> Void
 ) throws(KubernetesError) {
   for _ in 0..<100 {

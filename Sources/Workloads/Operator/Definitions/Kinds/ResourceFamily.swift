@@ -23,6 +23,9 @@ package enum ResourceFamily: String, Sendable, CaseIterable {
     }
   }
 
+  /// The original operator's name in messages.
+  package var title: String { self == .vso ? "the Vault Secrets Operator" : "the External Secrets Operator" }
+
   /// The family's CRDs, including those of kinds that Coffer does not serve.
   package var definitions: [ResourceDefinition] {
     switch self {

@@ -32,6 +32,9 @@ package struct ResourceKind: Sendable {
     /// `coffer kubernetes check` cannot tell what objects of this kind need, and reports them as skipped.
     package static let unchecked: Traits = Traits(rawValue: 1 << 9)
 
+    /// Objects of this kind can have a finalizer of the original operator, which Coffer releases but never adds.
+    package static let inheritsFinalizer: Traits = Traits(rawValue: 1 << 10)
+
     fileprivate static let reconciled: Traits = [.watched, .reportsReady]
   }
 
@@ -51,10 +54,10 @@ package struct ResourceKind: Sendable {
       .vaultDynamicSecret, .vso, [.reconciled, .hasFinalizer, .schemaChecked, .writesSecret, .freezesSecret]),
     ResourceKind(.vaultPKISecret, .vso, [.reconciled, .hasFinalizer, .schemaChecked, .writesSecret]),
 
-    ResourceKind(.secretStore, .eso, [.reconciled, .store]),
-    ResourceKind(.clusterSecretStore, .eso, [.reconciled, .store]),
+    ResourceKind(.secretStore, .eso, [.reconciled, .store, .inheritsFinalizer]),
+    ResourceKind(.clusterSecretStore, .eso, [.reconciled, .store, .inheritsFinalizer]),
     ResourceKind(.externalSecret, .eso, [.reconciled, .hasFinalizer, .fannedOut, .writesSecret, .freezesSecret]),
-    ResourceKind(.clusterExternalSecret, .eso, [.reconciled, .unchecked]),
+    ResourceKind(.clusterExternalSecret, .eso, [.reconciled, .unchecked, .inheritsFinalizer]),
     ResourceKind(.pushSecret, .eso, [.reconciled, .hasFinalizer, .fannedOut, .unchecked]),
     ResourceKind(.clusterPushSecret, .eso, [.reconciled, .unchecked]),
     ResourceKind(.passwordGenerator, .eso, .generator),

@@ -2,7 +2,8 @@ package import KubernetesClient
 internal import Primitives
 
 /// The API names of the kinds in `ResourceKind.all`. Manifests of the External Secrets Operator with `v1beta1` reach
-/// Coffer as `v1`, because the API server returns each object in the version that is asked for.
+/// Coffer as `v1`, because the API server returns each object in the version that is asked for. The CRDs of that
+/// operator's releases before 0.16 have no `v1`.
 extension ResourceType {
   package static let vaultConnection: ResourceType = vso("VaultConnection", "vaultconnections")
   package static let vaultAuth: ResourceType = vso("VaultAuth", "vaultauths")
@@ -42,6 +43,7 @@ extension ResourceType {
     _ kind: String, _ plural: String, version: String = "v1", isNamespaced: Bool = true
   ) -> ResourceType {
     ResourceType(
-      group: ResourceFamily.eso.group, version: version, kind: kind, plural: plural, isNamespaced: isNamespaced)
+      group: ResourceFamily.eso.group, version: version, kind: kind, plural: plural, isNamespaced: isNamespaced,
+      olderVersion: version == "v1" ? "v1beta1" : nil)
   }
 }

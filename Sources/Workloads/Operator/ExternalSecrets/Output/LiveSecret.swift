@@ -26,7 +26,7 @@ extension KubernetesObject {
 
   /// Whether the data is as an ExternalSecret wrote it.
   package var isIntact: Bool {
-    labels[SecretNames.managedLabel] == "true"
-      && annotations[SecretNames.hashAnnotation] == DataHash.ofData(secretData)
+    let hash = annotations[SecretNames.hashAnnotation]
+    return labels[SecretNames.managedLabel] == "true" && hash == DataHash.ofData(secretData, .init(of: hash))
   }
 }

@@ -36,7 +36,9 @@ package enum SecretChange: Sendable, Equatable {
     labels.merge(contents.labels) { $1 }
     annotations.merge(contents.annotations) { $1 }
     labels[SecretNames.managedLabel] = "true"
-    let ownerHash = DataHash.ofOwner(namespace: resource.name.namespace, name: resource.name.name)
+    let algorithm = DataHash.Algorithm(
+      of: secret.annotations[SecretNames.hashAnnotation], apiVersion: resource.apiVersion)
+    let ownerHash = DataHash.ofOwner(namespace: resource.name.namespace, name: resource.name.name, algorithm)
     if target.creationPolicy == .owner {
       labels[SecretNames.ownerLabel] = ownerHash
     } else if labels[SecretNames.ownerLabel] == ownerHash {
@@ -48,7 +50,7 @@ package enum SecretChange: Sendable, Equatable {
       data = secret.secretData.filter { !written.data.contains($0.key) }
       data.merge(contents.data) { $1 }
     }
-    annotations[SecretNames.hashAnnotation] = DataHash.ofData(data)
+    annotations[SecretNames.hashAnnotation] = DataHash.ofData(data, algorithm)
     if data != secret.secretData || secret["data"] == nil { secret.secretData = data }
     secret.labels = labels
     secret.annotations = annotations
@@ -72,7 +74,7 @@ package enum SecretChange: Sendable, Equatable {
       throw .ownership(secret: secret.name, kind: other.text("kind") ?? "", name: other.text("name") ?? "")
     }
     let reference: JSONObject = [
-      "apiVersion": .string(ResourceType.externalSecret.apiVersion), "blockOwnerDeletion": true, "controller": true,
+      "apiVersion": .string(resource.apiVersion), "blockOwnerDeletion": true, "controller": true,
       "kind": "ExternalSecret", "name": .string(resource.name.name), "uid": .string(resource.uid),
     ]
     if secret.owners.contains(reference) { return }

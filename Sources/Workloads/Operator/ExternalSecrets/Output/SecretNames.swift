@@ -5,8 +5,6 @@ package enum SecretNames {
   package static let managedLabel = "reconcile.external-secrets.io/managed"
   package static let ownerLabel = "reconcile.external-secrets.io/created-by"
   package static let hashAnnotation = "reconcile.external-secrets.io/data-hash"
-  /// On ExternalSecrets that the other operator served. Their deletion would wait for it forever.
-  package static let finalizer = "externalsecrets.external-secrets.io/externalsecret-cleanup"
 
   /// Under this name the API server records which fields an ExternalSecret wrote.
   static func fieldManager(of owner: String) -> String {

@@ -10,16 +10,10 @@ struct WrittenFields: Equatable {
   private(set) var annotations = StringSet()
 
   init(_ secret: KubernetesObject, manager: String) {
-    for entry in secret.metadata["managedFields"]?.arrayValue ?? [] where entry["manager"]?.stringValue == manager {
-      let fields = entry["fieldsV1"]
-      data.formUnion(Self.names(fields?["f:data"]))
-      labels.formUnion(Self.names(fields?["f:metadata"]?["f:labels"]))
-      annotations.formUnion(Self.names(fields?["f:metadata"]?["f:annotations"]))
+    for written in secret.fieldManagers where written.name == manager {
+      data.formUnion(written.fields(in: ["data"]))
+      labels.formUnion(written.fields(in: ["metadata", "labels"]))
+      annotations.formUnion(written.fields(in: ["metadata", "annotations"]))
     }
-  }
-
-  /// Members begin with `f:`; the member `.` stands for the map itself.
-  private static func names(_ fields: JSONValue?) -> [String] {
-    (fields?.objectValue?.names ?? []).compactMap { $0.hasPrefix("f:") ? String($0.dropFirst(2)) : nil }
   }
 }

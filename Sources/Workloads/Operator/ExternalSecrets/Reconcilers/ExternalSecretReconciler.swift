@@ -18,14 +18,13 @@ package struct ExternalSecretReconciler: Reconciler {
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     if object.isBeingDeleted {
       // The Secret has an owner reference, so the cluster deletes it.
-      _ = try attempt.setFinalizer(SecretNames.finalizer, false, type, object)
+      _ = try attempt.setFinalizer(Finalizers.externalSecret, false, type, object)
       return Outcome(.never)
     }
     let resource: ExternalSecret
     do throws(Interruption) { resource = try checked { () throws(SyncFailure) in try ExternalSecret(object) } } catch {
       return try fail(error, object, attempt)
     }
-    guard serves(resource, attempt) else { return Outcome(.never) }
     let restart = ExternalSecretRestart(resource, object, key: key, attempt)
     let outcome = try sync(resource, object, attempt)
     do throws(Interruption) { try restart.follow() } catch {
@@ -43,25 +42,12 @@ package struct ExternalSecretReconciler: Reconciler {
       }
       if let other = resource.generators.first(where: { !$0.isLocal && !$0.isForVault }) {
         _ = try fail(.unsupported(other.refusal), object, attempt)
-        // Only an edit helps. An operator that this one cannot see may serve it after all.
+        // Only an edit helps.
         return Outcome(.never)
       }
-      return try ExternalSecretSync(resource, object, attempt, selection).run()
+      let token = try ChangeToken(type, object, attempt)
+      return try ExternalSecretSync(resource, object, token: token, attempt, selection).run()
     } catch { return try fail(error, object, attempt) }
-  }
-
-  /// A resource that uses a store or generator of another operator belongs to that one. Missing stores can be
-  /// anybody's.
-  private func serves(_ resource: ExternalSecret, _ attempt: Attempt) -> Bool {
-    let hasForeignStore = resource.stores.contains { store in
-      attempt.object(store.type, store.objectName(from: resource.name.namespace)).map { !selection.serves($0) } ?? false
-    }
-    let hasForeignGenerator = resource.generators.contains { generator in
-      // These generators name no controller, so they are those of any other operator that runs.
-      !generator.isForVault && !selection.serves(controller: "")
-        && (!(generator.isLocal || generator.isOfCluster) || resource.stores.isEmpty)
-    }
-    return !hasForeignStore && !hasForeignGenerator
   }
 
   // MARK: Errors

@@ -22,23 +22,26 @@ struct ExternalSecretSync {
   private let attempt: Attempt
   private let resolver: StoreResolver
   private let writer: SecretWriter
-  private let token: String
+  private let token: ChangeToken
   /// The name of the Secret that the last sync wrote, from `status.binding`. Empty if there is none.
   private let binding: String
   private let last: Timestamp?
 
-  init(_ resource: ExternalSecret, _ object: KubernetesObject, _ attempt: Attempt, _ selection: StoreSelection) {
+  init(
+    _ resource: ExternalSecret, _ object: KubernetesObject, token: ChangeToken, _ attempt: Attempt,
+    _ selection: StoreSelection
+  ) {
     self.resource = resource
     self.object = object
     self.attempt = attempt
     resolver = StoreResolver(attempt: attempt, selection: selection)
     writer = SecretWriter(resource: resource, object: object, attempt: attempt)
-    token = ChangeToken.token(of: object, ignoring: ObjectChange.isIgnored)
+    self.token = token
     binding = object.status.object("binding")?.text("name") ?? ""
     last = object.status.text("refreshTime").flatMap { Timestamp(rfc3339: $0) }
   }
 
-  private var isUnchanged: Bool { object.status.text("syncedResourceVersion") == token }
+  private var isUnchanged: Bool { token.isUnchanged }
   private var isSynced: Bool {
     object.condition("Ready").map { $0.status == .yes && $0.reason != Self.missingReason } ?? false
   }
@@ -150,13 +153,14 @@ struct ExternalSecretSync {
     if !isIntact, isUnchanged, result.hasChanged { attempt.reportRepairedDrift() }
     var status = status
     status["binding"] = ["name": .string(result.binding)]
-    status["syncedResourceVersion"] = .string(token)
+    status[ChangeToken.field] = .string(token.text)
     let isRecent = last.map { attempt.now - $0 < Self.statusInterval && $0 <= attempt.now } ?? false
     // With generators, `refreshTime` is the start of the refresh interval, so it changes only with new values.
     let isNews =
       resource.generatesSecrets ? !result.hasKeptValues : !isRecent || !isUnchanged || result.hasChanged
     if isNews || last == nil { status["refreshTime"] = refreshTime }
     try self.status.write(result.condition, status)
+    token.noteSynced()
     return result
   }
 

@@ -21,6 +21,7 @@ package struct FanOutReconciler: Reconciler {
   }
 
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+    if kind == .externalSecret { try releaseFinalizers(of: object, attempt) }
     // The children have an owner reference, so the cluster deletes them.
     if object.isBeingDeleted { return Outcome(.never) }
     let status = ResourceStatus(type: type, object: object, attempt: attempt)
@@ -34,6 +35,22 @@ package struct FanOutReconciler: Reconciler {
       try status.write(Condition("Ready", false, reason: "UpdateFailed", error.description))
       return ResourceStatus.outcome(error)
     }
+  }
+
+  /// Those of the External Secrets Operator, which adds them again if it returns.
+  private func releaseFinalizers(of object: KubernetesObject, _ attempt: Attempt) throws(Interruption) {
+    for namespace in attempt.objects(.namespace, namespace: "") {
+      do throws(Interruption) {
+        _ = try attempt.setFinalizer(Finalizers.namespacePrefix + object.name.name, false, .namespace, namespace)
+      } catch {
+        guard case .kubernetes(let failure) = error, failure.status == 403 else { throw error }
+        let message = "the namespace \(namespace.name) cannot be deleted: apply the operator's current rights, or run "
+        try attempt.report(
+          ObjectEvent(isWarning: true, reason: "UpdateFailed", message: message + "coffer kubernetes remove-finalizers")
+        )
+      }
+    }
+    _ = try attempt.setFinalizer(Finalizers.clusterExternalSecret, false, type, object)
   }
 
   /// - Returns: the status.
@@ -79,16 +96,20 @@ package struct FanOutReconciler: Reconciler {
     if let present, !isOwned(present, by: owner) { return false }
     var child = present ?? KubernetesObject(childType, name)
     child["spec"] = .object(fanOut.childSpec)
+    // The External Secrets Operator spells the same spec in its own way. A new generation would replace generated values.
+    if let present, isEquivalent(child, present) { child["spec"] = present["spec"] }
     child.labels = fanOut.childLabels
     child.annotations = fanOut.childAnnotations
     child.annotations[Self.forceSync] = owner.annotations[Self.forceSync]
     child.annotations[ObjectChange.restartState] = present?.annotations[ObjectChange.restartState]
-    child.metadata["ownerReferences"] = [
-      [
-        "apiVersion": .string(type.apiVersion), "blockOwnerDeletion": true, "controller": true,
-        "kind": .string(type.kind), "name": .string(owner.name.name), "uid": .string(owner.uid),
+    if present == nil {
+      child.metadata["ownerReferences"] = [
+        [
+          "apiVersion": .string(owner.apiVersion), "blockOwnerDeletion": true, "controller": true,
+          "kind": .string(type.kind), "name": .string(owner.name.name), "uid": .string(owner.uid),
+        ]
       ]
-    ]
+    }
     // The API server fills in defaults, so specs cannot be compared. The generation changes with each edit.
     let wanted = DataHash.digest(
       JSONText(
@@ -98,9 +119,23 @@ package struct FanOutReconciler: Reconciler {
         ])
       ).string)
     if let present, attempt.memory[memoryKey] == Self.version(present) + wanted { return true }
-    let written = try present == nil ? attempt.create(childType, child) : attempt.replace(childType, child)
+    var written = child
+    if let present {
+      let isSame =
+        child["spec"] == present["spec"] && child.labels == present.labels && child.annotations == present.annotations
+      if !isSame { written = try attempt.replace(childType, child) }
+    } else {
+      written = try attempt.create(childType, child)
+    }
     attempt.memory[memoryKey] = Self.version(written) + wanted
     return true
+  }
+
+  private func isEquivalent(_ a: KubernetesObject, _ b: KubernetesObject) -> Bool {
+    switch kind {
+    case .externalSecret: (try? ExternalSecret(a)).map { $0 == (try? ExternalSecret(b)) } ?? false
+    case .pushSecret: (try? PushSecret(a)).map { $0 == (try? PushSecret(b)) } ?? false
+    }
   }
 
   private func remove(

@@ -7,7 +7,6 @@ internal import SecretMemory
 
 /// Writes a Secret of the cluster to stores.
 package struct PushSecretReconciler: Reconciler {
-  private static let finalizer = "pushsecret.externalsecrets.io/finalizer"
   private static let ready: Condition = Condition("Ready", true, reason: "Synced", "PushSecret synced successfully")
 
   package let type = ResourceType.pushSecret
@@ -19,18 +18,12 @@ package struct PushSecretReconciler: Reconciler {
     do throws(Interruption) {
       let push = try checked { () throws(SyncFailure) in try PushSecret(object) }
       let stores = self.stores(push, attempt)
-      // Without a store of this operator, the object belongs to another one.
-      if stores.isEmpty && !push.stores.isEmpty && object.status["syncedPushSecrets"] == nil
-        && !isMissingStore(push, attempt)
-      {
-        return Outcome(.never)
-      }
       if object.isBeingDeleted {
         if push.deletesFromStore { try PushCleanup(object, attempt, selection).delete(synced(object), declared: []) }
-        _ = try attempt.setFinalizer(Self.finalizer, false, type, object)
+        _ = try attempt.setFinalizer(Finalizers.pushSecret, false, type, object)
         return Outcome(.never)
       }
-      let object = try attempt.setFinalizer(Self.finalizer, push.deletesFromStore, type, object)
+      let object = try attempt.setFinalizer(Finalizers.pushSecret, push.deletesFromStore, type, object)
       return try sync(push, stores, object, attempt)
     } catch {
       if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
@@ -46,11 +39,18 @@ package struct PushSecretReconciler: Reconciler {
   private func sync(
     _ push: PushSecret, _ stores: [StoreReference], _ object: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> Outcome {
-    if let missing = push.stores.compactMap(\.name).first(where: { name in !stores.contains { $0.name == name } }) {
-      throw .missingStore("the store \"\(missing)\" does not exist")
+    for store in push.stores {
+      guard let name = store.name, !stores.contains(StoreReference(kind: store.kind, name: name)) else { continue }
+      let reference = StoreReference(kind: store.kind, name: name)
+      throw attempt.object(reference.type, reference.objectName(from: push.name.namespace)) == nil
+        ? .missingStore("the store \"\(name)\" does not exist")
+        : .wrongStore("the store \"\(name)\" belongs to another operator: give it a PushSecret of its own")
     }
+    // Its selectors match no store yet.
+    if stores.isEmpty, !push.stores.isEmpty, self.synced(object).isEmpty { return Outcome(.never) }
+    let token = try ChangeToken(type, object, attempt)
     let resolver = StoreResolver(attempt: attempt, selection: selection)
-    if let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
+    if token.isUnchanged, let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
     var source = PushedData(push: push, attempt: attempt, resolver: resolver)
     let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read() }
     var synced = JSONObject()
@@ -85,14 +85,13 @@ package struct PushSecretReconciler: Reconciler {
       for name in store.value.objectValue?.names ?? [] where entries[name] == nil { entries[name] = .null }
       patch[store.name] = .object(entries)
     }
-    var status: JSONObject = [
-      "syncedResourceVersion": .string(ChangeToken.token(of: object, ignoring: ObjectChange.isIgnored))
-    ]
+    var status: JSONObject = [ChangeToken.field: .string(token.text)]
     if self.synced(object) != synced || push.generatesData {
       status["syncedPushSecrets"] = .object(patch)
       status["refreshTime"] = .string(Timestamp(seconds: attempt.now.seconds).rfc3339)
     }
     try ResourceStatus(type: type, object: object, attempt: attempt).write(Self.ready, status)
+    token.noteSynced()
     if push.refreshInterval > .zero { attempt.lookAgain(after: push.refreshInterval) }
     return attempt.refreshed(every: Attempt.defaultInterval)
   }
@@ -136,14 +135,6 @@ package struct PushSecretReconciler: Reconciler {
     bulk.selects(store) { attempt.object(store.type, store.objectName(from: namespace))?.labels ?? [:] }
   }
 
-  private func isMissingStore(_ push: PushSecret, _ attempt: Attempt) -> Bool {
-    push.stores.contains { store in
-      guard let name = store.name else { return false }
-      let reference = StoreReference(kind: store.kind, name: name)
-      return attempt.object(reference.type, reference.objectName(from: push.name.namespace)) == nil
-    }
-  }
-
   // MARK: Generators
 
   /// The time until a generator makes the next data; nil if that is now. Other sources are read each time.
@@ -151,7 +142,6 @@ package struct PushSecretReconciler: Reconciler {
     _ push: PushSecret, _ object: KubernetesObject, _ attempt: Attempt, _ resolver: StoreResolver
   ) throws(Interruption) -> Outcome? {
     guard case .generator(let reference) = push.source,
-      object.status.text("syncedResourceVersion") == ChangeToken.token(of: object, ignoring: ObjectChange.isIgnored),
       var last = object.status.text("refreshTime").flatMap({ Timestamp(rfc3339: $0) })
     else { return nil }
     // The clock was set back. The interval begins anew.

@@ -31,8 +31,7 @@ struct ResourceStatus {
       if case .suspended = error { throw error }
       return nil
     }
-    // The object changed since it was read. Its new version is already on its way.
-    if failure.isConflict || failure.isAlreadyExists { return Outcome(.after(.seconds(1))) }
+    if failure.isConflict || failure.isAlreadyExists { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
     return failure.causes.contains("NamespaceTerminating") ? Outcome(.never) : nil
   }

@@ -17,7 +17,7 @@ package struct StoreReconciler: Reconciler {
   }
 
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
-    guard !object.isBeingDeleted, selection.serves(object) else { return Outcome(.never) }
+    if object.isBeingDeleted { return try release(object, attempt) }
     let status = ResourceStatus(type: type, object: object, attempt: attempt)
     var message = "unable to create client"
     do throws(Interruption) {
@@ -41,5 +41,25 @@ package struct StoreReconciler: Reconciler {
       try status.write(Condition("Ready", false, reason: "InvalidProviderConfig", message))
       return ResourceStatus.outcome(error)
     }
+  }
+
+  /// The finalizer keeps a store for as long as a PushSecret needs it to delete its secrets.
+  private func release(_ store: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+    guard store.finalizers.contains(Finalizers.store) else { return Outcome(.never) }
+    let reference = StoreReference(kind: type.isNamespaced ? .namespaced : .cluster, name: store.name.name)
+    let namespaces =
+      type.isNamespaced ? [store.name.namespace] : attempt.objects(.namespace, namespace: "").map(\.name.name)
+    let user = namespaces.lazy.flatMap { attempt.objects(.pushSecret, namespace: $0) }.first { push in
+      push.finalizers.contains(Finalizers.pushSecret) && push.status["syncedPushSecrets"]?[reference.statusKey] != nil
+    }
+    guard let user else {
+      _ = try attempt.setFinalizer(Finalizers.store, false, type, store)
+      return Outcome(.never)
+    }
+    let message = "the store stays until the PushSecret \(user.name) is deleted, which removes its secrets through it"
+    try attempt.report(ObjectEvent(isWarning: true, reason: "DeletionWaits", message: message))
+    // The deletion of the PushSecret starts the next attempt.
+    _ = attempt.object(.pushSecret, user.name)
+    return Outcome(.after(.seconds(30)))
   }
 }

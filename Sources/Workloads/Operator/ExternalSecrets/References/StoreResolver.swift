@@ -69,6 +69,9 @@ final class StoreResolver {
     let name = "\(store.reference.kind.rawValue) \(store.reference.name)"
     do throws(Interruption) {
       let provider = try checked { () throws(SyncFailure) in try store.vault() }
+      if ControllerClass(store.controller) == .foreign {
+        throw .wrongStore("it is for the controller \"\(store.controller)\"")
+      }
       let login = try login(provider, for: namespace, isOfCluster: store.reference.kind == .cluster) {
         store.namespace(of: $0, for: namespace)
       }
@@ -78,7 +81,7 @@ final class StoreResolver {
 
   /// A generator has its own settings, and refers to objects of its own namespace.
   func access(_ generator: DynamicSecretGenerator, _ name: ObjectName) throws(Interruption) -> StoreAccess {
-    if StoreSelection.isForeign(controller: generator.controller) {
+    if ControllerClass(generator.controller) == .foreign {
       throw .failed(.reading, "VaultDynamicSecret \(name.name) is for the controller \"\(generator.controller)\"")
     }
     let login = try login(generator.provider, for: name.namespace, isOfCluster: false) { _ in name.namespace }

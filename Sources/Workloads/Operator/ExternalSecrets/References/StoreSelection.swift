@@ -1,13 +1,10 @@
+internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 
-/// Which stores this operator serves. The others, and all that refers to them, belong to another operator.
+/// Which stores a resource that this operator serves may use.
 package struct StoreSelection: Sendable {
-  /// The value of `spec.controller` that always means this operator.
-  private static let name = "coffer"
-
-  /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller. The result can
-  /// change: all objects then need another attempt.
+  /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller.
   private let onlyNamed: @Sendable () -> Bool
   let identity: OwnIdentity
 
@@ -16,15 +13,8 @@ package struct StoreSelection: Sendable {
     self.onlyNamed = onlyNamed
   }
 
-  /// Whether the class is that of another operator in any case.
-  static func isForeign(controller: String) -> Bool { !["", "default", name].contains(controller) }
-
   func serves(_ store: KubernetesObject) -> Bool {
-    store.spec.object("provider")?.vaultProvider != nil && serves(controller: store.spec.text("controller") ?? "")
-  }
-
-  func serves(controller: String) -> Bool {
-    // "default" is the class of an External Secrets Operator without settings.
-    controller == Self.name || (!onlyNamed() && (controller.isEmpty || controller == "default"))
+    let controller = ControllerClass(ofStore: store)
+    return controller == .coffer || (controller == .unnamed && !onlyNamed())
   }
 }

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 package import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// What an ExternalSecret asks for.
 package struct ExternalSecret: Sendable, Equatable {
@@ -13,6 +14,8 @@ package struct ExternalSecret: Sendable, Equatable {
 
   package let name: ObjectName
   package let uid: String
+  /// The version that the cluster serves, which an owner reference must name.
+  let apiVersion: String
   package let store: StoreReference?
   package let refreshPolicy: RefreshPolicy
   /// Zero reads the store only once.
@@ -49,6 +52,7 @@ package struct ExternalSecret: Sendable, Equatable {
     let spec = object.spec
     name = object.name
     uid = object.uid
+    apiVersion = object.apiVersion.isEmpty ? ResourceType.externalSecret.apiVersion : object.apiVersion
     store = try StoreReference(spec.object("secretStoreRef"))
     refreshPolicy = try spec.choice("refreshPolicy", default: .periodic)
     refreshInterval = try spec.duration("refreshInterval") ?? .hours(1)
@@ -85,6 +89,9 @@ package struct ExternalSecret: Sendable, Equatable {
 
   /// Whether a change in a store is to reach the Secret at once.
   var followsStores: Bool { refreshPolicy == .periodic && refreshInterval > .zero && syncWindows == nil }
+
+  /// Whether a refresh is allowed at any time, and gives the same Secret until a store changes.
+  package var isRepeatable: Bool { followsStores && !generatesSecrets && target.template == nil }
 
   /// Whether new secrets of a store can belong to it.
   package var searchesStores: Bool {

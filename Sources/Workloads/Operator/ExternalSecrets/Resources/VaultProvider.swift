@@ -37,7 +37,8 @@ package struct VaultProvider: Sendable, Equatable {
     version = try fields.choice("version", default: .v2)
     namespace = fields.text("namespace") ?? ""
     let auth = fields.object("auth") ?? [:]
-    loginNamespace = auth.text("namespace") ?? namespace
+    // An empty text means the root namespace.
+    loginNamespace = auth["namespace"]?.stringValue ?? namespace
     authority = fields.text("caBundle")
     if let source = fields.object("caProvider"), let entry = KeyReference(source) {
       authoritySource = AuthoritySource(kind: try source.choice("type", default: .secret), entry: entry)

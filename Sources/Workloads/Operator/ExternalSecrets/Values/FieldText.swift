@@ -8,13 +8,16 @@ package typealias SecretData = StringMap<SecretBytes>
 extension JSONValue {
   /// The same value with sorted names and with numbers as a Vault server prints them. Other servers keep the text that
   /// was stored.
-  var canonical: JSONValue {
+  var canonical: JSONValue { sorted(printing: \.inJSON) }
+
+  /// The same value with sorted names.
+  /// - Parameter text: returns the text of a number.
+  func sorted(printing text: (JSONNumber) -> String) -> JSONValue {
     switch self {
-    case .number(let number): .number(JSONNumber(text: number.inJSON))
-    case .array(let values): .array(values.map(\.canonical))
+    case .number(let number): .number(JSONNumber(text: text(number)))
+    case .array(let values): .array(values.map { $0.sorted(printing: text) })
     case .object(let object):
-      .object(
-        JSONObject(members: object.sorted.members.map { JSONObject.Member(name: $0.name, value: $0.value.canonical) }))
+      .object(JSONObject(object.sorted.members.map { ($0.name, $0.value.sorted(printing: text)) }))
     default: self
     }
   }

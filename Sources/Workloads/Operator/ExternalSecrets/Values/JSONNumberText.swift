@@ -7,6 +7,8 @@ extension JSONNumber {
   /// their digits.
   var inJSON: String { formatted { $0 < -5 || $0 > 21 } }
 
+  var hasExponent: Bool { text.containsByte { $0 | 0x20 == UInt8(ascii: "e") } }
+
   /// Without an exponent.
   var withoutExponent: String { formatted { _ in false } }
 

@@ -7,19 +7,23 @@ package struct RemoteSecret: Sendable {
   private let fields: JSONObject
 
   init(fields: JSONObject) { self.fields = JSONValue.object(fields).canonical.objectValue ?? [:] }
-  private init(canonical fields: JSONObject) { self.fields = fields }
+  private init(sorted fields: JSONValue) { self.fields = fields.objectValue ?? [:] }
 
   /// - Parameter data: the member `data` of the response.
   /// - Returns: nil if there is no secret, also if its latest version was deleted.
   package init?(data: JSONObject?, version: VaultProvider.EngineVersion) {
     guard let fields = version == .v2 ? data?["data"]?.objectValue : data else { return nil }
-    self.init(fields: fields)
+    // Numbers keep their text, such as 1.50. Only Vault's version 2 prints exponents in its own way.
+    self.init(sorted: JSONValue.object(fields).sorted { version == .v2 && $0.hasExponent ? $0.inJSON : $0.text })
   }
 
-  /// The metadata that people set, and a few fields of the engine.
+  /// The metadata that people set, and a few fields of the engine. All values are texts.
   package init(metadata: JSONObject) {
     var fields = metadata["custom_metadata"]?.objectValue ?? [:]
-    for name in ["created_time", "current_version", "delete_version_after"] { fields[name] = metadata[name] }
+    for name in ["created_time", "current_version", "delete_version_after"] {
+      guard let value = metadata[name], !value.isNull else { continue }
+      fields[name] = .string(value.stringValue ?? JSONText(value).string)
+    }
     self.init(fields: fields)
   }
 
@@ -39,11 +43,11 @@ package struct RemoteSecret: Sendable {
     -> SecretData
   {
     var selected = try selected(reference, budget).value
-    if let text = selected.stringValue, let parsed = try? JSONParser.parse(text) { selected = parsed.canonical }
+    if let text = selected.stringValue, let parsed = try? JSONParser.parse(text) { selected = parsed }
     guard let object = selected.objectValue else {
       throw SyncFailure("\(reference.name) has no fields that could be extracted")
     }
-    return RemoteSecret(canonical: object).values
+    return RemoteSecret(fields: object).values
   }
 
   /// Each field as a value.

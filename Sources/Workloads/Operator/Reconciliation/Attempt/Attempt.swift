@@ -28,6 +28,10 @@ package final class Attempt {
 
   /// Somebody else changed or deleted the Secret, and the attempt restored it.
   package private(set) var hasRepairedDrift = false
+  /// The attempt has scheduled a rollout restart.
+  package internal(set) var hasAnnouncedRestart: Bool = false
+  /// The objects that the attempt has written, as the API server returned them.
+  package private(set) var written: [ObjectKey: KubernetesObject] = [:]
 
   /// Of credentials that this attempt has created, and that are surely in no Secret.
   var undelivered: [NewCredential] = []
@@ -79,6 +83,8 @@ package final class Attempt {
       uses = []
       triggers = Triggers()
       hasRepairedDrift = false
+      hasAnnouncedRestart = false
+      written = [:]
       undelivered = []
       memory = initialMemory
       do throws(Interruption) { return try reconcile(self) } catch {
@@ -132,20 +138,26 @@ package final class Attempt {
   }
 
   package func create(_ type: ResourceType, _ object: KubernetesObject) throws(Interruption) -> KubernetesObject {
-    try self.object(perform(.create(type, object))) ?? object
+    try write(.create(type, object), type) ?? object
   }
 
   package func replace(
     _ type: ResourceType, _ object: KubernetesObject, subresource: String = ""
   ) throws(Interruption) -> KubernetesObject {
-    try self.object(perform(.replace(type, object, subresource: subresource))) ?? object
+    try write(.replace(type, object, subresource: subresource), type) ?? object
   }
 
   @discardableResult
   package func patch(
     _ type: ResourceType, _ name: ObjectName, _ patch: KubernetesPatch, subresource: String = ""
   ) throws(Interruption) -> KubernetesObject? {
-    try object(perform(.patch(type, name, patch, subresource: subresource)))
+    try write(.patch(type, name, patch, subresource: subresource), type)
+  }
+
+  private func write(_ action: Action, _ type: ResourceType) throws(Interruption) -> KubernetesObject? {
+    let result = try object(perform(action))
+    if let result { written[ObjectKey(type, result.name)] = result }
+    return result
   }
 
   package func delete(

@@ -25,6 +25,15 @@ package struct Outcome: Sendable, Equatable {
   }
 
   package var next: Next
+  /// False if the attempt has ended early, because it saw an outdated object.
+  package private(set) var isComplete: Bool = true
+
+  /// The object has changed since it was read. The watch will deliver its new version shortly.
+  package static var outdated: Outcome {
+    var outcome = Outcome(.after(.seconds(1)))
+    outcome.isComplete = false
+    return outcome
+  }
 
   package init(_ next: Next) { self.next = next }
 

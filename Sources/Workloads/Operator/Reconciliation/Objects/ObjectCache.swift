@@ -51,7 +51,9 @@ package struct ObjectCache: Sendable {
     if type.group == "apps" || type.group == "batch" { compact = object.workloadSummary }
     // Written by servers and tools for themselves, and often larger than the rest.
     compact.metadata["managedFields"] = nil
-    compact.annotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
+    if !ObjectChange.hashesAllMetadata(type) {
+      compact.annotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
+    }
     entries[type.plural, default: [:]][name.namespace, default: [:]][name.name] = Entry(
       uid: object.uid, resourceVersion: version, text: JSONText(compact.json))
     return true

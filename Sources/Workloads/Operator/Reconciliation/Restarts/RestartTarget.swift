@@ -6,8 +6,8 @@ internal import Primitives
 package struct RestartTarget: Sendable, Equatable {
   private static let annotation = "vso.secrets.hashicorp.com/restartedAt"
 
-  let kind: String
-  let name: ObjectName
+  package let kind: String
+  package let name: ObjectName
 
   package init(kind: String, name: ObjectName) {
     self.kind = kind

@@ -44,6 +44,7 @@ package struct RolloutRestart {
     let now = try attempt.currentTime()
     let time = Timestamp(seconds: (now + Self.delay).seconds + 1)
     attempt.lookAgain(after: time - now)
+    attempt.hasAnnouncedRestart = true
     return Condition(Self.conditionType, .unknown, reason: "RolloutRestartTriggered", Self.announcement + time.rfc3339)
   }
 

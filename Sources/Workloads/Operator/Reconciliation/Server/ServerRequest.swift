@@ -19,6 +19,19 @@ package struct ServerRequest: Sendable {
   package var isOptional = false
   /// The path has a name from a list, which a tenant can choose.
   package var hasUntrustedPath: Bool = false
+  /// Why the request replaces a credential. The plan of a handover tells this instead of sending the request.
+  package var purpose: Purpose = .refresh
+
+  package enum Purpose: Sendable {
+    /// The credential is due, or its resource or Secret has changed.
+    case refresh
+    /// The credential ends with a login that this operator does not have.
+    case foreignLease
+    /// The response only shows whether such credentials have a lease. It is not delivered.
+    case leaseTrial
+    /// The new value takes the place of one that exists nowhere else.
+    case irreplaceableValue
+  }
 
   package init(_ login: LoginSettings, _ method: String, _ path: String, body: JSONObject? = nil) {
     self.login = login

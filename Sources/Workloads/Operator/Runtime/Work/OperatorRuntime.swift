@@ -16,8 +16,6 @@ package final class OperatorRuntime: Sendable {
     package var addresses: AddressPolicy
     /// The ServiceAccount of stores that name none, in the operator's own namespace.
     package var account: ObjectName
-    /// False for resources that another operator serves. Call `reconsider` when that changes.
-    package var isServed: @Sendable (ResourceType) -> Bool = { _ in true }
     /// Whether tokens with leases are kept in Secrets for the next leader.
     package var keepsTokens = true
 
@@ -131,6 +129,14 @@ package final class OperatorRuntime: Sendable {
   /// Whether all objects are known, so that the resources are served.
   package var isReady: Bool { state.withLock { $0.missingLists == 0 && !$0.isStopped } }
 
+  /// The watched objects as they are now.
+  package var cache: ObjectCache { state.withLock { $0.controller.cache } }
+
+  /// Performs an action outside of an attempt, with the operator's rights and logins.
+  package func perform(_ action: Action, for object: KubernetesObject, of type: ResourceType) -> ActionResult {
+    performer.perform(action, for: object, ObjectKey(type, object.name), WorkLimit(settings.deadline, clock: clock))
+  }
+
   private func start(_ scope: WatchScope) throws(KubernetesError) -> any RunningWatch {
     let isListed = Locked(false)
     return try watches.watch(scope) { [log] error in
@@ -172,8 +178,7 @@ package final class OperatorRuntime: Sendable {
     let limit = WorkLimit(settings.deadline, clock: clock)
     state.withLock { $0.running[work.key] = (work, limit) }
     let outcome = attempt.run { attempt throws(Interruption) in
-      guard settings.isServed(work.key.type) else { return Outcome(.never) }
-      return try reconciler.reconcile(work.object, attempt)
+      try reconciler.reconcile(work.object, attempt)
     } perform: { action in
       performer.perform(action, for: work.object, work.key, limit)
     } stop: {

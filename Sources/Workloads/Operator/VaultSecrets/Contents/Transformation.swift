@@ -85,8 +85,8 @@ struct Transformation {
   }
 
   private static func selects(_ reference: JSONObject, _ key: String, _ template: JSONObject) -> Bool {
-    let name = template.text("name")
-    return reference.text("name") == (name.isEmpty ? key : name)
+    // The Vault Secrets Operator selects by the key alone.
+    [key, template.text("name")].contains(reference.text("name"))
   }
 
   private func missingTemplate(_ selected: [JSONObject], in shared: KubernetesObject) -> String? {
@@ -111,6 +111,9 @@ struct Transformation {
   }
 
   // MARK: Output
+
+  /// The keys of the Secret that templates make.
+  var templateKeys: [String] { outputs.map(\.key) }
 
   /// - Parameters:
   ///   - fields: the secret's own fields.

@@ -27,15 +27,26 @@ enum CertificateRequest {
     return ServerRequest(login, "PUT", path, body: body).inNamespace(spec.text("namespace"))
   }
 
-  static func tlsFields(_ response: JSONObject) -> StringMap<[UInt8]> {
-    var chain = response.texts("ca_chain")
-    if chain.isEmpty { chain = [response.text("issuing_ca")].filter { !$0.isEmpty } }
-    var fields: StringMap<[UInt8]> = [
-      "tls.crt": Array(([response.text("certificate")] + chain).joined(separator: "\n").utf8),
-      "tls.key": Array(response.text("private_key").utf8),
-    ]
-    let issuer = response.text("issuing_ca")
-    if !issuer.isEmpty { fields["ca.crt"] = Array(issuer.utf8) }
-    return fields
+  /// Adds `tls.crt`, `tls.key` and `ca.crt` as the Vault Secrets Operator does: from the fields that the filters admit,
+  /// and with `ca.crt` only if there is no chain.
+  /// - Parameters:
+  ///   - hasTemplates: templates decide the layout, so only the keys that the Secret's type requires are added.
+  ///   - keepsAuthority: whether the Secret has `ca.crt` now, so that workloads can depend on it.
+  static func addingTLSKeys(
+    to contents: StringMap<[UInt8]>, of response: JSONObject, hasTemplates: Bool, keepsAuthority: Bool
+  ) -> StringMap<[UInt8]> {
+    if hasTemplates, contents["tls.crt"] != nil || contents["tls.key"] != nil { return contents }
+    // If the filters leave out the certificate itself, they are meant for the other keys.
+    let isFiltered = contents["certificate"] != nil
+    let issuer = !isFiltered || contents["issuing_ca"] != nil ? response.text("issuing_ca") : ""
+    let chain = !isFiltered || contents["ca_chain"] != nil ? response.texts("ca_chain") : []
+    let certificates = [response.text("certificate")] + (chain.isEmpty ? [issuer] : chain)
+    var contents = contents
+    contents["tls.crt"] = Array(certificates.filter { !$0.isEmpty }.joined(separator: "\n").utf8)
+    contents["tls.key"] = Array(response.text("private_key").utf8)
+    if contents["ca.crt"] == nil, keepsAuthority || (chain.isEmpty && !issuer.isEmpty) {
+      contents["ca.crt"] = Array(response.text("issuing_ca").utf8)
+    }
+    return contents
   }
 }

@@ -27,6 +27,13 @@ struct CredentialDelivery {
   /// status. Nil if the status has none that this operator wrote.
   var stored: DeliveryDigest? { DeliveryDigest(of: resource.object, key) }
 
+  /// Whether another operator has written the Secret last. The Vault Secrets Operator leaves Coffer's digest in the
+  /// status of a VaultDynamicSecret, but names its own login, with a dash after the auth method.
+  var needsAdoption: Bool {
+    !isFirst
+      && (stored == nil || resource.status.object("vaultClientMeta").text("cacheKey").utf8.contains(UInt8(ascii: "-")))
+  }
+
   /// Computes the digest of the resource's spec and of a Secret's data.
   /// - Parameter isStaticRole: whether the data is from a static role. If nil, the resource's status decides.
   func digest(_ data: StringMap<[UInt8]>, isStaticRole: Bool? = nil) -> DeliveryDigest {
@@ -39,9 +46,14 @@ struct CredentialDelivery {
 
   /// Adopts the data that another operator delivered to the Secret. That operator's digest cannot be verified, so the
   /// Secret counts as intact.
-  func adopt(_ more: JSONObject = [:], if isRight: (StringMap<[UInt8]>) -> Bool = { _ in true }) throws(Interruption) {
-    guard !isFirst, stored == nil, let data = try writer.liveData(), isRight(data) else { return }
-    var status = more
+  /// - Parameter login: the one with which this operator checks and revokes the credential from now on. Nil for a lease,
+  ///   which stays that of the other operator's login.
+  func adopt(
+    with login: LoginSettings?, if isRight: (StringMap<[UInt8]>) -> Bool = { _ in true }
+  ) throws(Interruption) {
+    guard needsAdoption, let data = try writer.liveData(), isRight(data) else { return }
+    var status: JSONObject = [:]
+    if let login { status["vaultClientMeta"] = ["cacheKey": .string(login.id)] }
     status["secretMAC"] = DeliveryDigest(stable(data, nil), spec: resource.isEdited ? nil : resource.spec, key).text
     try resource.update(status)
   }
@@ -82,7 +94,7 @@ struct CredentialDelivery {
     let object = resource.object
     guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return Outcome(.never) }
     let isSame: Bool = [member, "secretMAC"].allSatisfy { live.status[$0] == object.status[$0] }
-    return isSame && live.generation == object.generation ? nil : Outcome(.after(.seconds(1)))
+    return isSame && live.generation == object.generation ? nil : .outdated
   }
 
   /// Records in the resource's status that a credential was written to its Secret, in one write with the rollout

@@ -25,8 +25,8 @@ struct DynamicSecretSync {
   private var retirement: Retirement { Retirement(resource: resource, revoke: revoke) }
 
   func run() throws(Interruption) -> Outcome {
-    try delivery.adopt()
     let request = Self.request(spec, try resource.login())
+    try delivery.adopt(with: lease.id.isEmpty ? request.login : nil)
     let reason = try delivery.reason { () throws(Interruption) in
       try lease.id.isEmpty ? checkValue(request) : keepLease(request)
     }
@@ -53,8 +53,10 @@ struct DynamicSecretSync {
 
   /// Returns why the secret must be delivered again.
   private func checkValue(_ request: ServerRequest) throws(Interruption) -> String? {
+    // The Vault Secrets Operator writes 0 for secrets that are not static roles.
     let lastRotation = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
-    guard lastRotation != nil && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
+    let isStaticRole = lastRotation?.int64Value ?? 0 > 0
+    guard isStaticRole && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
       guard let due else { return nil }
       if due <= attempt.now { return Self.dueReason }
       attempt.lookAgain(at: due)
@@ -148,6 +150,8 @@ struct DynamicSecretSync {
     let isKnown = !delivery.isFirst || delivery.writer.isOwned
     // With `create: false`, the Secret can have the data of others before the first sync.
     let delivered = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
+    var request = request
+    if reason != Self.dueReason { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
     let (fields, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data else {

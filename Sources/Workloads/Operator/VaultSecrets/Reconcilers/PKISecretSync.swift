@@ -6,8 +6,10 @@ internal import Reconciliation
 /// One sync of a VaultPKISecret: issues a certificate if one is needed, and revokes replaced ones if the spec asks.
 struct PKISecretSync {
   /// The condition that marks a certificate with a lease, because a VaultPKISecret's status has no field for that.
-  private static let leased: Condition = Condition(
-    "Leased", true, reason: "GeneratedLease", "the certificate has a lease, and is replaced before its login ends")
+  private static let leasedType: String = "Leased"
+  /// The ID of the token follows, because the CRD of the Vault Secrets Operator has no `vaultClientMeta` here.
+  private static let leasedMessage: String = "the certificate has a lease, and is replaced before its login ends: "
+  private static let foreignLeaseReason: String = "VaultClientConfigChanged"
   private static let revokedReason: String = "CertificateRevoked"
 
   private let resource: SyncedResource
@@ -25,12 +27,7 @@ struct PKISecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = CertificateRequest.request(spec, try resource.login())
-    // When adopting a certificate that another operator has issued, record in the status which login to the server this
-    // resource uses. A later revocation of the certificate needs that login's token.
-    try delivery.adopt(["vaultClientMeta": ["cacheKey": .string(request.login.id)]]) { data in
-      !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
-    }
-    if let reason = try delivery.reason(inspect: { () throws(Interruption) in try inspect(request) }) {
+    if let reason = try reason(request) {
       if let outcome = try delivery.outcomeIfOutdated("serialNumber") { return outcome }
       try replace(request, reason: reason)
     } else {
@@ -41,10 +38,42 @@ struct PKISecretSync {
     return attempt.refreshed(every: Attempt.defaultInterval)
   }
 
+  /// Returns why the resource needs a new certificate, or nil if it needs none.
+  private func reason(_ request: ServerRequest) throws(Interruption) -> String? {
+    if delivery.needsAdoption, !serial.isEmpty, try generatesLeases(request) { return Self.foreignLeaseReason }
+    try delivery.adopt(with: request.login) { data in
+      !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
+    }
+    return try delivery.reason { () throws(Interruption) in try inspect(request) }
+  }
+
+  /// Whether the role's certificates have a lease, so that one of another operator is revoked when that operator's login
+  /// ends. Its status does not tell. If the login may not read the role, only a further certificate does.
+  private func generatesLeases(_ request: ServerRequest) throws(Interruption) -> Bool {
+    let path = "\(spec.text("mount").trimming("/"))/roles/\(spec.text("role"))"
+    var question = ServerRequest(request.login, "GET", path).inNamespace(request.namespace)
+    question.isOptional = true
+    do throws(Interruption) {
+      if let flag = try attempt.sendUnexplained(question).data?["generate_lease"]?.boolValue { return flag }
+    } catch {
+      guard case .server(let failure) = error, [403, 404].contains(failure.status) else { throw error }
+    }
+    var trial = request
+    trial.purpose = .leaseTrial
+    let hasLease = !(try attempt.requestCredentials(trial).credential.lease.isEmpty)
+    try attempt.revokeUndelivered()
+    return hasLease
+  }
+
   /// Returns why the current certificate must be replaced, or nil if it is valid and not yet due for renewal.
   private func inspect(_ request: ServerRequest) throws(Interruption) -> String? {
-    let hasLease = resource.object.condition(Self.leased.type) != nil
-    let token = hasLease ? resource.status.object("vaultClientMeta").text("id") : ""
+    var token = ""
+    if let leased = resource.object.condition(Self.leasedType) {
+      // Coffer 0.3.0 has the token only in `vaultClientMeta`.
+      token =
+        leased.message.after(prefix: Self.leasedMessage).map { String($0) }
+        ?? resource.status.object("vaultClientMeta").text("id")
+    }
     if case .ended(let reason) = try attempt.inspect(CurrentCredential(token: token, serial: serial), of: request) {
       return reason
     }
@@ -65,7 +94,9 @@ struct PKISecretSync {
   private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
     let transformation = try resource.transformation()
     let isFirst = delivery.isFirst && !delivery.writer.isOwned
-    _ = try delivery.writer.check()
+    let delivered = try delivery.writer.check()
+    var request = request
+    if reason == Self.foreignLeaseReason { request.purpose = .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
     let (expiration, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data, let expiration = fields["expiration"]?.int64Value else {
@@ -73,9 +104,13 @@ struct PKISecretSync {
       }
       var contents = try transformation.contents(
         fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
-      let hasTemplates = !spec.object("destination").object("transformation").object("templates").isEmpty
-      if delivery.writer.destination.type == "kubernetes.io/tls", !hasTemplates {
-        contents.merge(CertificateRequest.tlsFields(fields)) { $1 }
+      if contents["ca_chain"] != nil, !transformation.templateKeys.contains("ca_chain") {
+        contents["ca_chain"] = Array(fields.texts("ca_chain").joined(separator: "\n").utf8)
+      }
+      if delivery.writer.destination.type == "kubernetes.io/tls" {
+        contents = CertificateRequest.addingTLSKeys(
+          to: contents, of: fields, hasTemplates: !transformation.templateKeys.isEmpty,
+          keepsAuthority: delivered?["ca.crt"] != nil)
       }
       let digest = delivery.digest(contents)
       _ = try delivery.writer.write(contents, digest: digest.data)
@@ -86,13 +121,14 @@ struct PKISecretSync {
       ObjectEvent(
         reason: isFirst ? "SecretSynced" : "SecretRotated", message: "Secret synced, serial \(credential.serial)"))
     let hasLease = !credential.lease.isEmpty
+    let leased = Condition(Self.leasedType, true, reason: "GeneratedLease", Self.leasedMessage + response.tokenID)
     try delivery.record(
       [
         "serialNumber": .string(credential.serial), "expiration": .int(expiration),
         "lastRotation": .int(attempt.now.seconds), "secretMAC": digest.text, "valid": true, "error": "",
         "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(response.tokenID)],
-      ], [hasLease ? Self.leased : nil, reason == Self.revokedReason ? nil : retirement.adding(serial)],
-      removing: hasLease ? "" : Self.leased.type, hasChanged: !isFirst)
+      ], [hasLease ? leased : nil, reason == Self.revokedReason ? nil : retirement.adding(serial)],
+      removing: hasLease ? "" : Self.leasedType, hasChanged: !isFirst)
   }
 
   // MARK: Revocation

@@ -1,7 +1,7 @@
 internal import JSONText
-internal import KubernetesClient
+package import KubernetesClient
 internal import Primitives
-internal import Reconciliation
+package import Reconciliation
 
 extension SyncedResource: RestartRecord {
   var restartMessage: String { object.condition(RolloutRestart.conditionType)?.message ?? "" }
@@ -13,10 +13,14 @@ extension SyncedResource: RestartRecord {
 
 extension RolloutRestart {
   init(_ resource: SyncedResource) {
-    let namespace = resource.object.name.namespace
-    let targets = resource.spec.objects("rolloutRestartTargets").map {
-      RestartTarget(kind: $0.text("kind"), name: ObjectName(namespace: namespace, name: $0.text("name")))
+    self.init(VaultResources.restartTargets(of: resource.object), record: resource, resource.attempt)
+  }
+}
+
+extension VaultResources {
+  package static func restartTargets(of object: KubernetesObject) -> [RestartTarget] {
+    object.spec.objects("rolloutRestartTargets").map {
+      RestartTarget(kind: $0.text("kind"), name: ObjectName(namespace: object.name.namespace, name: $0.text("name")))
     }
-    self.init(targets, record: resource, resource.attempt)
   }
 }

@@ -116,8 +116,7 @@ final class SyncedResource {
   /// pauses the reconciler for I/O, is rethrown.
   private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> Outcome {
     if case .suspended = error { throw error }
-    // A conflict means that the object changed since it was read. The watch will deliver its new version shortly.
-    if case .kubernetes(let failure) = error, failure.isConflict { return Outcome(.after(.seconds(1))) }
+    if case .kubernetes(let failure) = error, failure.isConflict { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
     if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return Outcome(.never) }
     let message = error.description

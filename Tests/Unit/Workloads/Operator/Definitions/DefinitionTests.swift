@@ -88,7 +88,6 @@ struct DefinitionTests {
     #expect(versions.map { $0["name"] } == ["v1beta1", "v1"])
     #expect(versions.map { $0["storage"] } == [true, false])
     #expect(versions.map { $0["served"] } == [true, true])
-    #expect(merged.spec["conversion"] == ["strategy": "Webhook"])
     let root = versions[0]["schema"]?["openAPIV3Schema"]
     let provider = root?["properties"]?["spec"]?["properties"]?["provider"]
     #expect(provider?["properties"]?["aws"]?["properties"]?["region"] == ["type": "string"])
@@ -97,6 +96,31 @@ struct DefinitionTests {
     #expect(vault?["version"] == ["type": "string", "enum": ["v2", "v3", "v1"], "default": "v3"])
     #expect(vault?["auth"]?["properties"]?["appRole"] != nil)
     #expect(DefinitionMerge.union(merged, try ours("SecretStore")) == merged)
+  }
+
+  private func installed(_ object: KubernetesObject, managers: [String]) throws -> InstalledDefinition {
+    var object = object
+    object.metadata["managedFields"] = .array(managers.map { ["manager": .string($0), "fieldsV1": ["f:spec": [:]]] })
+    return InstalledDefinition(definition: try #require(all.first { $0.name == object.name.name }), object: object)
+  }
+
+  @Test func aDefinitionIsOwnIfNobodyElseHasWrittenIt() throws {
+    #expect(try installed(foreign, managers: ["coffer"]).isOwn)
+    for managers in [[], ["helm"], ["helm", "coffer"]] { #expect(try !installed(foreign, managers: managers).isOwn) }
+  }
+
+  @Test func aVersionThatWasAddedBesideAWebhookIsFound() throws {
+    #expect(try installed(foreign, managers: ["helm"]).unconvertibleVersions.isEmpty)
+    let broken = try installed(DefinitionMerge.union(foreign, ours("SecretStore")), managers: ["helm", "coffer"])
+    #expect(broken.unconvertibleVersions == ["v1"] && broken.hasConflictingManager && broken.problem != nil)
+  }
+
+  @Test func adoptionEndsTheWebhookUnlessStoredObjectsNeedIt() throws {
+    let adopted = try installed(foreign, managers: ["helm"]).adopted()
+    #expect(adopted.spec["conversion"] == ["strategy": "None"] && adopted.fieldManagers.map(\.name) == ["coffer"])
+    var old = foreign
+    old["status"] = ["storedVersions": ["v1alpha1", "v1beta1"]]
+    #expect(throws: KubernetesError.self) { try installed(old, managers: ["helm"]).adopted() }
   }
 
   @Test func objectsThatKeepAllFieldsStayAsTheyAre() throws {

@@ -89,16 +89,4 @@ import Testing
       RefreshDecision.decide(try Self.resource(["refreshPolicy": "CreatedOnce"]), state, now: Self.time("")) == .refresh
     )
   }
-
-  @Test func changeToken() {
-    var object = KubernetesObject(.externalSecret, ObjectName(namespace: "shop", name: "web"))
-    object.metadata["generation"] = 3
-    let isTool: (String) -> Bool = { $0.hasPrefix("helm.sh/") }
-    let first = ChangeToken.token(of: object, ignoring: isTool)
-    #expect(first.hasPrefix("3-"))
-    object.annotations = ["helm.sh/chart": "2"]
-    #expect(ChangeToken.token(of: object, ignoring: isTool) == first)
-    object.annotations = ["force-sync": "1"]
-    #expect(ChangeToken.token(of: object, ignoring: isTool) != first)
-  }
 }

@@ -1,5 +1,6 @@
 import ClusterFixture
 import ExternalSecrets
+import Handover
 import JSONText
 import KubernetesClient
 import Primitives
@@ -14,11 +15,18 @@ struct SimulatedShop {
   var cluster: SimulatedCluster { simulation.cluster }
   var vault: SimulatedVault { simulation.vault }
 
-  init(seed: UInt64 = 1, identity: OwnIdentity = OwnIdentity(), leaseDuration: Int64 = 60) throws {
+  /// - Parameter original: whether the External Secrets Operator runs. Change the leader when that changes.
+  init(
+    seed: UInt64 = 1, identity: OwnIdentity = OwnIdentity(), leaseDuration: Int64 = 60,
+    original: Locked<Bool> = Locked(false)
+  ) throws {
+    let responsibility = Responsibility { _ in original.withLock { $0 } }
+    let selection = StoreSelection(identity: identity) { original.withLock { $0 } }
     let scopes = ExternalSecretsResources.scopes(namespace: nil) + [WatchScope(.serviceAccount)]
     simulation = OperatorSimulation(
       ExternalSecretsResources.reconcilers(
-        StoreSelection(identity: identity), key: ContentDigestKey(SecretBytes("sixteen byte key")), isClusterWide: true),
+        selection, key: ContentDigestKey(SecretBytes("sixteen byte key")), isClusterWide: true
+      ).map { ExclusiveReconciler($0, responsibility) },
       scopes: scopes,
       vault: SimulatedVault(leaseDuration: leaseDuration), seed: seed)
     for namespace in [Self.namespace, "web"] {

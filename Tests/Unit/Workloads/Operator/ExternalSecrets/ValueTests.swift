@@ -20,6 +20,19 @@ import Testing
     return try RemoteReference(fields)
   }
 
+  @Test(arguments: [VaultProvider.EngineVersion.v1, .v2]) func aFieldKeepsTheTextOfItsNumber(
+    version: VaultProvider.EngineVersion
+  ) throws {
+    let fields = parsed(#"{"price": 1.50}"#)
+    let secret = try #require(RemoteSecret(data: version == .v1 ? fields : ["data": .object(fields)], version: version))
+    #expect(try secret.value(Self.reference(["property": "price"])) == SecretBytes("1.50"))
+    #expect(try secret.values(Self.reference([:]))["price"] == SecretBytes("1.5"))
+  }
+
+  @Test func metadataHasOnlyTexts() {
+    #expect(RemoteSecret(metadata: ["current_version": 1]).json == SecretBytes(#"{"current_version":"1"}"#))
+  }
+
   static func remote() throws -> RemoteSecret {
     RemoteSecret(fields: try #require(try JSONParser.parse(secret).objectValue))
   }

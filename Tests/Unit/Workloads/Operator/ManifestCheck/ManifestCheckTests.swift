@@ -1,4 +1,5 @@
 import JSONText
+import KubernetesClient
 import Primitives
 import Testing
 
@@ -33,6 +34,14 @@ private final class TestServer {
       object.findings.map { "\(object.kind) \(object.name) \($0.result.rawValue): \($0.text)\($0.missingRule)" }
     }
   }
+}
+
+@Test func aResourceOfTheClusterHasNoNamespace() throws {
+  var manifests = Manifests(defaultNamespace: "shop")
+  for kind in ["ClusterSecretStore", "ClusterGenerator", "SecretStore"] {
+    try manifests.add(Array("kind: \(kind)\nmetadata: {name: a, namespace: web}".utf8), from: "test")
+  }
+  #expect(manifests.objects.map(\.name.namespace) == ["", "", "web"])
 }
 
 private let functions: StringSet = ["secret", "secrets", "pkiCert", "env"]

@@ -2,6 +2,7 @@ import ClusterFixture
 import JSONText
 import KubernetesClient
 import Primitives
+import Reconciliation
 import ResourceDefinitions
 import Testing
 import VaultSecrets
@@ -101,6 +102,47 @@ import VaultSecrets
     team.simulation.run(.minutes(50))
     #expect(team.vault.certificates == 1)
     #expect(team.restart("web") != nil)
+  }
+
+  @Test(arguments: [true, false])
+  func aCertificateWithALeaseIsReplaced(mayReadRole: Bool) throws {
+    let expiration = now + 3600
+    team.vault.proxy = { request in
+      if request.path == "pki/roles/web" {
+        return mayReadRole
+          ? .success(ServerResponse(status: 200, json: ["data": ["generate_lease": true]]))
+          : .failure(.refused(status: 403, "permission denied"))
+      }
+      guard request.path == "pki/issue/web" else { return nil }
+      let data: JSONValue = ["certificate": "new", "serial_number": "0e", "expiration": .int(expiration)]
+      return .success(ServerResponse(status: 200, json: ["lease_id": "pki/issue/web/1", "data": data]))
+    }
+    try leaveCertificate()
+    team.simulation.run(.seconds(1))
+    #expect(team.field("web", "certificate") == "new")
+  }
+
+  @Test func aCertificateWithoutALeaseStaysIfItsRoleCannotBeRead() throws {
+    team.vault.proxy = { $0.path == "pki/roles/web" ? .failure(.refused(status: 403, "permission denied")) : nil }
+    try leaveCertificate()
+    expectNoWriteAndNoRestart()
+    #expect(team.vault.certificates == 1)
+  }
+
+  @Test func aGeneratedValueStaysInEachHandover() throws {
+    let client: JSONValue = ["cacheKey": "kubernetes-0123", "id": "4567"]
+    try leave(
+      .vaultDynamicSecret, spec: ["mount": "tools", "path": "random"],
+      status: [
+        "lastRenewalTime": .int(now), "secretLease": Self.noLease, "vaultClientMeta": client,
+        "staticCredsMetaData": ["lastVaultRotation": 0, "rotationPeriod": 0, "ttl": 0],
+      ], data: [("value", "first")])
+    expectNoWriteAndNoRestart()
+    // After a return, the original operator has made another value, and has left Coffer's digest in the status.
+    try team.cluster.patch(.secret, Self.name, ["data": ["value": "c2Vjb25k"]])
+    try team.cluster.patch(
+      .vaultDynamicSecret, Self.name, ["status": ["vaultClientMeta": client]], subresource: "status")
+    expectNoWriteAndNoRestart()
   }
 
   @Test func anAdoptedCertificateIsRepaired() throws {

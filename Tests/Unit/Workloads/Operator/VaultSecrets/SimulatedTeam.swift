@@ -1,4 +1,5 @@
 import ClusterFixture
+import Handover
 import JSONText
 import KubernetesClient
 import Primitives
@@ -24,7 +25,7 @@ struct SimulatedTeam {
       [
         ConnectionReconciler(settings), AuthReconciler(settings), TransformationReconciler(),
         StaticSecretReconciler(settings), DynamicSecretReconciler(settings), PKISecretReconciler(settings),
-      ],
+      ].map { (reconciler: any Reconciler) in ExclusiveReconciler(reconciler, Responsibility()) },
       scopes: ResourceKind.types(.watched, of: .vso).map { WatchScope($0) } + [
         WatchScope(.serviceAccount), WatchScope(.secret, selector: OwnerLabels.selector, onlyMetadata: true),
       ], vault: SimulatedVault(leaseDuration: leaseDuration), seed: seed)

@@ -1,6 +1,6 @@
 import ClusterFixture
+import Handover
 import KubernetesClient
-import KubernetesOperator
 import Primitives
 import Testing
 
@@ -35,6 +35,15 @@ import Testing
     ]
     #expect(try FinalizerRemoval(cluster).run([Self.auth], namespace: nil).count == 2)
     #expect(names.map { cluster.object(Self.auth, $0)?.finalizers } == [[], []])
+  }
+
+  @Test func aNamespaceLosesOnlyTheFinalizersOfClusterExternalSecrets() throws {
+    var namespace = KubernetesObject(.namespace, ObjectName(name: "shop"))
+    namespace.finalizers = ["externalsecrets.external-secrets.io/ces-web", "example.com./finalizer"]
+    try cluster.create(.namespace, namespace)
+    #expect(try FinalizerRemoval(cluster).run([.namespace], namespace: "shop").isEmpty)
+    #expect(try FinalizerRemoval(cluster).run([.namespace], namespace: nil).count == 1)
+    #expect(cluster.object(.namespace, namespace.name)?.finalizers == ["example.com./finalizer"])
   }
 
   @Test func aDeletionThatWaitsGoesOn() throws {

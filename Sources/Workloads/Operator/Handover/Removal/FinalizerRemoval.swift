@@ -1,3 +1,4 @@
+internal import ExternalSecrets
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
@@ -5,28 +6,18 @@ internal import Primitives
 /// Lets resources be deleted after their operator is gone.
 package struct FinalizerRemoval: Sendable {
   private static let attempts = 5
-  /// Those of the External Secrets Operator do not follow the name of their group.
-  private static let irregular = [
-    "pushsecret.externalsecrets.io/finalizer", "externalsecrets.external-secrets.io/externalsecret-cleanup",
-  ]
 
   private let api: any KubernetesAPI
 
   package init(_ api: any KubernetesAPI) { self.api = api }
 
-  /// Removes the finalizers that belong to the API group of each resource. Those of other programs stay.
+  /// Removes the finalizers of Coffer and of the original operators. Those of other programs stay.
   /// - Parameter namespace: nil for the whole cluster.
   /// - Returns: a line for each resource that was changed.
   package func run(_ types: [ResourceType], namespace: String?) throws(KubernetesError) -> [String] {
     var lines: [String] = []
     for type in types {
-      let objects: [KubernetesObject]
-      do throws(KubernetesError) { objects = try api.list(type, namespace: namespace, selector: "").objects } catch {
-        // Without a definition, there are no such resources.
-        if error.isNotFound { continue }
-        throw error
-      }
-      for object in objects {
+      for object in try api.objects(type, namespace: namespace) {
         if try remove(from: object, type) { lines.append("Removed the finalizer of \(type.kind) \(object.name).") }
       }
     }
@@ -38,7 +29,7 @@ package struct FinalizerRemoval: Sendable {
     var conflicts = 0
     while let object = current {
       let others = object.finalizers.filter {
-        !$0.hasSuffix(".\(type.group)/finalizer") && !Self.irregular.contains($0)
+        (type.group.isEmpty || !$0.hasSuffix(".\(type.group)/finalizer")) && !Finalizers.contains($0)
       }
       if others.count == object.finalizers.count { break }
       let metadata: JSONObject = ["resourceVersion": .string(object.resourceVersion), "finalizers": .strings(others)]

@@ -15,10 +15,16 @@ enum Management {
   }
 }
 
-/// Something that a person has to do first.
-package struct TakeOverError: Error, Sendable, Equatable, CustomStringConvertible {
-  package let description: String
+/// A Helm release, whose objects `helm uninstall` deletes.
+struct HelmRelease: Sendable, Equatable {
+  let name: String
+  let namespace: String
+}
 
-  init(_ description: String) { self.description = description }
-  init(_ error: KubernetesError) { description = error.description }
+extension HelmRelease {
+  /// Nil if the object belongs to none.
+  init?(of object: KubernetesObject) {
+    guard let name = object.annotations["meta.helm.sh/release-name"] else { return nil }
+    self.init(name: name, namespace: object.annotations["meta.helm.sh/release-namespace"] ?? "")
+  }
 }

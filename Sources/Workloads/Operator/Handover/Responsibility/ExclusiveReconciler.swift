@@ -1,0 +1,55 @@
+internal import ExternalSecrets
+package import KubernetesClient
+internal import Primitives
+package import Reconciliation
+
+/// Runs a reconciler only for the objects that Coffer serves, and that no other operator writes.
+package struct ExclusiveReconciler: Reconciler {
+  /// How soon the operator notices that a generator names it.
+  private static let generatorInterval: TimeSpan = .seconds(30)
+
+  private let reconciler: any Reconciler
+  private let responsibility: Responsibility
+  private let results: SyncResults
+
+  package var type: ResourceType { reconciler.type }
+
+  package init(_ reconciler: any Reconciler, _ responsibility: Responsibility, results: SyncResults = SyncResults()) {
+    self.reconciler = reconciler
+    self.responsibility = responsibility
+    self.results = results
+  }
+
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+    let key = ObjectKey(type, object.name)
+    let party = try responsibility.party(for: object, type, attempt)
+    if party == .other {
+      // What this operator knows about the object is outdated when it gets the object again.
+      attempt.memory = [:]
+      return Outcome(ControllerClass.dependsOnGenerator(object) ? .after(Self.generatorInterval) : .never)
+    }
+    let writes = party == .coffer ? ForeignWrites(object, type, round: results.round, attempt) : nil
+    let outcome: Outcome
+    do throws(Interruption) {
+      outcome = if let stopped = try writes?.standBack() { stopped } else { try reconciler.reconcile(object, attempt) }
+    } catch {
+      if case .suspended = error { throw error }
+      outcome = Outcome(.retry(error.description))
+    }
+    writes?.noteOwnWrites()
+    if outcome.isComplete { results.record(key, failure: outcome.failure(of: attempt.written[key] ?? object)) }
+    return outcome
+  }
+}
+
+extension Outcome {
+  /// Why the attempt has failed; nil if it has not.
+  /// - Parameter object: with the status that the attempt has left.
+  func failure(of object: KubernetesObject) -> String? {
+    switch next {
+    case .retry(let reason): reason
+    case .whenAvailable(let address): "\(address) is sealed or does not respond"
+    case .never, .after, .refresh: object.condition("Ready").flatMap { $0.status == .no ? $0.message : nil }
+    }
+  }
+}

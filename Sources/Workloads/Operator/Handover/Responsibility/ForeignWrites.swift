@@ -1,0 +1,95 @@
+internal import JSONText
+internal import KubernetesClient
+internal import Primitives
+internal import Reconciliation
+internal import ResourceDefinitions
+
+/// Notices that an operator which Coffer cannot see in the cluster serves a resource, too. Each would undo the other's
+/// writes and restart the workloads, so Coffer leaves the resource to it until the next take-over.
+struct ForeignWrites {
+  static let reason: String = "OtherOperator"
+
+  private let object: KubernetesObject
+  private let type: ResourceType
+  private let family: ResourceFamily
+  private let attempt: Attempt
+
+  /// Nil for objects that write no secret.
+  /// - Parameter round: changes with each take-over.
+  init?(_ object: KubernetesObject, _ type: ResourceType, round: Int, _ attempt: Attempt) {
+    guard let family = type.family, type.deliversSecrets, !object.isBeingDeleted else { return nil }
+    self.object = object
+    self.type = type
+    self.family = family
+    self.attempt = attempt
+    let subject = CompoundKey.of([object.uid, String(round)])
+    guard self["subject"] != subject else { return }
+    attempt.memory = attempt.memory.filter { !$0.key.hasPrefix(Self.reason) }
+    self["subject"] = subject
+    self["since"] = Timestamp(seconds: attempt.now.seconds).rfc3339
+  }
+
+  /// The fields of the status that an operator changes when it syncs the resource after another one.
+  static func bookkeeping(of family: ResourceFamily) -> [[String]] {
+    family == .vso
+      ? [["status", "secretMAC"], ["status", "vaultClientMeta", "cacheKey"]] : [["status", "refreshTime"]]
+  }
+
+  /// Reports another writer, and returns the outcome of the attempt. Nil if there is none.
+  func standBack() throws(Interruption) -> Outcome? {
+    if self["writer"] == nil { self["writer"] = try writerOfStatus() }
+    if self["writer"] == nil { self["writer"] = try writerOfSecret() }
+    guard let writer = self["writer"] else { return nil }
+    let message =
+      "another operator (\(writer)) writes this resource, so Coffer has stopped: "
+      + "stop that one, and run `coffer kubernetes take-over \(family.rawValue)`"
+    try attempt.report(ObjectEvent(isWarning: true, reason: Self.reason, message: message))
+    // Coffer cannot tell whether the other one still runs, so the resource must not look ready.
+    if object.condition("Ready")?.reason != Self.reason {
+      let others = (object.status["conditions"]?.arrayValue ?? []).filter { $0["type"] != "Ready" }
+      let ready = object.conditionList([Condition("Ready", false, reason: Self.reason, message)], now: attempt.now)
+      try attempt.updateStatus(type, object, ["conditions": .array(others + (ready.arrayValue ?? []))])
+    }
+    return Outcome(.retry(message))
+  }
+
+  /// Remembers the resource and its Secret as this attempt leaves them, so that only other changes cost a request.
+  func noteOwnWrites() {
+    let latest = attempt.written[ObjectKey(type, object.name)] ?? object
+    for path in Self.bookkeeping(of: family) { self[CompoundKey.of(path)] = Self.value(at: path, of: latest) }
+    guard let name = secretName else { return }
+    self["secret"] = (attempt.written[ObjectKey(.secret, name)] ?? attempt.object(.secret, name))?.resourceVersion
+  }
+
+  private func writerOfStatus() throws(Interruption) -> String? {
+    let changed = Self.bookkeeping(of: family).filter { path in
+      self[CompoundKey.of(path)].map { $0 != Self.value(at: path, of: object) } ?? false
+    }
+    guard !changed.isEmpty, let live = try attempt.get(type, object.name) else { return nil }
+    return live.fieldManagers.first { manager in !manager.isCoffer && changed.contains(where: manager.manages) }?.name
+  }
+
+  /// The Vault Secrets Operator writes the Secret before the status. Coffer would take that for drift, and repair it.
+  private func writerOfSecret() throws(Interruption) -> String? {
+    guard let name = secretName, let known = self["secret"], let watched = attempt.object(.secret, name),
+      watched.resourceVersion != known, let since = self["since"].flatMap({ Timestamp(rfc3339: $0) })
+    else { return nil }
+    return try attempt.get(.secret, name)?.fieldManagers.first { manager in
+      manager.name == family.operatorName && manager.manages(["data"]) && manager.time.map { $0 >= since } == true
+    }?.name
+  }
+
+  /// Nil for the External Secrets Operator, under whose name Coffer writes Secrets, too.
+  private var secretName: ObjectName? {
+    object.spec["destination"]?["name"]?.stringValue.map { ObjectName(namespace: object.name.namespace, name: $0) }
+  }
+
+  private static func value(at path: [String], of object: KubernetesObject) -> String {
+    path.reduce(JSONValue.object(object.json)) { $0[$1] ?? .null }.stringValue ?? ""
+  }
+
+  private subscript(name: String) -> String? {
+    get { attempt.memory[Self.reason + " " + name] }
+    nonmutating set { attempt.memory[Self.reason + " " + name] = newValue }
+  }
+}

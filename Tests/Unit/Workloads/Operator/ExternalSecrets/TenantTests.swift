@@ -125,6 +125,10 @@ import Testing
     try shop.create(
       .dynamicSecretGenerator, "a", #"{"controller": "other", "path": "tools/random", "provider": \#(provider)}"#)
     let spec = #""dataFrom": [{"sourceRef": {"generatorRef": {"kind": "VaultDynamicSecret", "name": "a"}}}]"#
-    #expect(try refusal(shop, store(kubernetes()), spec: spec)?.contains("is for the controller") == true)
+    // The resource is that controller's, too, unless a store names Coffer.
+    try shop.create(.externalSecret, "alone", "{\(spec)}")
+    let named = store(kubernetes(), more: #""controller": "coffer","#)
+    #expect(try refusal(shop, named, spec: spec)?.contains("is for the controller") == true)
+    #expect(shop.data("alone") == nil && shop.condition("alone") == nil)
   }
 }

@@ -515,6 +515,9 @@ final class Exchange {
   }
 
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
+    if operation.isWrite || operation == .patch, !route.traits.contains(.freeFields), let mountSnapshot {
+      try ForeignRestriction.check(fields, of: route, in: mountSnapshot.entry)
+    }
     try requireApproval()
     if let listing = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
     do {

@@ -18,6 +18,8 @@ from .test_conversion import convert_and_ask
 from .test_copying import needs_second_factor, two_servers
 from .test_volumes import refusal
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def vault():

@@ -12,11 +12,13 @@ struct MigrateVaultCommand: Command {
     "drop-restriction",
     "Name of a restriction that this program lacks, "
       + "such as a Sentinel policy for paths, to go on without it. Repeatable.")
+  private static let droppedKeys = Flag<[String]>(
+    "drop-key", "Path of a transit key that this program cannot use, to go on without it. Repeatable.")
   private static let force = Flag<Bool>(
     "force", "With a URL: replace secrets and transit keys that differ on the new server, with all their versions.")
 
   let words = ["migrate", "vault"]
-  let synopsis = "Convert the data of a HashiCorp Vault into a new data folder"
+  let synopsis = "Convert the data of HashiCorp Vault or OpenBao into a new data folder"
   let usage = "[-to=FOLDER] SOURCE"
   let details = """
     Reads a snapshot of a Vault (vault operator raft snapshot save), the file vault.db of a stopped
@@ -40,7 +42,7 @@ struct MigrateVaultCommand: Command {
     """
   let arity = Arity.exactly(1)
   let sharedFlags: SharedFlags = [.client]
-  let flags: [any AnyFlag] = [Self.target, ServerCommand.config, Self.dropped, Self.force]
+  let flags: [any AnyFlag] = [Self.target, ServerCommand.config, Self.dropped, Self.droppedKeys, Self.force]
   let argumentKinds: [ArgumentKind] = [.file]
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -62,7 +64,10 @@ struct MigrateVaultCommand: Command {
     defer { withExtendedLifetime(vault.lock) {} }
     let keys = try VaultKeys(vault, call)
     let migration = try VaultMigration(keys.vault, engines: Parts.engines)
-    try checkRestrictions(migration, call)
+    if let obstacles = migration.obstacles(droppedRestrictions: call[Self.dropped], droppedKeys: call[Self.droppedKeys])
+    {
+      throw CommandFailure.local(obstacles)
+    }
     for mount in migration.lacking {
       call.warn(
         "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the "
@@ -71,6 +76,7 @@ struct MigrateVaultCommand: Command {
 
     let report = try folder.convert(migration, keys) { progress.converting($0) }
     progress.end()
+    call.print("Converted the data of \(migration.program):")
     for line in report.lines { call.print("\(Self.padded(line.count))  \(line.kind)") }
     for note in report.notes { call.print("\nNote: \(note).") }
     call.print(
@@ -87,14 +93,6 @@ struct MigrateVaultCommand: Command {
       token = call.environment.readLine(true)?.trimmingWhitespace() ?? ""
     }
     try ServerCopy(call, from: address, token: token, replaces: call[Self.force]).run()
-  }
-
-  private func checkRestrictions(_ migration: VaultMigration, _ call: Invocation) throws {
-    let remaining = migration.restrictions.filter { !call[Self.dropped].contains($0) }
-    if remaining.isEmpty { return }
-    throw CommandFailure.local(
-      "This program cannot enforce these restrictions, so paths that they protect would be open: "
-        + remaining.joined(separator: ", ") + ". To go on without one of them, add -drop-restriction=NAME")
   }
 
   private static func padded(_ count: Int) -> String {

@@ -8,6 +8,7 @@ internal import Primitives
 internal import SealAPI
 internal import SecretMemory
 internal import ServerConfiguration
+internal import StaticSeal
 internal import TransitSeal
 internal import VaultData
 internal import VaultRecords
@@ -17,23 +18,26 @@ struct VaultKMS: Sendable {
   /// All seals of the configuration, which wrap the new root key.
   let seals: ConfiguredSeals
   private let seal: any Seal
+  private let program: SourceProgram
 
   /// - Parameter type: the one in the Vault's data.
-  init(_ type: String, _ seals: ConfiguredSeals) throws {
+  init(_ type: String, _ seals: ConfiguredSeals, of program: SourceProgram) throws {
+    self.program = program
     self.seals = seals
     guard let named = (seals.automatic + seals.disabled).first(where: { $0.seal.type == type }) else {
-      throw VaultDataError.unsupported("the configuration has no seal of the type \(type), which unseals this Vault")
+      throw VaultDataError.unsupported(
+        "the configuration has no seal of the type \(type), which unseals this \(program)")
     }
     seal = named.seal
   }
 
   /// The seals in the configuration that the command names.
-  static func seals(_ type: String, _ call: Invocation) throws -> ConfiguredSeals {
+  static func seals(_ type: String, of program: SourceProgram, _ call: Invocation) throws -> ConfiguredSeals {
     let paths = call[ServerCommand.config]
     guard !paths.isEmpty else {
       throw VaultDataError.unsupported(
-        "a KMS (\(type)) unseals this Vault: name the new server's configuration with the same seal stanza using "
-          + "-config. Recovery keys cannot decrypt anything")
+        "a KMS (\(type)) unseals this \(program): name the new server's configuration with the same seal stanza "
+          + "using -config. Recovery keys cannot decrypt anything")
     }
     let variables = call.environment.variables
     let reader = ConfigurationReader(environment: variables)
@@ -47,7 +51,7 @@ struct VaultKMS: Sendable {
     if wrapped.wrappedKey.isEmpty { return try decrypt(wrapped.ciphertext, of: wrapped) }
     // The KMS has encrypted a key for the value.
     if let value = wrapped.unwrap(with: try decrypt(wrapped.wrappedKey, of: wrapped)) { return value }
-    throw VaultDataError.wrongKeys("the KMS has decrypted another key than the one of this Vault")
+    throw VaultDataError.wrongKeys("the KMS has decrypted another key than the one of this \(program)")
   }
 
   private func decrypt(_ ciphertext: [UInt8], of wrapped: WrappedKey) throws -> SecretBytes {
@@ -62,16 +66,17 @@ struct VaultKMS: Sendable {
       return try seal.decrypt(Base64.encode(bytes, alphabet: .url, padded: false), keyVersion: wrapped.keyID)
     case let seal as PKCS11Seal:
       // No public document says what such an HMAC covers, or how an HSM encrypts a key for a value.
-      guard !wrapped.hasHMAC, wrapped.wrappedKey.isEmpty else { throw Self.unreadable("this mechanism of an HSM") }
+      guard !wrapped.hasHMAC, wrapped.wrappedKey.isEmpty else { throw unreadable("this mechanism of an HSM") }
       return try seal.decrypt(ciphertext, nonce: wrapped.nonce)
+    case let seal as StaticSeal: return try seal.decrypt(ciphertext, nonce: wrapped.nonce, keyID: wrapped.keyID)
     case let seal as UnreadySeal: throw seal.reason
-    default: throw Self.unreadable("the seal \(seal.type)")
+    default: throw unreadable("the seal \(seal.type)")
     }
   }
 
-  private static func unreadable(_ what: String) -> VaultDataError {
+  private func unreadable(_ what: String) -> VaultDataError {
     .unsupported(
-      "data behind \(what) cannot be read. Change the Vault to unseal keys (vault operator unseal -migrate), and take "
-        + "another snapshot")
+      "data behind \(what) cannot be read. Change \(program) to unseal keys "
+        + "(\(program.command) operator unseal -migrate), and take another snapshot")
   }
 }

@@ -14,7 +14,7 @@ struct VaultKeys {
 
   /// Asks for the unseal keys, or uses the KMS in the configuration of `-config`.
   init(_ source: VaultSource, _ call: Invocation) throws {
-    try self.init(source, shares: { try Self.read($0, call) }, seals: { try VaultKMS.seals($0, call) })
+    try self.init(source, shares: { try Self.read($0, call) }, seals: { try VaultKMS.seals($0, of: $1, call) })
   }
 
   /// - Parameters:
@@ -22,12 +22,13 @@ struct VaultKeys {
   ///   - configured: returns the seals of the configuration for a Vault that a KMS of this type unseals.
   init(
     _ source: VaultSource, shares: (SealDescription) throws -> [SecretBytes],
-    seals configured: (_ type: String) throws -> ConfiguredSeals
+    seals configured: (_ type: String, SourceProgram) throws -> ConfiguredSeals
   ) throws {
     let seal = try OpenedVault.seal(of: source.entries)
     let wrapped = try OpenedVault.wrappedRootKey(of: source.entries)
+    let program = try SourceProgram(of: source.entries)
     guard seal.isShamir else {
-      let kms = try VaultKMS(seal.type, try configured(seal.type))
+      let kms = try VaultKMS(seal.type, try configured(seal.type, program), of: program)
       let rootKey = try OpenedVault.rootKey(in: try kms.unwrap(wrapped))
       try Self.checkSums(of: source) { try? kms.unwrap($0) }
       vault = try OpenedVault(SealWrappedEntries(source.entries) { try kms.unwrap($0) }, rootKey: rootKey)
@@ -38,7 +39,7 @@ struct VaultKeys {
     seals = SealParts.shamir
     let key = try seal.combine(try shares(seal))
     guard let unwrapped = OpenedVault.unwrap(wrapped, with: key) else {
-      throw VaultDataError.wrongKeys("the unseal keys are wrong: they do not open this Vault")
+      throw VaultDataError.wrongKeys("the unseal keys are wrong: they do not open this \(program)")
     }
     try Self.checkSums(of: source) { OpenedVault.unwrap($0, with: key) }
     vault = try OpenedVault(source.entries, rootKey: try OpenedVault.rootKey(in: unwrapped))
@@ -49,7 +50,7 @@ struct VaultKeys {
   private static func checkSums(of source: VaultSource, unwrap: (WrappedKey) -> SecretBytes?) throws {
     guard let sums = source.sums, let opened = unwrap(try WrappedKey(sums.sealed)) else { return }
     if lines(opened.withBytes { Array($0) }) == lines(sums.plain) { return }
-    throw VaultDataError.damaged("the snapshot was changed: its checksums are not those that the Vault has written")
+    throw VaultDataError.damaged("the snapshot was changed: its checksums are not those that the server has written")
   }
 
   /// Vault writes the plain and the sealed list of checksums each in a random order.

@@ -3,6 +3,7 @@ internal import Glibc
 internal import Kernel
 internal import Primitives
 internal import RaftStore
+internal import SealAPI
 internal import SecretMemory
 internal import ServerLogging
 internal import StorageAPI
@@ -40,25 +41,32 @@ final class VolumeMigration: MigrationSource {
     announce()
   }
 
-  let program = "Vault"
+  var program: String { volume.program.description }
   var location: String { volume.location }
   var exists: Bool { volume.exists }
   var position: String { volume.position.text }
 
   var refusal: String? {
-    guard case .joins(let node) = role else { return nil }
-    return "This node has the data of a Vault with several nodes. \(node) converts it, and this node joins it."
+    let data = "This node has the data of \(program) with several nodes."
+    let join = "Unless it finds that node by itself, run here: coffer operator raft join ADDRESS_OF_THAT_NODE"
+    switch role {
+    case .converts: return nil
+    case .joins(let node): return "\(data) \(node) converts it, and this node joins it. \(join)"
+    case .unidentified(let first):
+      return "\(data) Neither its node_id nor its cluster_addr is that of one of them. \(first) converts the data: "
+        + "if that is this node, set node_id to this name and restart. Otherwise this node joins it. \(join)"
+    }
   }
 
   private func announce() {
-    if case .joins(let node) = role {
+    if let refusal {
       return log.warn(
-        "found the data of a Vault with several nodes; another node converts it, and this one joins it",
-        [("path", location), ("converts", node), ("position", position)])
+        "found the data of \(program) with several nodes; another node converts it, and this one joins it",
+        [("path", location), ("position", position), ("advice", refusal)])
     }
     log.warn(
-      "found the data of a Vault; it is converted when this server is unsealed "
-        + (shares.threshold > 0 ? "with the Vault's unseal keys" : "by the Vault's seal")
+      "found the data of \(program); it is converted when this server is unsealed "
+        + (shares.threshold > 0 ? "with the same unseal keys" : "by the same seal")
         + ". The old data stays for the way back",
       [("path", location), ("position", position), ("unseal_keys", "\(shares.threshold) of \(shares.shares)")])
     if let (needed, free) = missingSpace {
@@ -87,7 +95,7 @@ final class VolumeMigration: MigrationSource {
       var leftovers = WriteBatch()
       leftovers.writes.append(.deletePrefix(""))
       _ = try? store.commit(leftovers)
-      throw Self.explained(error)
+      throw explained(error)
     }
   }
 
@@ -95,15 +103,10 @@ final class VolumeMigration: MigrationSource {
     let lock = try volume.lock()
     defer { withExtendedLifetime(lock) {} }
     let source = VaultSource(entries: try volume.entries())
-    let keys = try VaultKeys(source, shares: { _ in entered }, seals: { _ in try configuredSeals() })
+    let keys = try VaultKeys(source, shares: { _ in entered }, seals: { _, _ in try configuredSeals() })
     let migration = try VaultMigration(keys.vault, engines: Parts.engines)
-    if !migration.restrictions.isEmpty {
-      throw VaultDataError.unsupported(
-        "this program cannot enforce these restrictions, so paths that they protect would be open: "
-          + migration.restrictions.joined(separator: ", ")
-          + ". Convert the data with `coffer migrate vault -drop-restriction=NAME`")
-    }
-    log.info("converting the data of Vault", [("path", location)])
+    if let obstacles = migration.obstacles(flagsOf: "coffer migrate vault ") { throw MigrationError(obstacles) }
+    log.info("converting the data of \(program)", [("path", location)])
     for mount in migration.lacking {
       log.warn(
         "this mount cannot be converted: its data is kept, but it answers with an error",
@@ -114,25 +117,29 @@ final class VolumeMigration: MigrationSource {
       record: MigrationRecord(position: position, time: WallClock.system.now())
     ) { log.debug("converting", [("part", $0)]) }
     let counts = report.lines.map { "\($0.count) \($0.kind)" }
-    log.info("converted the data of Vault", [("result", counts.joined(separator: ", "))])
+    log.info("converted the data of \(program)", [("result", counts.joined(separator: ", "))])
     for note in report.notes { log.warn(note) }
   }
 
-  private static func explained(_ error: any Error) -> any Error {
+  /// Clients get "internal error" for errors of an unknown type. Only those of the storage and of a seal that does not
+  /// respond are transient.
+  private func explained(_ error: any Error) -> any Error {
     switch error {
-    case let error as VaultDataError: EngineError.invalid(error.description)
-    case StoreError.tooLarge: EngineError.invalid("a value of the Vault is too large for this server")
-    default: error
+    case StoreError.tooLarge: EngineError.invalid("a value of \(program) is too large for this server")
+    case StoreError.damaged(let text): EngineError.invalid(text)
+    case is StoreError, SealError.unavailable: error
+    case let error as EngineError where error.status > 500: error
+    default: EngineError.invalid("the data of \(program) was not converted: \(MigrationFailure.text(error))")
     }
   }
 
   // MARK: The way back
 
   func isNewer(than position: String) -> Bool {
-    VaultPosition(position).map { volume.position.isNewer(than: $0) } ?? false
+    VaultPosition(position).map { volume.isNewer(than: $0) } ?? false
   }
 
-  var hasRunAgain: Bool { volume.convertedPosition.map { volume.position.isNewer(than: $0) } ?? false }
+  var hasRunAgain: Bool { volume.convertedPosition.map { volume.isNewer(than: $0) } ?? false }
 
   func markConverted() throws { if volume.convertedPosition == nil { try volume.markConverted() } }
 

@@ -20,6 +20,7 @@ internal import ServerMetrics
 internal import StorageAPI
 internal import Tracing
 internal import UserLockout
+internal import VaultData
 internal import VaultMigration
 
 /// Creates the plan for a server from its configuration files.
@@ -267,7 +268,7 @@ struct ConfiguredServer {
       settings.observeSync = { syncs.observe(since: $0) }
       let volume: VaultVolume?
       do { volume = try VaultVolume(folder: raft.path, preferred: raft.isFileStorage ? .file : .raft) } catch {
-        throw CommandFailure.local("Error reading the data of a Vault in \(raft.path): \(error)")
+        throw CommandFailure.local("Error reading the data of Vault or OpenBao in \(raft.path): \(error)")
       }
       // A Vault can be configured to store larger values than this program stores by default.
       if volume != nil { settings.maxEntrySize = max(settings.maxEntrySize, 256 << 20) }
@@ -308,8 +309,8 @@ struct ConfiguredServer {
       environment["KUBERNETES_SERVICE_HOST"] == nil
       ? nil : StatefulSetPeers(hostname: hostname, clusterAddress: settings().clusterAddress)
     return VaultVolumeRole(
-      members: volume.members, name: raft.nodeID ?? volume.nodeName ?? "", firstPod: peers?.firstPod,
-      hostname: hostname, hasPeers: !raft.retryJoin.isEmpty)
+      members: volume.members, names: [raft.nodeID, volume.nodeName].compactMap { $0 },
+      clusterAddress: settings().clusterAddress, firstPod: peers?.firstPod, hostname: hostname)
   }
 
   private func cluster(_ raft: RaftConfiguration, _ name: String, _ endpoints: [ClusterEndpoints.Endpoint])

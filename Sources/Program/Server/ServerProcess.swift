@@ -13,6 +13,7 @@ internal import ServerLogging
 internal import ServerMetrics
 internal import ServerProblems
 internal import Tracing
+internal import TransitEngine
 
 /// Runs a server with its node, listeners and signal handling until SIGTERM or SIGINT.
 struct ServerProcess {
@@ -59,6 +60,7 @@ struct ServerProcess {
     }
     composition.tracer = tracer
     composition.migrationSource = opened.migrationSource
+    composition.misreadKeys = { try $0.type == Transit.type.name ? Transit.misreadKeys(in: $1) : [] }
     let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, http: http) }
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)

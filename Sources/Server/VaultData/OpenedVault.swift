@@ -8,6 +8,7 @@ package import VaultRecords
 package struct OpenedVault: VaultEntries {
   package let source: any EntrySource
   package let keyring: VaultKeyring
+  package let program: SourceProgram
   /// All paths of entries are relative to it.
   private var top: String = ""
 
@@ -16,9 +17,10 @@ package struct OpenedVault: VaultEntries {
     self.source = source
     guard let record = try source.value(VaultKeyring.path) else { throw Self.foreign }
     keyring = try VaultKeyring(record, rootKey: rootKey)
+    program = try SourceProgram(of: source)
   }
 
-  private static let foreign = VaultDataError.damaged("this is not the data of an initialised Vault")
+  private static let foreign = VaultDataError.damaged("this is not the data of an initialised Vault or OpenBao")
 
   package static func seal(of source: any EntrySource) throws -> SealDescription {
     guard let record = try source.value(SealDescription.path) else { throw foreign }
@@ -63,9 +65,16 @@ package struct OpenedVault: VaultEntries {
 
   /// Visits all entries below a folder, with the rest of their path.
   package func forEach(below folder: String, _ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws {
+    try forEachLazily(below: folder) { name, value in try body(name, try value()) }
+  }
+
+  /// Like `forEach`, but decrypts only the values for which `body` asks.
+  package func forEachLazily(
+    below folder: String, _ body: (_ name: String, _ value: () throws -> [UInt8]) throws -> Void
+  ) throws {
     let folder = top + folder
     try source.forEach(below: folder) { path, record in
-      try body(String(Substring(path.utf8.dropFirst(folder.utf8.count))), try open(record, path))
+      try body(String(Substring(path.utf8.dropFirst(folder.utf8.count)))) { try open(record, path) }
     }
   }
 
@@ -79,7 +88,7 @@ package struct OpenedVault: VaultEntries {
     if record.isEmpty { return [] }
     // The file storage loses a slash at the end of a path, but the value is bound to it.
     if let value = keyring.open(record, path: path) ?? keyring.open(record, path: path + "/") { return value }
-    throw .damaged("the entry \(path) is damaged, or the data was mixed from several Vaults")
+    throw .damaged("the entry \(path) is damaged, or the data was mixed from several servers")
   }
 
   // MARK: Formats

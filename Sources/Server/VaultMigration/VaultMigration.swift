@@ -7,7 +7,7 @@ internal import Tokens
 package import VaultData
 internal import VaultRecords
 
-/// Converts the data of a Vault into the data of a new node.
+/// Converts the data of a Vault or OpenBao into the data of a new node.
 ///
 /// First `init` reads the tables, so that people learn what this program lacks before anything is written. Then `run`
 /// converts everything.
@@ -16,13 +16,18 @@ package struct VaultMigration: Sendable {
   /// The root first, and each after its parent.
   private let namespaces: [VaultNamespace]
   private let links: NamespaceLinks
+  /// In the order of `namespaces`.
+  private let surveys: [NamespaceSurvey]
   /// Mounts whose data is only kept.
   package let lacking: [VaultMount]
   private let engines: [EngineType]
   /// The names of what limits access there, and cannot be replaced by a policy that denies it: Sentinel policies for
   /// paths, the agent registry with its ceilings if it is used, the CRLs for logins with certificates,
-  /// enforcements of second factors for the namespaces below their own, and some settings of OpenBao.
+  /// enforcements of second factors for the namespaces below their own, and those of `ForeignRestriction`.
   package let restrictions: [String]
+  /// `run` leaves them out, so people have to agree first.
+  package var unusableKeys: [UnusableKey] { surveys.flatMap(\.unusableKeys) }
+  package var program: SourceProgram { vault.program }
 
   /// - Parameter engines: the engines of the program.
   package init(_ vault: OpenedVault, engines: [EngineType]) throws {
@@ -33,10 +38,32 @@ package struct VaultMigration: Sendable {
     links = try NamespaceLinks(namespaces)
     obstacles += links.obstacles
     guard obstacles.isEmpty else {
-      throw VaultDataError.unsupported("change this on the old server first: " + obstacles.joined(separator: "; "))
+      throw VaultDataError.unsupported("change this in \(vault.program) first: " + obstacles.joined(separator: "; "))
     }
     lacking = namespaces.flatMap(\.mounts).filter { MountConverter.lacks($0, engines: engines) }
-    restrictions = try namespaces.flatMap { try $0.restrictions() } + links.inheritedEnforcements
+    surveys = try namespaces.map { try NamespaceSurvey($0, engines: engines) }
+    restrictions =
+      try namespaces.flatMap { try $0.restrictions() } + surveys.flatMap(\.restrictions) + links.inheritedEnforcements
+  }
+
+  /// Names the restrictions and keys that would be lost, and says how to go on. Nil if people have dropped them all.
+  /// - Parameter command: what stands before the flags in the advice.
+  package func obstacles(
+    droppedRestrictions: [String] = [], droppedKeys: [String] = [], flagsOf command: String = ""
+  ) -> String? {
+    let open = StringSet(restrictions).subtracting(StringSet(droppedRestrictions)).sorted()
+    let dropped = StringSet(droppedKeys)
+    var sentences = unusableKeys.filter { !dropped.contains($0.path) }.map { key in
+      "Coffer cannot use the key \(key.path) (\(key.reason)). Decrypt its ciphertexts with \(program) and delete it "
+        + "there, or go on without it by \(command)-drop-key=\(key.path)"
+    }
+    if !open.isEmpty {
+      sentences.append(
+        "Coffer cannot enforce these restrictions, so paths that they protect would be open: "
+          + open.joined(separator: ", ")
+          + ". Remove them in \(program), or go on without each by \(command)-drop-restriction=NAME")
+    }
+    return sentences.isEmpty ? nil : sentences.joined(separator: ". ")
   }
 
   /// Fills a node that is not initialised.
@@ -68,7 +95,8 @@ package struct VaultMigration: Sendable {
         let target =
           source.id.isRoot ? tree.root : try tree.adopt(source.record, mounts: table(of: source))
         try NamespaceConverter(
-          source: source, target: target, state: state, engines: engines, writer: writer, report: report
+          source: source, target: target, state: state, engines: engines,
+          droppedKeys: StringSet(unusableKeys.map(\.path)), writer: writer, report: report
         ).convert(links, progress: progress)
       }
       progress("tokens")
@@ -82,6 +110,11 @@ package struct VaultMigration: Sendable {
       }
       try QuotaConverter(vault: vault, namespaces: namespaces, quotas: state.quotas).convert(into: report)
     }
+    for (source, survey) in zip(namespaces, surveys) {
+      report.namespace = source.path
+      for note in survey.notes { report.note(note) }
+    }
+    report.namespace = .root
     return report
   }
 

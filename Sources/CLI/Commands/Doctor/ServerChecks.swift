@@ -54,7 +54,8 @@ struct ServerChecks {
     let setUp = (auditDevices() + cluster() + snapshots()).filter { finding in
       finding.severity != .ok || !isUnread && !listed.contains { $0.check == finding.check }
     }
-    return [findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), rights(), namespaces].flatMap { $0 }
+    return [findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), keys(), rights(), namespaces]
+      .flatMap { $0 }
       // The server cannot know which version is installed here, so it could not accept that warning.
       .map { isUnread || $0.check == "version" ? $0 : $0.identified(acceptances: acceptances) }
   }
@@ -233,6 +234,21 @@ struct ServerChecks {
   }
 
   // MARK: Mounts
+
+  /// The server has no such path unless it has converted data or finds such keys.
+  private func keys() -> [DoctorFinding] {
+    let path = "sys/migration"
+    let misread: [JSONValue]
+    do throws(APIError) { misread = try client.read(path)?.data?["misread_keys"]?.arrayValue ?? [] } catch {
+      return error.status == 404 ? [] : [DoctorFinding(unread: path, for: "transit", error)]
+    }
+    return misread.map { key in
+      DoctorFinding(
+        .warning, "transit",
+        "\(PlainText.oneLine(key.cell)) is an HMAC key here, but may have been of the type xchacha20-poly1305 in OpenBao",
+        advice: "keep OpenBao's data until it has decrypted the ciphertexts of this key; then delete the key")
+    }
+  }
 
   private func mounts() -> [DoctorFinding] { check("mounts", "sys/internal/ui/mounts", [], mounts(in:)) }
 

@@ -129,6 +129,10 @@ extension ServerCopy {
         return log.difference("\(path) has other versions on the new server: -force replaces it")
       }
       try write(mount + "restore/" + name, ["backup": backup, "force": .bool(exists)], "transit keys")
+      // A backup has a number for the type, and OpenBao reads that of an HMAC key as another type.
+      if let type = try target.read(path)?["type"], type != key["type"] {
+        log.difference("\(path) has another type on the new server: \(type.stringValue ?? "")")
+      }
     }
   }
 }

@@ -54,7 +54,12 @@ struct SecretCopy {
   }
 
   private func copyVersioned(_ key: String) throws {
-    guard let original = try SecretHistory.read(key, in: root, get: copy.source.read) else { return }
+    func readOriginal(_ path: String, version: Int64?) throws -> JSONObject? {
+      let data = try copy.source.read(path, version: version)
+      if data?["metadata_cas_required"] == true { copy.log.difference("\(name(key)) has lost metadata_cas_required") }
+      return data
+    }
+    guard let original = try SecretHistory.read(key, in: root, get: readOriginal) else { return }
     func read() throws -> SecretHistory? { try SecretHistory.read(key, in: root, get: target.read) }
     var history = try read()
     if let conflict = history?.conflict(with: original) {

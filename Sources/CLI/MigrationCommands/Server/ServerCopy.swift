@@ -140,7 +140,12 @@ package struct ServerCopy {
       if let end = record["expiration"]?.stringValue {
         return log.difference("the policy \(name) was left out: it expires at \(end), which policies cannot do here")
       }
-      try write("sys/policies/acl/" + name, ["policy": .string(text)], "policies")
+      // The new server refuses the restriction if it cannot enforce it.
+      try write("sys/policies/acl/" + name, record.only("policy", "cas_required"), "policies")
+      for field in ["allow_slashes_in_identity_templates", "allow_wildcards_in_identity_templates"]
+      where record[field] == true {
+        log.note("the policy \(name) had \(field), which was left out")
+      }
       // The default policy uses the ID only for the entity's own record.
       if name != "default", name != "default-ceiling", text.contains("identity.entity.id") {
         log.note("the policy \(name) has the entity's ID in a path: entities have new IDs, so move what is there")

@@ -86,7 +86,7 @@ package final class AuditTable: Sendable {
   package func disable(_ path: String) throws {
     try changing.withLock { (_) throws in
       guard let entry = all.first(where: { $0.path == path }) else { return }
-      if entry.isDeclared {
+      if entry.isDeclared, try record(of: entry)?.awaitsStanza != true {
         throw EngineError.invalid(
           "the audit device \(path) is declared in the server's configuration: remove its stanza there and reload")
       }
@@ -94,8 +94,12 @@ package final class AuditTable: Sendable {
     }
   }
 
+  private func record(of entry: AuditTableEntry) throws -> AuditRecord? {
+    try store.get(entry.storageKey).flatMap { AuditRecord($0.bytes) }
+  }
+
   private func disableLocked(_ entry: AuditTableEntry) throws {
-    let record = try store.get(entry.storageKey).flatMap { AuditRecord($0.bytes) }
+    let record = try record(of: entry)
     var batch = WriteBatch()
     batch.delete(entry.storageKey)
     _ = try store.commit(batch)
@@ -113,9 +117,16 @@ package final class AuditTable: Sendable {
   /// - Throws: if a device cannot be enabled. The others are processed nevertheless.
   package func apply(_ declared: [AuditTableEntry]) throws {
     try changing.withLock { (_) throws in
-      for entry in all where entry.isDeclared && !declared.contains(where: { $0.path == entry.path }) {
-        try disableLocked(entry)
-        log.info("audit device disabled: it was removed from the configuration", [("path", entry.path)])
+      for entry in all where entry.isDeclared {
+        let hasStanza = declared.contains { $0.path == entry.path }
+        if var converted = try record(of: entry), converted.awaitsStanza {
+          guard hasStanza else { continue }
+          converted.awaitsStanza = false
+          _ = try store.commit(WriteBatch(writes: [.put(key: entry.storageKey, value: converted.encoded)]))
+        } else if !hasStanza {
+          try disableLocked(entry)
+          log.info("audit device disabled: it was removed from the configuration", [("path", entry.path)])
+        }
       }
       var failure: (any Error)?
       for entry in declared {

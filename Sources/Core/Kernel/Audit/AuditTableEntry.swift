@@ -35,6 +35,9 @@ struct AuditRecord {
   /// The key of the device's state below `StoragePaths.auditMemory`; empty for none. It is new each time a device is
   /// enabled, so that a device never uses the state of an earlier one.
   let memoryID: String
+  /// Another server's configuration has declared the device, and this one's has not yet. A new configuration that
+  /// lacks the stanza must not end the audit log, so until then the device stays, and the API can disable it.
+  var awaitsStanza: Bool = false
 
   /// - Parameter salt: an empty one is replaced, because readers of the log could check guesses against its hashes.
   init(entry: AuditTableEntry, salt: SecretBytes? = nil, random: RandomSource) {
@@ -50,12 +53,13 @@ struct AuditRecord {
       options: stored.options, isDeclared: stored.isDeclared)
     salt = stored.salt
     memoryID = stored.memoryID
+    awaitsStanza = stored.awaitsStanza
   }
 
   var encoded: [UInt8] {
     Stored(
       path: entry.path, type: entry.type, description: entry.description, local: entry.local, options: entry.options,
-      salt: salt, isDeclared: entry.isDeclared, memoryID: memoryID
+      salt: salt, isDeclared: entry.isDeclared, memoryID: memoryID, awaitsStanza: awaitsStanza
     ).encoded
   }
 
@@ -68,6 +72,7 @@ struct AuditRecord {
     var salt: SecretBytes = SecretBytes(copying: [])
     var isDeclared: Bool = false
     var memoryID: String = ""
+    var awaitsStanza: Bool = false
 
     static let schema: RecordSchema<Stored> = RecordSchema("an audit device") { device in
       device.state(\.path, "path").essential()
@@ -78,6 +83,7 @@ struct AuditRecord {
       device.state(\.salt, "salt").storedAsHex().essential()
       device.state(\.isDeclared, "declared")
       device.state(\.memoryID, "memory")
+      device.state(\.awaitsStanza, "awaits_stanza")
     }
   }
 }

@@ -14,7 +14,8 @@ extension ActiveState {
   /// Stores an audit device without opening it.
   /// - Parameter salt: the key of its hashes, so that old and new entries can be compared.
   package func migrate(auditDevice entry: AuditTableEntry, salt: SecretBytes) throws {
-    let record = AuditRecord(entry: entry, salt: salt, random: random)
+    var record = AuditRecord(entry: entry, salt: salt, random: random)
+    record.awaitsStanza = entry.isDeclared
     var batch = WriteBatch()
     batch.put(entry.storageKey, record.encoded)
     _ = try barrier.commit(batch)

@@ -6,15 +6,23 @@ internal import StorageAPI
 
 /// Migrates the data of another server that was found in the storage folder, and keeps it for the way back.
 package final class InPlaceMigration: NodePart {
-  /// The time that the request with the last share waits. Large conversions continue afterwards.
-  private static let requestTimeout = TimeSpan.seconds(20)
   private static let stopTimeout = TimeSpan.seconds(10)
+
+  /// Why the last conversion has failed.
+  private struct Failure {
+    let error: any Error
+    /// The shares of a conversion that has outlasted its request. Their holders have not seen the error yet.
+    var shares: [SecretBytes] = []
+  }
 
   let context: NodeContext
   private let sealStore: SealStore
   private let lifecycle: Lifecycle
   private let pending: PendingUnsealing
   private let isRunning: ConditionLocked<Bool> = ConditionLocked(false)
+  private let failure: Locked<Failure?> = Locked(nil)
+  /// The time that the request with the last share waits. Large conversions continue afterwards.
+  let requestTimeout: Locked<TimeSpan> = Locked(.seconds(20))
 
   init(context: NodeContext, sealStore: SealStore, lifecycle: Lifecycle, pending: PendingUnsealing) {
     self.context = context
@@ -35,9 +43,15 @@ package final class InPlaceMigration: NodePart {
   func add(_ share: SecretBytes, for source: any MigrationSource, then unseal: @escaping Unseal) throws {
     try ShareCollection.check(share)
     if source.shares.threshold == 0 {
-      throw EngineError.invalid("a seal unseals this \(source.program), so the node needs no keys: see its log")
+      throw EngineError.invalid("a seal unseals the data of \(source.program), so the node needs no keys: see its log")
     }
     if isRunning.withLock({ $0 }) { throw Self.isConverting(source) }
+    let unseen = failure.withLock { failure -> (any Error)? in
+      guard failure?.shares.contains(share) == true else { return nil }
+      failure?.shares = []
+      return failure?.error
+    }
+    if let unseen { throw unseen }
     let step = pending.add(share, thresholds: [source.shares.threshold], random: composition.random)
     guard let shares = step?.shares(forThreshold: source.shares.threshold) else { return }
     let outcome = ConditionLocked<Result<Void, any Error>?>(nil)
@@ -51,7 +65,9 @@ package final class InPlaceMigration: NodePart {
     guard let thread else { throw EngineError.busy("the system cannot start a thread for the conversion") }
     thread.detach()
     // Then the status says that the conversion still runs.
-    try outcome.wait(atMost: Self.requestTimeout) { $0 }?.get()
+    guard let result = outcome.wait(atMost: requestTimeout.withLock { $0 }, until: { $0 }) else { return }
+    failure.withLock { $0?.shares = [] }
+    try result.get()
   }
 
   /// Converts the data, and unseals this node.
@@ -67,10 +83,14 @@ package final class InPlaceMigration: NodePart {
     guard try sealStore.configuration() == nil else { return }
     if let peer = composition.cluster?.initializedPeer() {
       throw StoreError.unavailable(
-        "\(peer) already has data. If it is still a \(source.program), stop it first. Otherwise unseal it, and this "
+        "\(peer) already has data. If it still runs \(source.program), stop it first. Otherwise unseal it, and this "
           + "node joins it")
     }
-    try source.convert(with: shares)
+    failure.withLock { $0 = nil }
+    do { try source.convert(with: shares) } catch {
+      failure.withLock { $0 = Failure(error: error, shares: shares) }
+      throw error
+    }
     try unseal(shares)
     maintain()
   }
@@ -103,7 +123,7 @@ package final class InPlaceMigration: NodePart {
       return
     }
     throw EngineError.invalid(
-      "a \(source.program) has used \(source.location) after it was converted, so it may have newer changes. To go on "
+      "\(source.program) has used \(source.location) after it was converted, so it may have newer changes. To go on "
         + "with the converted data, move \(source.location) to another folder. To convert the newer data, move log, "
         + "state and term to another folder. Then restart this server. Do the same on all nodes")
   }
@@ -131,9 +151,15 @@ package final class InPlaceMigration: NodePart {
     if isRunning.withLock({ $0 }) { return ["The data of \(source.program) is being converted."] }
     guard let record = try? record else {
       guard (try? sealStore.configuration()) == nil else { return [] }
+      // Everybody can read the status, and the reason names roles and keys.
+      if let failed = failure.withLock({ $0 }) {
+        return [
+          "The data of \(source.program) was not converted. The server's log has the reason."
+            + (failed.shares.isEmpty ? "" : " You also get it if you enter your unseal key again.")
+        ]
+      }
       return [
-        source.refusal
-          ?? "This node has the data of a \(source.program). It converts it when it is unsealed as before."
+        source.refusal ?? "This node has the data of \(source.program). It converts it when it is unsealed as before."
       ]
     }
     if source.isNewer(than: record.position) {
@@ -147,8 +173,22 @@ package final class InPlaceMigration: NodePart {
     ]
   }
 
+  /// The paths of the keys that an earlier release may have taken over with a wrong type, in all namespaces.
+  package func misreadKeys(_ state: ActiveState) throws -> [String] {
+    var paths: [String] = []
+    for id in state.namespaces.ids {
+      guard let namespace = try state.namespaces.namespace(id) else { continue }
+      for entry in namespace.mounts.all(.secret).map(\.entry) {
+        let storage = StorageView(state.barrier, prefix: id.storagePrefix + entry.storagePrefix)
+        paths += try composition.misreadKeys(entry, storage).map { "\(namespace.path)\(entry.requestPath)\($0)" }
+      }
+    }
+    return paths.sorted()
+  }
+
   /// Ends the way back: all nodes delete the old data.
-  package func finish(_ state: ActiveState) throws {
+  /// - Parameter droppedKeys: those of `misreadKeys` whose old form nobody needs.
+  package func finish(_ state: ActiveState, droppedKeys: [String] = []) throws {
     guard var record = try record else {
       throw EngineError.invalid("this server has not converted the data of another one")
     }
@@ -156,6 +196,14 @@ package final class InPlaceMigration: NodePart {
     if let source = composition.migrationSource, source.exists, source.isNewer(than: record.position) {
       throw EngineError.invalid(
         "the old data in \(source.location) has changes that were not converted. Compare both, and delete it yourself")
+    }
+    let dropped = StringSet(droppedKeys)
+    let misread = try misreadKeys(state).filter { !dropped.contains($0) }
+    guard misread.isEmpty else {
+      throw EngineError.invalid(
+        "these keys may have been of the type xchacha20-poly1305, and then only OpenBao can decrypt their ciphertexts, "
+          + "with the old data: \(misread.joined(separator: ", ")). Decrypt them there. Then delete each key here, or "
+          + "name it with -drop-key=PATH")
     }
     _ = try state.barrier.countReadableValues(in: composition.store)
     record.finished = composition.clock.now()

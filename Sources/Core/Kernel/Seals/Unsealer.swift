@@ -77,7 +77,10 @@ package struct Unsealer: NodePart {
     if let source = try sealStore.pendingMigration {
       return try migration.add(share, for: source, then: unsealConverted)
     }
-    guard let stored = try sealStore.configuration() else { throw EngineError.invalid("Vault is not initialized") }
+    guard let stored = try sealStore.configuration() else {
+      let advice = composition.migrationSource?.refusal.map { ". " + $0 } ?? ""
+      throw EngineError.invalid("Vault is not initialized" + advice)
+    }
     // Report an invalid share on an unsealed node, too.
     if !lifecycle.isSealed { return try ShareCollection.check(share) }
     try migration.checkSource()

@@ -10,7 +10,7 @@ struct KeySource {
   let environment: @Sendable (String) -> String?
   var fetch: StaticSeal.Fetch = { _ in nil }
 
-  func wrappingKey(_ text: String, parameter: String) throws(SealError) -> WrappingKey {
+  func ciphers(_ text: String, parameter: String) throws(SealError) -> (wrapping: WrappingKey, plain: AESGCM) {
     let key: SecretBytes?
     if let fetched = try fetch(text) {
       key = Self.key(in: fetched)
@@ -24,12 +24,12 @@ struct KeySource {
     } else {
       key = Self.key(in: SecretBytes(copying: text.utf8))
     }
-    guard let key, let wrapping = try? WrappingKey(key) else {
+    guard let key, let wrapping = try? WrappingKey(key), let plain = try? AESGCM(key: key) else {
       throw .refused(
         "\(parameter) must be a key of 32 bytes, raw or in hexadecimal or base64, or refer to one: file://PATH or "
           + "env://NAME")
     }
-    return wrapping
+    return (wrapping, plain)
   }
 
   /// Accepts exactly 32 bytes, or, after trimming white space, 32 bytes, hexadecimal, or base64 with either alphabet.

@@ -29,7 +29,7 @@ package struct StaticSeal: Seal {
 
   private struct Key: Sendable {
     let id: String
-    let wrapping: WrappingKey
+    let ciphers: (wrapping: WrappingKey, plain: AESGCM)
     var purpose: String { "seal/static/" + id }
   }
 
@@ -55,13 +55,13 @@ package struct StaticSeal: Seal {
     let source = KeySource(environment: environment, fetch: fetch)
     current = Key(
       id: configuration.currentKeyID,
-      wrapping: try source.wrappingKey(configuration.currentKey, parameter: "current_key"))
+      ciphers: try source.ciphers(configuration.currentKey, parameter: "current_key"))
     if configuration.previousKeyID.isEmpty {
       previous = nil
     } else {
       previous = Key(
         id: configuration.previousKeyID,
-        wrapping: try source.wrappingKey(configuration.previousKey, parameter: "previous_key"))
+        ciphers: try source.ciphers(configuration.previousKey, parameter: "previous_key"))
     }
   }
 
@@ -70,7 +70,7 @@ package struct StaticSeal: Seal {
 
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
     do throws(CryptographyError) {
-      let ciphertext = try current.wrapping.wrap(key, purpose: current.purpose, random: random)
+      let ciphertext = try current.ciphers.wrapping.wrap(key, purpose: current.purpose, random: random)
       return SealedKey(ciphertext: ciphertext, keyID: current.id)
     } catch {
       throw .unavailable("the cryptographic library could not encrypt the key")
@@ -78,14 +78,22 @@ package struct StaticSeal: Seal {
   }
 
   package func unwrap(_ sealed: SealedKey) throws(SealError) -> SecretBytes {
-    guard let key = key(sealed.keyID) else {
+    try open(with: sealed.keyID) { try $0.ciphers.wrapping.unwrap(sealed.ciphertext, purpose: $0.purpose) }
+  }
+
+  /// Decrypts what the static seal of OpenBao has encrypted: by AES-GCM, without associated data.
+  package func decrypt(_ ciphertext: [UInt8], nonce: [UInt8], keyID: String) throws(SealError) -> SecretBytes {
+    guard nonce.count == AESGCM.nonceBytes else { throw .damaged }
+    return try open(with: keyID) { try $0.ciphers.plain.openSecret(ciphertext, nonce: nonce) }
+  }
+
+  private func open(with id: String, _ decrypt: (Key) throws -> SecretBytes) throws(SealError) -> SecretBytes {
+    guard let key = key(id) else {
       throw .refused(
-        "the root key was wrapped with the key \"\(sealed.keyID)\", but neither current_key_id nor previous_key_id has "
+        "the root key was wrapped with the key \"\(id)\", but neither current_key_id nor previous_key_id has "
           + "this value: configure that key as previous_key and restart")
     }
-    do throws(CryptographyError) {
-      return try key.wrapping.unwrap(sealed.ciphertext, purpose: key.purpose)
-    } catch {
+    do { return try decrypt(key) } catch {
       throw .refused("the key configured as \"\(key.id)\" is not the key that wrapped the root key")
     }
   }

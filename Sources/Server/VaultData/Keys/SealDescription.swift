@@ -36,7 +36,7 @@ package struct SealDescription: Sendable, Equatable {
 
   /// The key that wraps the root key. Wrong unseal keys give a wrong key, not an error.
   package func combine(_ keys: [SecretBytes]) throws(VaultDataError) -> SecretBytes {
-    guard keys.count >= threshold else { throw .wrongKeys("this Vault needs \(threshold) of \(shares) unseal keys") }
+    guard keys.count >= threshold else { throw .wrongKeys("this data needs \(threshold) of \(shares) unseal keys") }
     if threshold == 1, let key = keys.first { return key }
     do throws(ShamirError) { return try Shamir.combine(Array(keys.prefix(threshold))) } catch {
       throw .wrongKeys(

@@ -24,7 +24,7 @@ package struct VaultKeyring: Sendable {
     let damaged = VaultDataError.damaged("the keyring (\(Self.path)) cannot be read")
     guard let cipher = try? AESGCM(key: rootKey) else { throw .wrongKeys("the root key must have 32 bytes") }
     guard let opened = EncryptedEntry(record)?.open(with: cipher, path: Self.path) else {
-      throw .wrongKeys("the root key does not open the keyring: the data and the keys are not from the same Vault")
+      throw .wrongKeys("the root key does not open the keyring: the data and the keys are not from the same server")
     }
     guard let json = try? JSONParser.parse(opened, limits: .unlimited), let keys = json["Keys"]?.arrayValue else {
       throw damaged

@@ -71,7 +71,7 @@ struct IdentityConverter {
   }
 
   /// Visits the messages in all buckets of a folder.
-  private func eachItem(_ buckets: String, _ body: (ProtobufMessage) throws -> Void) throws {
+  func eachItem(_ buckets: String, _ body: (ProtobufMessage) throws -> Void) throws {
     try folder.folder(buckets).forEach { name, value in
       let bucket = try OpenedVault.packed(value, folder.path + buckets + name)
       // Newer buckets are a map from the ID to the message.

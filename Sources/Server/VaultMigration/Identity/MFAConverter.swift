@@ -89,9 +89,10 @@ extension MFAMethod {
       var settings = TOTPSettings()
       settings.issuer = stored?.text(1) ?? ""
       settings.parameters = OneTimePasswordParameters(vault: stored)
-      settings.keySize = stored?.int(6) ?? settings.keySize
+      // A method that is older than a setting has a zero for it.
+      if let size = stored?.int(6), size > 0 { settings.keySize = size }
       settings.qrSize = stored?.int(7) ?? settings.qrSize
-      settings.maxAttempts = stored?.int(8) ?? settings.maxAttempts
+      if let attempts = stored?.int(8), attempts > 0 { settings.maxAttempts = attempts }
       self.init(id: id, name: name, settings: .totp(settings))
     // This program asks none of these services, so their settings are of no use. Logins that need them are refused.
     case "duo": self.init(id: id, name: name, settings: .duo(DuoSettings()))

@@ -49,6 +49,12 @@ struct EngineCalls {
       }
       return nil
     } catch let error as EngineError {
+      // A record has a zero for each setting that nobody has chosen. A route that refuses it has another default.
+      if let name = error.field, let value = fields[name], APIFields.isEmpty(value) || value == "0s" {
+        var chosen = fields
+        chosen[name] = nil
+        if try refusal(path, chosen, handler: handler) == nil { return nil }
+      }
       return error.messages.joined(separator: "; ")
     }
   }

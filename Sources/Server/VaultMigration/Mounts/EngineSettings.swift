@@ -7,15 +7,32 @@ internal import VaultRecords
 
 /// Keys, roles and settings of secrets engines.
 enum EngineSettings {
+  static let wrappingKey: String = "import/wrapping-key"
+
   /// The stored keys have the format of backups.
-  static func transit(_ folder: VaultFolder, _ calls: EngineCalls, _ converted: ConvertedData) throws {
-    try folder.folder("policy/").forEachObject { name, policy in
+  static func forEachTransitKey(in folder: VaultFolder, _ body: (_ name: String, _ backup: [UInt8]) throws -> Void)
+    throws
+  {
+    try folder.folder("policy/").forEachObject { name, record in
+      var policy = record
+      // The survey has made this a restriction, which somebody must drop before anything is converted.
+      if policy["soft_deleted"] == true { policy["soft_deleted"] = false }
       let archive = try folder.json("archive/" + name) ?? ["keys": []]
       let backup: JSONObject = ["policy": .object(policy), "archived_keys": .object(archive)]
-      if name == "import/wrapping-key" {
-        return try Transit.migrateWrappingKey(JSONText(backup).bytes, into: converted)
+      try body(name, JSONText(backup).bytes)
+    }
+  }
+
+  /// - Parameter isDropped: tells by a key's name whether people have chosen to go on without it.
+  static func transit(
+    _ folder: VaultFolder, _ calls: EngineCalls, _ converted: ConvertedData, isDropped: (String) -> Bool
+  ) throws {
+    try forEachTransitKey(in: folder) { name, backup in
+      if name == wrappingKey { return try Transit.migrateWrappingKey(backup, into: converted) }
+      if isDropped(name) {
+        return converted.note("the key \(name) was left out, so its ciphertexts cannot be decrypted")
       }
-      try calls.write("restore/" + name, ["backup": .string(Base64.encode(JSONText(backup).bytes))])
+      try calls.write("restore/" + name, ["backup": .string(Base64.encode(backup))])
       converted.count("transit keys")
     }
     if let record = try folder.json("config/keys") { try calls.write("config/keys", record) }

@@ -139,7 +139,7 @@ enum LoginSettings {
     }
   }
 
-  private static let certificateFields = [
+  static let certificateFields = [
     ("Certificate", "certificate"), ("DisplayName", "display_name"), ("AllowedNames", "allowed_names"),
     ("AllowedCommonNames", "allowed_common_names"), ("AllowedDNSSANs", "allowed_dns_sans"),
     ("AllowedEmailSANs", "allowed_email_sans"), ("AllowedURISANs", "allowed_uri_sans"),

@@ -37,7 +37,10 @@ struct MountConverter {
     let converted = input.converted
     switch input.mount.entry.type {
     case "kv": try convertKV(input)
-    case "transit": try EngineSettings.transit(folder, calls, converted)
+    case "transit":
+      try EngineSettings.transit(folder, calls, converted) {
+        input.droppedKeys.contains(input.mount.path + "keys/" + $0)
+      }
     case "totp": try EngineSettings.totp(folder, calls, converted)
     case "ssh": try EngineSettings.ssh(folder, calls, converted)
     case "database": try Database.migrate(folder, into: converted)
@@ -88,6 +91,8 @@ struct MountConverter {
     let folder: VaultFolder
     let calls: EngineCalls
     let converted: ConvertedData
+    /// The paths of the transit keys that are left out.
+    let droppedKeys: StringSet
     /// Writes what was converted, so that the engine can read it.
     let flush: () throws -> Void
   }

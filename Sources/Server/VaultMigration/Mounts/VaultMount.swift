@@ -15,6 +15,8 @@ package struct VaultMount: Sendable {
   /// Some versions of OpenBao keep the mounts of all namespaces in the root's tables.
   var namespaceID: NamespaceID
   var namespace: NamespacePath = .root
+  /// The settings in its table that the conversion leaves out.
+  let lostFields: [String]
 
   /// Where its data is in the new barrier.
   var storagePrefix: String { namespaceID.storagePrefix + entry.storagePrefix }
@@ -64,6 +66,7 @@ package struct VaultMount: Sendable {
     entry.configuration = MountConfiguration(vault: record["config"] ?? .null, mountClass)
     self.entry = entry
     folder = (mountClass == .auth ? "auth/" : "logical/") + uuid + "/"
+    lostFields = StoredKind.mount.lostFields(in: record.objectValue ?? [:])
     backendUUID = record["backend_aware_uuid"]?.stringValue ?? ""
   }
 }

@@ -16,6 +16,7 @@ struct NamespaceConverter {
   let target: Namespace
   let state: ActiveState
   let engines: [EngineType]
+  let droppedKeys: StringSet
   let writer: BatchWriter
   let report: MigrationReport
 
@@ -35,7 +36,9 @@ struct NamespaceConverter {
 
     for mount in source.mounts where !MountConverter.builtin.contains(mount.entry.engineName) {
       progress(mount.path)
-      try convert(mount)
+      do { try convert(mount) } catch VaultDataError.unsupported(let reason) {
+        throw VaultDataError.unsupported("\(mount.path): \(reason)")
+      }
       try writer.flush()
     }
     try convertTokenRoles()
@@ -59,7 +62,7 @@ struct NamespaceConverter {
     try MountConverter.convert(
       MountConverter.Input(
         mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context, note: converted.note),
-        converted: converted, flush: writer.flush))
+        converted: converted, droppedKeys: droppedKeys, flush: writer.flush))
     if ["jwt", "oidc", "pki"].contains(mount.entry.type) {
       try folder.folder("cel/role/").forEach { name, _ in converted.note("the CEL role \(name) was left out") }
     }

@@ -103,6 +103,6 @@ struct VaultNamespace: Sendable {
     for mount in mounts where mount.entry.mountClass == .auth && mount.entry.type == "cert" {
       try vault.forEach(below: mount.folder + "crls/") { name, _ in names.append(mount.path + "crls/" + name) }
     }
-    return try names + mounts.flatMap { try $0.openBaoRestrictions(in: vault) }
+    return names
   }
 }

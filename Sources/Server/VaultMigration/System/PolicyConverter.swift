@@ -35,10 +35,18 @@ struct PolicyConverter {
           + "until you replace it")
       return try Policy(name: name, text: Self.denyAll)
     }
-    let policy: Policy
+    var policy: Policy
     do throws(PolicyError) { policy = try Policy(name: name, text: text) } catch {
       report.note("the policy \(name) cannot be read (\(error)). It denies everything until you replace it")
       return try Policy(name: name, text: Self.denyAll)
+    }
+    if record["AllowSlashesInIdentityTemplates"] == true {
+      if let changed = policy.allowingSlashesInTemplates() {
+        policy = changed
+      } else {
+        report.note(
+          "the policy \(name) had allow_slashes_in_identity_templates: add allow_slashes_in_templates to its rules")
+      }
     }
     let restrictions = policy.restrictionsWithoutEffect
     if restrictions.isEmpty { return policy }

@@ -26,7 +26,7 @@ struct QuotaConverter {
       rule.mount = text("mount_path")
       rule.suffix = text("path_suffix")
       rule.role = text("role")
-      rule.interval = record["interval"]?.vaultSpan ?? rule.interval
+      if let interval = record["interval"]?.vaultSpan, interval > .zero { rule.interval = interval }
       rule.blockInterval = record["block_interval"]?.vaultSpan ?? .zero
       rule.isInheritable = record["inheritable"] == true
       rule.grouping = RateLimit.Grouping(rawValue: text("group_by")) ?? .address

@@ -64,7 +64,7 @@ struct SettingsConverter {
         let salt = try vault.value("audit/" + text("uuid") + "/salt") ?? []
         let entry = AuditTableEntry(
           path: text("path"), type: text("type"), description: text("description"), local: record["local"] == true,
-          options: record["options"]?.stringMap ?? [:])
+          options: record["options"]?.stringMap ?? [:], isDeclared: text("table") == "audit-config")
         try state.migrate(auditDevice: entry, salt: SecretBytes(copying: salt))
         report.count("audit devices")
         if salt.isEmpty {

@@ -4,7 +4,7 @@ internal import Primitives
 package enum VaultPosition: Sendable, Equatable {
   /// The last entry of Raft's log.
   case log(term: UInt64, index: UInt64)
-  /// Of an entry that Vault writes at each start. It does not say which of two states is newer.
+  /// Of entries in `storage "file"`. It does not say which of two states is newer.
   case digest(String)
 
   package init?(_ text: String) {

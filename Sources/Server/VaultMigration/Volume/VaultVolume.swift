@@ -19,11 +19,16 @@ package struct VaultVolume: Sendable {
   package let folder: String
   package let format: Format
   package let position: VaultPosition
-  /// The names of the Vault's nodes. Empty without Raft.
-  package let members: [String]
+  package let program: SourceProgram
+  /// Empty without Raft.
+  package let members: [RaftNodeState.Member]
+  /// What releases up to 0.3.0 have taken for the position of OpenBao's files. It never changes, so it says nothing.
+  private let earlierPosition: VaultPosition?
 
   /// The position that the data had when this server began to use the converted data.
   private static let markerName = "converted-vault"
+  /// The program that has written the converted data.
+  private static let programMarkerName = "converted-program"
   /// The folders of `storage "file"`. `core` is last, because it tells whether there is data.
   private static let fileFolders = ["audit", "auth", "logical", "namespaces", "sys", "core"]
 
@@ -34,21 +39,49 @@ package struct VaultVolume: Sendable {
     guard let found else { return nil }
     self.folder = folder
     format = found
-    // The marker saves the start of a server from searching a large database.
+    // The markers save the start of a server from searching a large database.
     let isConverted = File.exists(folder + "/" + Self.markerName)
-    if try !isConverted && Self.entries(found, in: folder).value(SealDescription.path) == nil { return nil }
+    if isConverted,
+      let known = Self.firstLine(folder + "/" + Self.programMarkerName).flatMap(SourceProgram.init(rawValue:))
+    {
+      program = known
+    } else {
+      let entries = try Self.entries(found, in: folder)
+      if try !isConverted && entries.value(SealDescription.path) == nil { return nil }
+      program = try SourceProgram(of: entries)
+    }
     switch found {
     case .raft:
       let state = try RaftNodeState(Self.database(folder))
       position = .log(term: state.term, index: state.index)
       members = state.members
+      earlierPosition = nil
     case .file:
-      // Vault writes this entry anew each time it is unsealed.
-      let flags = try FolderSource(folder).value("core/cluster/feature-flags") ?? []
-      position = .digest(Hex.encode(HashFunction.sha256.digest(of: flags)))
+      let files = try FolderSource(folder)
+      let flags = try files.value(SourceProgram.featureFlags) ?? []
+      let ofFlags = VaultPosition.digest(Hex.encode(HashFunction.sha256.digest(of: flags)))
+      // An interrupted deletion has changed the files, but no server can have run on them.
+      let isBeingDeleted = try files.value(SealDescription.path) == nil
+      let marked = isBeingDeleted ? Self.markedPosition(in: folder) : nil
+      position = try marked ?? (program == .vault ? ofFlags : Self.digest(of: files, in: folder))
+      earlierPosition = program == .vault ? nil : ofFlags
       members = []
     }
   }
+
+  /// OpenBao has no entry that changes whenever it runs, so all entries count.
+  private static func digest(of files: FolderSource, in folder: String) throws -> VaultPosition {
+    var digest: [UInt8] = []
+    for name in fileFolders where File.exists(folder + "/" + name) {
+      try files.forEach(below: name + "/") { path, value in
+        digest = HashFunction.sha256.digest(of: digest + Array(path.utf8) + [0] + value)
+      }
+    }
+    return .digest(Hex.encode(digest))
+  }
+
+  /// True if the data has changes that data with this position lacks.
+  package func isNewer(than other: VaultPosition) -> Bool { other != earlierPosition && position.isNewer(than: other) }
 
   private static func database(_ folder: String) -> String { folder + "/vault.db" }
 
@@ -91,19 +124,25 @@ package struct VaultVolume: Sendable {
 
   /// Notes which data was converted. Later changes mean that a Vault has used the data again.
   package func markConverted() throws(VaultDataError) {
-    let path = folder + "/" + Self.markerName
-    do throws(FileFailure) { try File.write(Array((position.text + "\n").utf8), to: path) } catch {
-      throw .file("cannot write \(path): \(error.reason)")
+    for (name, text) in [(Self.programMarkerName, program.rawValue), (Self.markerName, position.text)] {
+      let path = folder + "/" + name
+      do throws(FileFailure) { try File.write(Array((text + "\n").utf8), to: path) } catch {
+        throw .file("cannot write \(path): \(error.reason)")
+      }
     }
   }
 
   /// Nil before the first call of `markConverted`.
-  package var convertedPosition: VaultPosition? {
-    Self.firstLine(folder + "/" + Self.markerName).flatMap { VaultPosition($0) }
+  package var convertedPosition: VaultPosition? { Self.markedPosition(in: folder) }
+
+  private static func markedPosition(in folder: String) -> VaultPosition? {
+    firstLine(folder + "/" + markerName).flatMap { VaultPosition($0) }
   }
 
   /// For a server whose converted data was moved away.
-  package func forgetConversion() { unlink(folder + "/" + Self.markerName) }
+  package func forgetConversion() {
+    for name in [Self.markerName, Self.programMarkerName] { unlink(folder + "/" + name) }
+  }
 
   /// Deletes the Vault's data. An interrupted call can be repeated.
   package func delete() throws(VaultDataError) {
@@ -115,6 +154,7 @@ package struct VaultVolume: Sendable {
       }
       Folder.removeTree(Self.database(folder))
     case .file:
+      unlink(folder + "/core/_seal-config")
       for name in Self.fileFolders where name != "core" { Folder.removeTree(folder + "/" + name) }
       for name in (try? Folder.names(in: folder + "/core", followsLink: false)) ?? [] where name != "_keyring" {
         Folder.removeTree(folder + "/core/" + name)
@@ -135,7 +175,7 @@ package final class VaultVolumeLock: Sendable {
     do throws(FileFailure) { file = try .reading(path) } catch { throw .file(error.description) }
     // Vault holds an exclusive lock. Some network file systems have no locks.
     if flock(file.descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK {
-      throw .file("a Vault still uses \(path): stop it first")
+      throw .file("the old server still uses \(path): stop it first")
     }
   }
 }

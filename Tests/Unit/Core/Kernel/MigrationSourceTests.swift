@@ -18,6 +18,8 @@ private final class CopiedData: MigrationSource {
     var failure: StoreError?
     var refusal: String?
   }
+  /// A conversion waits while this is true.
+  let isSlow = ConditionLocked(false)
   let state = Locked(State())
   let shares = ShareConfiguration(shares: 3, threshold: 2)
   private let contents: @Sendable () throws -> Void
@@ -36,6 +38,7 @@ private final class CopiedData: MigrationSource {
   func cancel() {}
 
   func convert(with shares: [SecretBytes]) throws {
+    _ = isSlow.wait(atMost: .seconds(30)) { $0 ? nil : true }
     if let failure = state.withLock({ $0.failure }) { throw failure }
     try contents()
     state.withLock { $0.conversions += 1 }
@@ -107,6 +110,23 @@ private final class CopiedData: MigrationSource {
     source.state.withLock { $0.failure = nil }
     for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
     #expect(!node.isSealed)
+  }
+
+  @Test func aKeyHolderGetsTheReasonOfAFailureAfterTheRequest() throws {
+    let node = try start()
+    source.state.withLock { $0.failure = .full }
+    source.isSlow.update { $0 = true }
+    node.migration.requestTimeout.withLock { $0 = .zero }
+    for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
+    source.isSlow.update { $0 = false }
+    let deadline = Deadline(after: .seconds(30))
+    while try !node.sealStatus().warnings.contains(where: { $0.contains("key again") }), deadline.remaining > .zero {
+      _ = source.isSlow.wait(atMost: .milliseconds(1)) { $0 ? true : nil }
+    }
+    #expect(throws: StoreError.full) { try node.unsealer.unseal(share: old.shares[1]) }
+    // The next key begins another attempt.
+    try node.unsealer.unseal(share: old.shares[1])
+    #expect(try node.sealStatus().progress == 1)
   }
 
   @Test func leavesTheConversionToAnotherNode() throws {

@@ -2,29 +2,51 @@ import Files
 import Glibc
 import Primitives
 import Testing
+import VaultData
 
 @testable import VaultMigration
 
 @Suite struct VaultVolumeTests {
+  /// - Parameter members: names, each with the host of its address after a `@`. One with a `?` has no vote.
   private static func role(
-    _ members: [String], _ name: String, firstPod: String? = nil, hostname: String = "", hasPeers: Bool = true
+    _ members: [String], _ names: String..., host: String = "other", firstPod: String? = nil, hostname: String = ""
   ) -> VaultVolumeRole {
-    VaultVolumeRole(members: members, name: name, firstPod: firstPod, hostname: hostname, hasPeers: hasPeers)
+    let stored = members.map { text in
+      let parts = text.split(separator: "@").map { String($0) }
+      return RaftNodeState.Member(name: parts[0], address: (parts.last ?? "") + ":8201", votes: !text.hasPrefix("?"))
+    }
+    return VaultVolumeRole(
+      members: stored, names: names, clusterAddress: "https://\(host):8201", firstPod: firstPod, hostname: hostname)
   }
 
   @Test func oneNodeConverts() {
     #expect(Self.role(["a", "b", "c"], "a") == .converts)
     #expect(Self.role(["a", "b", "c"], "b") == .joins("a"))
-    // Without other nodes in its configuration, a node is on its own.
-    #expect(Self.role(["a", "b", "c"], "b", hasPeers: false) == .converts)
+    #expect(Self.role(["?a", "b", "c"], "b") == .converts)
     #expect(Self.role(["b"], "new-name") == .converts)
     #expect(Self.role([], "b") == .converts)
   }
 
-  @Test func theFirstPodConverts() {
-    #expect(Self.role(["x", "y"], "y", firstPod: "vault-0", hostname: "vault-0") == .converts)
-    #expect(Self.role(["x", "y"], "x", firstPod: "vault-0", hostname: "vault-1") == .joins("vault-0"))
-    #expect(Self.role([], "", firstPod: "vault-0", hostname: "vault-0", hasPeers: false) == .converts)
+  @Test func aNodeIsKnownByAnyOfItsNamesOrByItsAddress() {
+    #expect(Self.role(["a", "b"], "new-name", "a") == .converts)
+    #expect(Self.role(["a@one", "b@two"], host: "one") == .converts)
+    #expect(Self.role(["a@one", "b@two"], host: "two") == .joins("a"))
+    #expect(Self.role(["a@one", "b@one"], host: "one") == .unidentified(first: "a"))
+    #expect(Self.role(["a", "b"], "new-name") == .unidentified(first: "a"))
+  }
+
+  @Test func theLowestPodConverts() {
+    let pods = ["x@vault-1.vault-internal", "y@vault-0.vault-internal"]
+    #expect(Self.role(pods, "y") == .converts)
+    #expect(Self.role(pods, "x") == .joins("vault-0"))
+    #expect(Self.role([], firstPod: "vault-0", hostname: "vault-0") == .converts)
+    #expect(Self.role(["x", "y"], firstPod: "vault-0", hostname: "vault-1") == .joins("vault-0"))
+  }
+
+  @Test func oneOfTwoStatefulSetsConverts() {
+    let pods = ["x@east-0.east-internal", "y@west-0.west-internal"]
+    #expect(Self.role(pods, "x", firstPod: "east-0", hostname: "east-0") == .converts)
+    #expect(Self.role(pods, "y", firstPod: "west-0", hostname: "west-0") == .joins("east-0"))
   }
 
   @Test func comparesPositions() throws {
@@ -69,6 +91,24 @@ import Testing
     write("second", to: folder + "/core/cluster/_feature-flags")
     let after = try #require(try VaultVolume(folder: folder))
     #expect(after.position.isNewer(than: try #require(after.convertedPosition)))
+  }
+
+  @Test func noticesEachChangeOfOpenBao() throws {
+    let folder = makeFolder()
+    defer { Files.Folder.removeTree(folder) }
+    let earlier = try #require(try VaultVolume(folder: folder))
+    write("x", to: folder + "/core/_root-key")
+    let before = try #require(try VaultVolume(folder: folder))
+    #expect(earlier.program == .vault && before.program == .openBao)
+    // Releases up to 0.3.0 have stored such a position for OpenBao, too.
+    #expect(!before.isNewer(than: earlier.position))
+    try before.markConverted()
+    #expect(try VaultVolume(folder: folder)?.isNewer(than: before.position) == false)
+    write("y", to: folder + "/sys/_a")
+    #expect(try VaultVolume(folder: folder)?.isNewer(than: before.position) == true)
+    // This is how an interrupted deletion leaves the files.
+    unlink(folder + "/core/_seal-config")
+    #expect(try VaultVolume(folder: folder)?.isNewer(than: before.position) == false)
   }
 
   @Test func deletesOnlyTheOldData() throws {

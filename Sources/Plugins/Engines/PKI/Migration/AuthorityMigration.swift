@@ -20,7 +20,8 @@ extension Authorities {
       let text = SecretBytes(copying: (record["private_key"]?.stringValue ?? "").utf8)
       let key: AsymmetricKey
       do throws(CryptographyError) { key = try AsymmetricKey(pem: text) } catch {
-        throw VaultDataError.unsupported("the private key \(id) of a pki mount is of a type that this program lacks")
+        throw VaultDataError.unsupported(
+          "the private key \(id) is of a type that this program lacks: delete it and its issuers on the old server")
       }
       keys.append(
         AuthorityKey(id: id, name: record["name"]?.stringValue ?? "", publicKey: try key.subjectPublicKeyInfo()))

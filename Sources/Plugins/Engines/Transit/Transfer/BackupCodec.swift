@@ -113,8 +113,9 @@ enum BackupCodec {
     guard let policy = document["policy"]?.objectValue, let number = policy["type"]?.int64Value else {
       throw Malformed(reason: "backup data does not contain a valid policy")
     }
-    guard let type = KeyType(number: number, parameterSet: policy["ParameterSet"]?.stringValue ?? "") else {
-      throw Malformed(reason: "backup contains a key of an unsupported type")
+    let type = try keyType(number, of: policy)
+    if try member("soft_deleted", of: .object(policy), \.boolValue) == true {
+      throw Malformed(reason: "backup contains a key with soft_deleted, which would work again here")
     }
     var record = KeyRecord(type: type)
     func flag(_ name: String) throws -> Bool { try member(name, of: .object(policy), \.boolValue) ?? false }
@@ -149,6 +150,25 @@ enum BackupCodec {
     if !isValid { throw Malformed(reason: "backup data does not contain a valid policy") }
     if type == .hmac, case .secret(let key)? = record.versions[record.latest]?.material { record.keySize = key.count }
     return (policy["name"]?.stringValue ?? "", record)
+  }
+
+  /// Vault and OpenBao agree on the numbers up to 9. Then OpenBao has 10 for `hmac` and 11 for XChaCha20, where Vault
+  /// has 10 for managed keys and 11 for `hmac`. Only OpenBao writes `soft_deleted`, and only HMAC keys have a size.
+  private static func keyType(_ number: Int64, of policy: JSONObject) throws -> KeyType {
+    let isOfOpenBao = policy["soft_deleted"] != nil
+    let hasSize = (policy["key_size"]?.int64Value ?? 0) > 0
+    let hasTwoKeys = (policy["keys"]?.objectValue?.members ?? []).contains { version in
+      guard let key = bytes(version.value["key"]), let hmacKey = bytes(version.value["hmac_key"]) else { return false }
+      return key != hmacKey
+    }
+    if number == 10, isOfOpenBao || hasSize { return .hmac }
+    if number == 11, isOfOpenBao || !hasSize && hasTwoKeys {
+      throw Malformed(reason: "backup contains a key of the unsupported type xchacha20-poly1305")
+    }
+    guard number < 10 || !isOfOpenBao,
+      let type = KeyType(number: number, parameterSet: policy["ParameterSet"]?.stringValue ?? "")
+    else { throw Malformed(reason: "backup contains a key of an unsupported type") }
+    return type
   }
 
   private static func readVersions(_ document: JSONValue, _ policy: JSONObject, _ record: inout KeyRecord) throws {
@@ -202,7 +222,7 @@ enum BackupCodec {
     var created = Timestamp(seconds: entry["creation_time"]?.int64Value ?? 0)
     if let text = entry["time"]?.stringValue, let time = Timestamp(rfc3339: text) { created = time }
     let key = try keyBytes("key", of: entry)
-    let hmacKey = try keyBytes("hmac_key", of: entry)
+    var hmacKey = try keyBytes("hmac_key", of: entry)
     let material: KeyMaterial
     switch record.type.family {
     case .cipher(_, let count), .cmac(let count):
@@ -211,6 +231,8 @@ enum BackupCodec {
     case .hmac:
       guard let key = key ?? hmacKey, !key.isEmpty else { throw unreadableVersion }
       material = .secret(SecretBytes(copying: key))
+      // Such a key has no use for a second one, and `Transit.misreadKeys` would take it for the sign of a cipher.
+      hmacKey = key
     case .pair(.ed25519): material = try readEd25519(entry, key)
     case .pair(.ecdsa(let curve)):
       guard let x = entry["ec_x"]?.numberValue?.text, let y = entry["ec_y"]?.numberValue?.text else {

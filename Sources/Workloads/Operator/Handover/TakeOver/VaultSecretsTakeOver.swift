@@ -92,7 +92,7 @@ struct VaultSecretsTakeOver: OperatorSwitch {
       entry.change = hasLease ? .replaced : .different
       entry.reason =
         if hasLease { "its lease ends with Coffer's login" } else if isStaticRole {
-          "the password stays, but its remaining time is written again"
+          "the password stays, but keys that show its remaining time change"
         } else { "the Vault Secrets Operator requests it again at each start, so a generated value is replaced" }
     } else if hasOwnDigest {
       return entry

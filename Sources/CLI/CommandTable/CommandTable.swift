@@ -15,7 +15,7 @@ extension CommandTree {
   package static func client(additional: [any Command] = []) -> CommandTree {
     CommandTree(
       topics: [
-        .read, .write, .delete, .list, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,
+        .read, .write, .delete, .list, .scan, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,
         .policy, .token, .secrets, .auth, .audit, .emergency, .lease, .operator, .config, .app, .migrate, .namespace,
         .approval, .access, .plugin, .events, .monitor, .debug, .completion, .print, .pathHelp, .version,
         .versionHistory,

@@ -6,6 +6,7 @@ extension CommandTopic {
   package static var write: CommandTopic { CommandTopic(WriteCommand()) }
   package static var delete: CommandTopic { CommandTopic(DeleteCommand()) }
   package static var list: CommandTopic { CommandTopic(ListCommand()) }
+  package static var scan: CommandTopic { CommandTopic(ScanCommand()) }
   package static var patch: CommandTopic { CommandTopic(PatchCommand()) }
   package static var login: CommandTopic { CommandTopic(LoginCommand()) }
   package static var status: CommandTopic { CommandTopic(StatusCommand()) }
@@ -22,7 +23,7 @@ extension CommandTopic {
         KVGetCommand(), KVPutCommand(), KVPatchCommand(), KVListCommand(), KVDeleteCommand(), KVUndeleteCommand(),
         KVDestroyCommand(), KVRollbackCommand(), KVCopyCommand(), KVMoveCommand(), KVFindCommand(), KVStaleCommand(),
         KVRotateCommand(), KVRotationStatusCommand(), KVRotationForgetCommand(), KVEnableVersioningCommand(),
-        KVMetadataGetCommand(), KVMetadataPutCommand(),
+        KVScanCommand(), KVMetadataGetCommand(), KVMetadataPutCommand(),
         KVMetadataPatchCommand(), KVMetadataDeleteCommand(),
       ]
     }
@@ -97,10 +98,12 @@ extension CommandTopic {
       [
         OperatorInitCommand(), OperatorUnsealCommand(), OperatorSealCommand(), OperatorStepDownCommand(),
         OperatorVerifySealCommand(), OperatorKeyStatusCommand(), OperatorRotateCommand(), OperatorMembersCommand(),
-        OperatorGenerateRootCommand(), OperatorRekeyCommand(), RaftListPeersCommand(), RaftRemovePeerCommand(),
+        OperatorGenerateRootCommand(), OperatorRekeyCommand(name: .rekey), RaftListPeersCommand(),
+        RaftRemovePeerCommand(),
         RaftJoinCommand(), RaftSnapshotSaveCommand(), AutopilotStateCommand(),
         AutopilotGetConfigCommand(), AutopilotSetConfigCommand(), OperatorUsageCommand(), UnsealKeysListCommand(),
         UnsealKeysAddCommand(), UnsealKeysRemoveCommand(), UnsealKeysStopCommand(), RecoveryKeysCreateCommand(),
+        OperatorRekeyCommand(name: .rotateKeys),
       ]
     }
   }
@@ -109,7 +112,7 @@ extension CommandTopic {
     CommandTopic("namespace", "Manage namespaces") {
       [
         NamespaceListCommand(), NamespaceLookupCommand(), NamespaceCreateCommand(), NamespacePatchCommand(),
-        NamespaceDeleteCommand(), NamespaceLockCommand(), NamespaceUnlockCommand(),
+        NamespaceDeleteCommand(), NamespaceLockCommand(), NamespaceUnlockCommand(), NamespaceScanCommand(),
       ]
     }
   }

@@ -61,7 +61,7 @@ struct AgentCommand: Command {
     if call[Self.exitAfterAuth] { configuration.exitsAfterAuth = true }
     let process = AgentProcess(
       program: program, configuration: configuration, log: try logPlan(call, configuration.log),
-      client: try client(call, configuration.server), variables: call.environment.variables,
+      client: try client(call, configuration.server), variables: call.environment.inheritedVariables,
       version: call.environment.version)
     let status: Int32
     do { status = try process.run { call.print($0) } } catch let failure as CommandFailure { throw failure } catch {

@@ -50,7 +50,7 @@ struct ExecCommand: Command, ForwardsFlags {
   func run(_ call: Invocation) throws(CommandFailure) {
     let client = try call.configuration()
     let status: Int32
-    do throws(ExecError) { status = try run(settings(call), client, call.environment.variables) } catch {
+    do throws(ExecError) { status = try run(settings(call), client, call.environment.inheritedVariables) } catch {
       throw .remote(error.description)
     }
     if status != 0 { throw CommandFailure(status: status) }
@@ -134,7 +134,7 @@ struct ExecCommand: Command, ForwardsFlags {
       throw ExecError("-credentials needs @FILE or $NAME, because other users can see the command line")
     }
     let name = String(text.dropFirst())
-    guard let value = call.environment.variables[name]?.trimmingWhitespace(), !value.isEmpty else {
+    guard let value = call.environment.inheritedVariables[name]?.trimmingWhitespace(), !value.isEmpty else {
       throw ExecError("The environment variable \(name) is not set")
     }
     return SecretBytes(value)

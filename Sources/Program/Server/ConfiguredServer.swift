@@ -94,7 +94,13 @@ struct ConfiguredServer {
       return ServerPlan.ReloadedConfiguration(level: level, auditDevices: Self.auditDevices(configuration))
     }
     let warnings = configuration.warnings
+    let hasOpenBaoRequests = configuration.hasOpenBaoRequests
+    let getsData = !plan.joinTargets.isEmpty || plan.initialization != nil
+    if hasOpenBaoRequests && plan.settings.initializationRefusal.isEmpty {
+      plan.settings.initializationRefusal = IgnoredRequests.refusal
+    }
     plan.prepare = { node, _ in
+      if hasOpenBaoRequests { try IgnoredRequests.check(node, getsData: getsData) }
       for warning in warnings { node.log.named("configuration").warn(warning) }
     }
     return plan
@@ -152,6 +158,7 @@ struct ConfiguredServer {
     settings.prometheusIsEnabled = configuration.telemetry.prometheusRetention > .zero
     settings.requestsLevel = configuration.log.requestsLevel.flatMap { LogLevel(api: $0) }
     settings.allowsAuditPrefix = configuration.allowAuditLogPrefixing
+    settings.allowsAuditCreation = configuration.allowsAuditCreation
     settings.auditDevices = Self.auditDevices(configuration)
     settings.allowsUnauthenticatedRekey = configuration.unauthenticatedAccess.contains("rekey")
     if configuration.unauthenticatedAccess.contains("generate-root") {

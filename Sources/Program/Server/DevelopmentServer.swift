@@ -88,8 +88,9 @@ struct DevelopmentServer {
     guard let key = result.unsealShares.first else { return }
     try node.unsealer.unseal(share: key)
     if !call[ServerCommand.devNoStoreToken] {
-      _ = call.environment.files.write(
-        (call.environment.variables["HOME"] ?? ".") + "/.vault-token", Array(result.rootToken.utf8), 0o600)
+      var environment = call.environment
+      if environment.variables["HOME"] == nil { environment.variables["HOME"] = "." }
+      _ = environment.files.write(TokenFile(environment).path, Array(result.rootToken.utf8), 0o600)
     }
     printLine(
       """
@@ -98,7 +99,7 @@ struct DevelopmentServer {
 
       You may need to set the following environment variables:
 
-          $ export VAULT_ADDR='\(address)'
+          $ export \(call.environment.openBao.name(for: "VAULT_ADDR"))='\(address)'
       """)
     if let certificate { printLine("    $ export VAULT_CACERT='\(certificate.authorityFile)'") }
     printLine(

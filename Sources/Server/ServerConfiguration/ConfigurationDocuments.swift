@@ -4,7 +4,8 @@ internal import Primitives
 
 /// Parses the files and folders of `-config`, in HCL or JSON.
 package enum ConfigurationDocuments {
-  /// The top level of each file, in the given order. The files of a folder are sorted by name.
+  /// The top level of each file, in the given order. The files of a folder are sorted by name. A file that is
+  /// named twice counts at its last place: an image's entrypoint adds its folder to the flags that name a file in it.
   package static func read(
     paths: [String], _ files: ConfigurationFiles = .system
   ) throws(ConfigurationError) -> [Stanza] {
@@ -25,7 +26,18 @@ package enum ConfigurationDocuments {
         }
       }
     }
-    return documents
+    var seen = StringSet()
+    var unique: [Stanza] = []
+    for document in documents.reversed() where !seen.contains(normalized(document.file)) {
+      seen.insert(normalized(document.file))
+      unique.insert(document, at: 0)
+    }
+    return unique
+  }
+
+  private static func normalized(_ path: String) -> String {
+    let names = path.split(separator: "/").map { String($0) }.filter { $0 != "." }
+    return (path.hasPrefix("/") ? "/" : "") + names.joined(separator: "/")
   }
 
   private static func isConfiguration(_ name: String) -> Bool {

@@ -66,8 +66,10 @@ package struct ConfigurationReader: Sendable {
 
     var sealReader = SealReader(environment: environment)
     configuration.seals = try sealReader.seals(top.stanzas("seal", labels: 1))
+    let initialization = try OpenBaoInitialization.split(documents)
+    configuration.hasOpenBaoRequests = initialization.hasRequests
     configuration.initialization = try InitializationReader(configuration: configuration)
-      .initialization(top.stanzas("initialize", labels: 0))
+      .initialization(initialization.own)
     configuration.disasterRecovery = try PodStanzas.disasterRecovery(
       top.stanzas("disaster_recovery", labels: 0), configuration.initialization)
     configuration.managedCertificate = try PodStanzas.managedCertificate(top.stanzas("managed_certificate", labels: 0))

@@ -75,14 +75,18 @@ struct SealReader {
   }
 
   private func staticKey(_ stanza: Stanza) throws(ConfigurationError) -> SealStanza.Kind {
-    guard let id = try stanza.string("current_key_id") else {
+    func value(_ key: String) throws(ConfigurationError) -> String? {
+      let configured = try stanza.string(key)
+      return environment["VAULT_STATIC_SEAL_" + key.uppercased()].flatMap { $0.isEmpty ? nil : $0 } ?? configured
+    }
+    guard let id = try value("current_key_id") else {
       throw stanza.error("\"current_key_id\" is required\(stanza.unknownKeys(Self.staticKeys))")
     }
-    guard let key = try stanza.string("current_key") else {
+    guard let key = try value("current_key") else {
       throw stanza.error("\"current_key\" is required\(stanza.unknownKeys(Self.staticKeys))")
     }
-    let previousID = try stanza.string("previous_key_id")
-    let previousKey = try stanza.string("previous_key")
+    let previousID = try value("previous_key_id")
+    let previousKey = try value("previous_key")
     if (previousID == nil) != (previousKey == nil) {
       throw stanza.error(
         "\"previous_key\" and \"previous_key_id\" must be set together",
@@ -115,9 +119,10 @@ struct SealReader {
     used: automaticKeys,
     [
       "current_key": "The key of 32 bytes: `file://PATH`, `env://NAME`, `kubernetes://SECRET/KEY`, or the key itself. "
-        + "Required.",
-      "current_key_id": "A name for `current_key`, which changes with the key. Required.",
-      "previous_key": "The former key, while the key is being replaced.",
-      "previous_key_id": "The name of `previous_key`.",
+        + "Required. Variable: `VAULT_STATIC_SEAL_CURRENT_KEY`.",
+      "current_key_id": "A name for `current_key`, which changes with the key. Required. "
+        + "Variable: `VAULT_STATIC_SEAL_CURRENT_KEY_ID`.",
+      "previous_key": "The former key, while the key is being replaced. Variable: `VAULT_STATIC_SEAL_PREVIOUS_KEY`.",
+      "previous_key_id": "The name of `previous_key`. Variable: `VAULT_STATIC_SEAL_PREVIOUS_KEY_ID`.",
     ])
 }

@@ -53,6 +53,9 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var introspectionEndpoint = false
   package var disablePrintableCheck = false
   package var allowAuditLogPrefixing = false
+  package var allowsAuditCreation = true
+  /// The files have OpenBao's stanzas `initialize "NAME"`.
+  package var hasOpenBaoRequests = false
   package var enableResponseHeaderHostname = false
   package var enableResponseHeaderRaftNodeID = false
   /// Endpoints that need no token although they need one by default, such as `rekey`.

@@ -73,6 +73,7 @@ struct TopLevel {
     configuration.tidiesNewPKIMounts = try bool("pki_auto_tidy") ?? false
     configuration.disablePrintableCheck = try bool("disable_printable_check") ?? false
     configuration.allowAuditLogPrefixing = try bool("allow_audit_log_prefixing") ?? false
+    configuration.allowsAuditCreation = try bool("unsafe_allow_api_audit_creation") ?? true
     configuration.enableResponseHeaderHostname = try bool("enable_response_header_hostname") ?? false
     configuration.enableResponseHeaderRaftNodeID = try bool("enable_response_header_raft_node_id") ?? false
     for document in documents {

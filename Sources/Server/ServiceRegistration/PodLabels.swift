@@ -15,11 +15,17 @@ package struct ServerLabels: Sendable, Equatable {
   package init(version: String) { self.version = version }
 
   var json: JSONObject {
-    [
-      "vault-active": .string(String(isActive)), "vault-initialized": .string(String(isInitialized)),
-      "vault-perf-standby": "false", "vault-sealed": .string(String(isSealed)),
-      "vault-version": .string(Self.labelValue(version)), "coffer.dev/removed": isRemoved ? "true" : .null,
-    ]
+    var labels = JSONObject()
+    // The Services of OpenBao's chart select the second prefix.
+    for prefix in ["vault-", "openbao-"] {
+      labels[prefix + "active"] = .string(String(isActive))
+      labels[prefix + "initialized"] = .string(String(isInitialized))
+      labels[prefix + "perf-standby"] = .string("false")
+      labels[prefix + "sealed"] = .string(String(isSealed))
+      labels[prefix + "version"] = .string(Self.labelValue(version))
+    }
+    labels["coffer.dev/removed"] = isRemoved ? JSONValue.string("true") : JSONValue.null
+    return labels
   }
 
   /// Label values have at most 63 characters: letters, digits, `-`, `_` and `.`, with letters or digits at both ends.

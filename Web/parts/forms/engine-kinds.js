@@ -20,6 +20,7 @@ const DATABASE_ROLE = {
 
 const SQL = 'connection_url tls_ca max_open_connections max_idle_connections max_connection_lifetime';
 const MYSQL = `${SQL} tls_certificate_key tls_server_name tls_skip_verify`;
+const REDIS = 'host port tls insecure_tls ca_cert';
 const PLUGINS = {
   'postgresql-database-plugin': `${SQL} disable_escaping password_authentication tls_certificate private_key`,
   'mysql-database-plugin': MYSQL,
@@ -28,7 +29,8 @@ const PLUGINS = {
   'mysql-legacy-database-plugin': MYSQL,
   'mongodb-database-plugin': `connection_url tls_ca tls_certificate_key write_concern connect_timeout socket_timeout
     server_selection_timeout`,
-  'redis-database-plugin': 'host port tls insecure_tls ca_cert',
+  'redis-database-plugin': REDIS,
+  'valkey-database-plugin': REDIS,
 };
 
 /** @type {Record<string, Kind[]>} */

@@ -5,6 +5,9 @@ package import Primitives
 /// The operating system and the network, as commands use them. Tests replace this value.
 package struct CommandEnvironment {
   package var variables: StringMap<String>
+  package var openBao = OpenBaoVariables()
+  /// The variables for programs and templates, which are not this program's settings.
+  package var inheritedVariables: StringMap<String> { openBao.inherited(from: variables) }
   /// Writes to standard output.
   package var writeOutput: ([UInt8]) -> Void
   package var writeErrorBytes: ([UInt8]) -> Void

@@ -13,10 +13,10 @@ enum EnvironmentVariables {
   }
 
   /// Rejects variables with invalid values for flags. Otherwise, the command would silently ignore them.
-  static func check(_ variables: StringMap<String>, for flags: [any AnyFlag]) throws(CommandFailure) {
+  static func check(_ environment: CommandEnvironment, for flags: [any AnyFlag]) throws(CommandFailure) {
     for flag in flags where !flag.variable.isEmpty && flag.variable != ClientFlags.wrapTTL.variable {
-      guard let text = variables[flag.variable], !text.isEmpty, !flag.accepts([text]) else { continue }
-      throw .remote("failed to read environment: could not parse \(flag.variable)")
+      guard let text = environment.variables[flag.variable], !text.isEmpty, !flag.accepts([text]) else { continue }
+      throw .remote("failed to read environment: could not parse \(environment.openBao.name(for: flag.variable))")
     }
   }
 }

@@ -6,13 +6,14 @@ internal import Primitives
 package enum ProcessText {
   package static let advice = "save text as UTF-8, and encode other data as base64"
 
-  /// Why the process cannot run with its arguments and `VAULT_*` variables. It never contains their values.
-  package static func problem() -> String? {
+  /// Why the process cannot run with its arguments and variables. It never contains their values.
+  /// - Parameter prefixes: of the variables that the program reads.
+  package static func problem(prefixes: [String]) -> String? {
     for place in 1..<max(1, Int(CommandLine.argc)) {
       guard let argument = CommandLine.unsafeArgv[place], String(validatingCString: argument) == nil else { continue }
       return "argument \(place) is not UTF-8 text: \(advice)"
     }
-    for variable in variableLines() where strncmp(variable, "VAULT_", 6) == 0 {
+    for variable in variableLines() where prefixes.contains(where: { strncmp(variable, $0, $0.utf8.count) == 0 }) {
       guard String(validatingCString: variable) == nil else { continue }
       return "\(String(cString: variable).prefix { $0 != "=" }) is not UTF-8 text"
     }

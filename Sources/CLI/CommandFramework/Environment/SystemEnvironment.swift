@@ -6,8 +6,9 @@ internal import SocketStream
 
 extension CommandEnvironment {
   /// The terminal, files, variables and network of this process.
-  package static func system(version: String) -> CommandEnvironment {
-    let variables = processVariables()
+  package static func system(version: String, programName: String = "") -> CommandEnvironment {
+    let openBao = OpenBaoVariables(programName: programName, given: processVariables())
+    let variables = openBao.resolved
     var environment = CommandEnvironment(
       variables: variables, writeOutput: StandardOutput.write, writeErrorBytes: { writeAll(2, $0[...]) },
       readInput: { readAll(OpenFile(borrowing: 0)) }, readLine: { readTerminalLine(hidden: $0) }, files: .system,
@@ -17,7 +18,8 @@ extension CommandEnvironment {
         HelperProgram.run([path, argument], input: Array(input.utf8)).map { String(decoding: $0, as: UTF8.self) }
       },
       programPath: executablePath(), version: version)
-    environment.runInteractively = { InteractiveProgram.run($0, $1, variables: $2) }
+    environment.openBao = openBao
+    environment.runInteractively = { InteractiveProgram.run($0, $1, variables: openBao.forChild($2)) }
     environment.runWords = { words, input in
       HelperProgram.run(words, input: Array(input.utf8)).map { String(decoding: $0, as: UTF8.self) }
     }

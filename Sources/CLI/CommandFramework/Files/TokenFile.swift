@@ -2,6 +2,7 @@ internal import HCL
 internal import Primitives
 
 /// Stores the token of the last login in `~/.vault-token`, or with the token helper that `~/.vault` configures.
+/// Called as `bao`, the program looks for the helper in `~/.bao`, and `BAO_TOKEN_PATH` names another file.
 package struct TokenFile {
   private let environment: CommandEnvironment
 
@@ -44,10 +45,15 @@ package struct TokenFile {
     }
   }
 
-  private var path: String { environment.expanded("~/.vault-token") }
+  /// Other names ignore `VAULT_TOKEN_PATH`: scripts use it for files that a login must not overwrite.
+  package var path: String {
+    let chosen = environment.openBao.areRead ? environment.variables["VAULT_TOKEN_PATH"] ?? "" : ""
+    return environment.expanded(chosen.isEmpty ? "~/.vault-token" : chosen)
+  }
 
   private func helper() throws(CommandFailure) -> String? {
-    let path = environment.variables["VAULT_CONFIG_PATH"].flatMap { $0.isEmpty ? nil : $0 } ?? "~/.vault"
+    let usual = environment.openBao.areRead ? "~/.bao" : "~/.vault"
+    let path = environment.variables["VAULT_CONFIG_PATH"].flatMap { $0.isEmpty ? nil : $0 } ?? usual
     guard case .success(let bytes) = environment.files.read(environment.expanded(path)) else { return nil }
     guard let name = try tokenHelper(in: bytes, path), !name.isEmpty else { return nil }
     return environment.expanded(name)

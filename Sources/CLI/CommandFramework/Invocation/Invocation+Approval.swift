@@ -10,7 +10,7 @@ extension Invocation {
       \(instructions(for: pending, at: address))
       After the approval, this performs the request once:
 
-          VAULT_TOKEN=\(pending.wrapping.token) \(programName) unwrap
+          \(environment.openBao.name(for: "VAULT_TOKEN"))=\(pending.wrapping.token) \(programName) unwrap
 
       """)
   }

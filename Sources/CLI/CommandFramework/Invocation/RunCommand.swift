@@ -61,7 +61,7 @@ struct CommandProgram {
           + "flags: [\(parsed.ignored.joined(separator: ","))]", color: .yellow)
     }
     try command.arity.check(parsed.arguments.count)
-    try EnvironmentVariables.check(environment.variables, for: flags.filter { parsed.texts[$0.name] == nil })
+    try EnvironmentVariables.check(environment, for: flags.filter { parsed.texts[$0.name] == nil })
     try command.run(
       Invocation(command: command, of: tree, programName: programName, environment: environment, parsed: parsed))
     return 0

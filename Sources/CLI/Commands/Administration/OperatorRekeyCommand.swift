@@ -4,17 +4,26 @@ internal import JSONText
 internal import Primitives
 
 struct OperatorRekeyCommand: Command {
-  let words = ["operator", "rekey"]
-  let synopsis = "Replace the unseal keys"
+  /// Vault's and OpenBao's names of the command. Each uses the routes that the policies of its users name.
+  enum Name: String {
+    case rekey
+    case rotateKeys = "rotate-keys"
+  }
+
+  private let name: Name
+  var words: [String] { ["operator", name.rawValue] }
+  var synopsis: String { name == .rekey ? "Replace the unseal keys" : "Replace the unseal keys, by OpenBao's routes" }
   let usage = "[KEY]"
-  let details = """
+  var details: String {
+    """
     -init starts the operation and sets how many new unseal keys to create. Then run the command
     once for each current unseal key. The last run prints the new keys. With -init -verify, the new
     keys become valid only after you have entered them once with -verify.
 
-        $ coffer operator rekey -init -key-shares=5 -key-threshold=3
-        $ coffer operator rekey
+        $ coffer operator \(name.rawValue) -init -key-shares=5 -key-threshold=3
+        $ coffer operator \(name.rawValue)
     """
+  }
   let arity = Arity.between(0, 1)
   let sharedFlags: SharedFlags = [.client, .format]
   private let initiate = OperatorFlags.initiate
@@ -41,12 +50,14 @@ struct OperatorRekeyCommand: Command {
     ]
   }
 
+  init(name: Name) { self.name = name }
+
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let base: String
     switch call[target] {
-    case "barrier": base = "sys/rekey"
-    case "recovery", "hsm": base = "sys/rekey-recovery-key"
+    case "barrier": base = name == .rekey ? "sys/rekey" : "sys/rotate/root"
+    case "recovery", "hsm": base = name == .rekey ? "sys/rekey-recovery-key" : "sys/rotate/recovery"
     case let other: throw .local("Unknown target: \(other)")
     }
     let client = try call.client()
@@ -81,7 +92,8 @@ struct OperatorRekeyCommand: Command {
     let state = try attempt("Error getting rekey status", APIRequest("GET", "\(base)/\(area)"))
     if call[status] { return show(state, output) }
     guard state["started"]?.boolValue == true else {
-      throw .local("No rekey is in progress. Start one with \"\(call.programName) operator rekey -init\".")
+      throw .local(
+        "No rekey is in progress. Start one with \"\(call.programName) operator \(name.rawValue) -init\".")
     }
     let currentNonce = state["nonce"]?.stringValue ?? ""
     let share = try KeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
@@ -92,7 +104,7 @@ struct OperatorRekeyCommand: Command {
   }
 
   private func backupPath(_ base: String) -> String {
-    base == "sys/rekey" ? "sys/rekey/backup" : "sys/rekey/recovery-key-backup"
+    base == "sys/rekey-recovery-key" ? "sys/rekey/recovery-key-backup" : base + "/backup"
   }
 
   private func begin(

@@ -15,12 +15,16 @@ struct ListCommand: Command {
   let arity = Arity.exactly(1)
   let argumentKinds: [ArgumentKind] = [.path]
   let sharedFlags: SharedFlags = [.client, .format, .detailed]
+  var flags: [any AnyFlag] { [PageFlags.after, PageFlags.limit] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let path = call.path()
     let client = try call.client()
-    let secret = try call.attempt("Error listing \(path)") { () throws(APIError) in try client.list(path) }
+    let request = APIRequest("GET", path, query: [(name: "list", value: "true")] + PageFlags.query(call))
+    let secret = try call.attempt("Error listing \(path)") { () throws(APIError) in
+      try client.secret(request, absentIsNil: true)
+    }
     try output.list(secret, path)
   }
 }

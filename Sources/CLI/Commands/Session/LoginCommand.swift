@@ -60,8 +60,8 @@ struct LoginCommand: Command {
     if stores {
       try TokenFile(call.environment).store(auth.clientToken)
       if call.environment.variables["VAULT_TOKEN"]?.isEmpty == false {
-        call.warn(
-          "WARNING! VAULT_TOKEN is set and overrides the stored token. Unset it to use the new token.\n")
+        let name = call.environment.openBao.name(for: "VAULT_TOKEN")
+        call.warn("WARNING! \(name) is set and overrides the stored token. Unset it to use the new token.\n")
       }
     }
     if call[noPrint] { return }

@@ -34,7 +34,7 @@ struct OpenTofuDatabase {
   /// Nil for an unknown plugin.
   init?(_ connection: ConfigurationObject) {
     let plugin = connection.fields["plugin_name"]?.stringValue ?? ""
-    block = plugin.replacing("-database-plugin", with: "").replacing("-", with: "_")
+    block = plugin.replacing("-database-plugin", with: "").replacing("-", with: "_").replacing("valkey", with: "redis")
     switch block {
     case "postgresql":
       fields = Self.urlFields + ["tls_certificate", "private_key", "password_authentication", "disable_escaping"]

@@ -47,6 +47,8 @@ package struct NodeSettings: Sendable {
   /// The timeout for writing an entry to one audit device.
   package var auditTimeout = TimeSpan.seconds(5)
   package var allowsAuditPrefix = false
+  /// Whether the API may enable audit devices, which write to files and sockets that its caller chooses.
+  package var allowsAuditCreation = true
   /// The level at which the server logs each request; nil for no such entries.
   package var requestsLevel: LogLevel?
   /// The audit devices in the configuration at the start.

@@ -60,7 +60,12 @@ extension SystemEngine {
   }
 
   private static func enableDevice(_ call: Call) throws -> Reply {
-    let audit = try call.active.state.audit
+    let (session, state) = try call.active
+    guard session.node.settings.allowsAuditCreation else {
+      throw EngineError.invalid(
+        "the server's configuration has unsafe_allow_api_audit_creation = false: declare the device in an audit stanza")
+    }
+    let audit = state.audit
     let entry = AuditTableEntry(
       path: MountPath.normalized(call.capture("path")), type: try call[Fields.type] ?? "",
       description: try call[Fields.description] ?? "", local: try call[Fields.local] ?? false,

@@ -121,6 +121,13 @@ extension SystemEngine {
     return .none
   }
 
+  /// Cancels without a nonce. Only for routes that need a token.
+  static func cancelAnyRekey(_ call: Call, _ target: RekeyTarget) throws -> Reply {
+    let (rekey, state) = try active(call, target)
+    try rekey.cancel(target, nonce: try rekey.status(target, state).nonce)
+    return .none
+  }
+
   private static func submitRekeyShare(_ call: Call, _ target: RekeyTarget) throws -> Reply {
     let (share, nonce) = try submittedShare(call)
     let (rekey, state) = try active(call, target)

@@ -51,6 +51,7 @@ extension TopLevel {
       "introspection_endpoint": "Enables `sys/internal/inspect`. Default: `false`.",
       "disable_printable_check": "Accepts paths with unprintable characters. Default: `false`.",
       "allow_audit_log_prefixing": "Allows the option `prefix` of audit devices. Default: `false`.",
+      "unsafe_allow_api_audit_creation": "With `false`, only `audit` stanzas enable audit devices. Default: `true`.",
       "enable_response_header_hostname": "Sends the header `X-Vault-Hostname`. Default: `false`.",
       "enable_response_header_raft_node_id": "Sends the header `X-Vault-Raft-Node-ID`. Default: `false`.",
       "enable_unauthenticated_access": "A list with `generate-root`, `rekey` or both: these operations need no token.",
@@ -86,10 +87,7 @@ extension TopLevel {
       ("failed revocations are always retried", ["remove_irrevocable_lease_after"]),
       (
         "policies decide about this, or it is never allowed",
-        [
-          "unsafe_allow_api_audit_creation", "unsafe_cross_namespace_identity", "allow_unauthenticated_workflows",
-          "unsafe_relative_paths",
-        ]
+        ["unsafe_cross_namespace_identity", "allow_unauthenticated_workflows", "unsafe_relative_paths"]
       ),
     ],
     unsupported: [

@@ -144,6 +144,8 @@ package enum AgentStanzas {
       "mode": "The mode of the file. Default: `0640`.",
       "owner": "The ID of the user who owns the file.",
       "group": "The ID of the file's group.",
+      "uid": "Another name of `owner`.",
+      "gid": "Another name of `group`.",
     ])
 
   // MARK: Templates

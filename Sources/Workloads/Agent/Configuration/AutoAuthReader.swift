@@ -115,8 +115,13 @@ enum AutoAuthReader {
     }
     var sink = SinkConfiguration(path: path)
     sink.mode = try settings.fileMode("mode") ?? sink.mode
-    sink.owner = try settings.int("owner", in: 0...Int64(UInt32.max - 1)).map { UInt32($0) }
-    sink.group = try settings.int("group", in: 0...Int64(UInt32.max - 1)).map { UInt32($0) }
+    func id(_ key: String) throws(ConfigurationError) -> UInt32? {
+      try settings.int(key, in: 0...Int64(UInt32.max - 1)).map { UInt32($0) }
+    }
+    let uid = try id("uid")
+    let gid = try id("gid")
+    sink.owner = try id("owner") ?? uid
+    sink.group = try id("group") ?? gid
     sink.wrapTTL = try stanza.span("wrap_ttl") ?? .zero
     sink.encryption = try encryption(stanza)
     return sink

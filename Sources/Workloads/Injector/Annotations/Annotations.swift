@@ -1,9 +1,11 @@
 internal import JSONText
 internal import Primitives
 
-/// The annotations of a pod that begin with `vault.hashicorp.com/`, without this prefix.
+/// The annotations of a pod that begin with `vault.hashicorp.com/` or `openbao.org/`, without this prefix.
 struct Annotations {
   static let prefix = "vault.hashicorp.com/"
+  /// Counts for the names that the pod does not have with `prefix`.
+  static let openBaoPrefix = "openbao.org/"
   /// Set on each pod that the webhook changed.
   static let status = "agent-inject-status"
 
@@ -11,8 +13,10 @@ struct Annotations {
 
   init(_ metadata: JSONObject) {
     var texts: StringMap<String> = [:]
-    for member in metadata["annotations"]?.objectValue?.members ?? [] where member.name.hasPrefix(Self.prefix) {
-      texts[String(member.name.dropFirst(Self.prefix.utf8.count))] = member.value.stringValue ?? ""
+    for prefix in [Self.openBaoPrefix, Self.prefix] {
+      for member in metadata["annotations"]?.objectValue?.members ?? [] where member.name.hasPrefix(prefix) {
+        texts[String(member.name.dropFirst(prefix.utf8.count))] = member.value.stringValue ?? ""
+      }
     }
     self.texts = texts
   }

@@ -30,6 +30,10 @@ extension Pod {
       spec["shareProcessNamespace"] = .bool(shares)
     }
     annotate(Annotations.prefix + Annotations.status, "injected")
+    // OpenBao's injector would add a second agent otherwise.
+    if metadata["annotations"]?[Annotations.openBaoPrefix + "agent-inject"] != nil {
+      annotate(Annotations.openBaoPrefix + Annotations.status, "injected")
+    }
   }
 
   private static func mounting(_ mounts: [JSONObject], in container: JSONObject) -> JSONObject {

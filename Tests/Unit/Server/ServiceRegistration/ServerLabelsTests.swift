@@ -10,7 +10,9 @@ import Testing
     #expect(
       labels.json == [
         "vault-active": "true", "vault-initialized": "true", "vault-perf-standby": "false", "vault-sealed": "false",
-        "vault-version": "1.21.0_coffer.0.1.0", "coffer.dev/removed": .null,
+        "vault-version": "1.21.0_coffer.0.1.0", "openbao-active": "true", "openbao-initialized": "true",
+        "openbao-perf-standby": "false", "openbao-sealed": "false", "openbao-version": "1.21.0_coffer.0.1.0",
+        "coffer.dev/removed": .null,
       ])
   }
 

@@ -3,7 +3,7 @@ internal import Primitives
 /// The supported databases.
 enum PluginCatalog {
   static let types: [DatabasePluginType] =
-    [PostgreSQLPlugin.type] + MySQLPlugin.types + [RedisPlugin.type, MongoDBPlugin.type]
+    [PostgreSQLPlugin.type] + MySQLPlugin.types + [RedisPlugin.type, RedisPlugin.valkeyType, MongoDBPlugin.type]
 
   static func type(
     _ name: String, version: String, among types: [DatabasePluginType]

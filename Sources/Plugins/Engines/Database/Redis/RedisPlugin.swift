@@ -14,10 +14,16 @@ extension RedisConnection: PooledConnection {
 
 /// `redis-database-plugin`. Its users are those of the access control lists of Redis and Valkey.
 struct RedisPlugin: DatabasePlugin {
-  static let type = DatabasePluginType(
-    name: "redis-database-plugin", credentialTypes: [.password],
-    defaultCreationStatements: [#"["~*", "+@read"]"#], listsRotationErrors: false
-  ) { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) }
+  static let type = named("redis-database-plugin")
+  /// OpenBao's name for the same plugin.
+  static let valkeyType = named("valkey-database-plugin")
+
+  private static func named(_ name: String) -> DatabasePluginType {
+    DatabasePluginType(
+      name: name, credentialTypes: [.password], defaultCreationStatements: [#"["~*", "+@read"]"#],
+      listsRotationErrors: false
+    ) { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) }
+  }
 
   /// Only the names of token and role are cut to make space, so each user gets a different name.
   private static let defaultTemplate =

@@ -29,7 +29,7 @@ COPY --from=build /result/coffer /coffer
 # The files of `make image`, with the settings of Deploy/Image/config.json.
 FROM scratch AS image
 COPY --from=build /result/image/root /
-RUN ["/usr/bin/chown", "-R", "100:1000", "/home/vault", "/vault"]
+RUN ["/usr/bin/chown", "-R", "100:1000", "/home/vault", "/vault", "/openbao"]
 ENV PATH=/usr/local/bin:/usr/bin LANG=C.UTF-8
 LABEL org.opencontainers.image.title="Coffer" \
       org.opencontainers.image.description="A secrets manager with the HTTP API of HashiCorp Vault" \

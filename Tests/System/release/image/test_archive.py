@@ -32,7 +32,7 @@ def test_the_manifest_for_docker_names_the_same_image(image):
 def test_files_have_their_owners(image):
     with image.layer() as tar:
         for entry in tar:
-            is_vaults = entry.name.split("/")[0] == "vault" or entry.name.startswith("home/vault")
+            is_vaults = entry.name.split("/")[0] in ("vault", "openbao") or entry.name.startswith("home/vault")
             assert (entry.uid, entry.gid) == (VAULT if is_vaults else (0, 0)), entry.name
             assert not entry.mode & 0o6000, f"{entry.name} runs with its owner's rights"
             if entry.name != "tmp" and not entry.issym():

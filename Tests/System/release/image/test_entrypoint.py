@@ -15,7 +15,7 @@ set -e
 mount -t proc proc "$1/proc"
 mount --rbind /dev "$1/dev"
 mount --bind "$3" "$1/tmp"
-for folder in vault/config vault/data vault/file vault/logs; do mount -t tmpfs tmpfs "$1/$folder"; done
+for folder in "$1"/vault/* "$1"/openbao/*; do mount -t tmpfs tmpfs "$folder"; done
 exec chroot "$1" /bin/env -i PATH=/usr/local/bin:/usr/bin /bin/sh -euc "$2"
 """
 
@@ -129,6 +129,29 @@ SCRIPTS = [
         "4s\n30s",
     ),
     ("SIGTERM stops the server", "serve server -dev; kill -TERM $(pidof vault); wait $server; echo $?", "0"),
+    (
+        "OpenBao's chart starts, probes and stops bao",
+        "BAO_DEV_ROOT_TOKEN_ID=first serve bao server -dev; BAO_TOKEN=first bao read -field=id auth/token/lookup-self; "
+        "echo; kill -TERM $(pidof bao); wait $server; echo $?",
+        "first\n0",
+    ),
+    (
+        "BAO_LOCAL_CONFIG configures a server that reads BAO_*",
+        f"export BAO_LOCAL_CONFIG='{RAFT.replace('/vault/', '/openbao/')}' BAO_CLUSTER_INTERFACE=lo; serve server; "
+        "grep -o 'Cluster Address.*' /tmp/log; cat /proc/$server/comm; stat -c %U /openbao/* | uniq",
+        "Cluster Address: https://127.0.0.1:8201\nbao\nvault",
+    ),
+    (
+        "server reads a file in /openbao/config once, also if a flag names it",
+        f"echo '{RAFT}' > /openbao/config/a.json; serve server -config=/openbao/config/a.json; cat /proc/$server/comm",
+        "bao",
+    ),
+    (
+        "a client reads BAO_* unless it has VAULT_ADDR",
+        "export BAO_TOKEN=b VAULT_TOKEN=v; docker-entrypoint.sh print token; "
+        "unset VAULT_ADDR; docker-entrypoint.sh print token; docker-entrypoint.sh vault print token",
+        "v\nb\nv",
+    ),
 ]
 
 

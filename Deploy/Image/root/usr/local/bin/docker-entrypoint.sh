@@ -1,15 +1,27 @@
 #!/bin/sh
-# Starts Coffer the way Vault's image starts Vault, so that charts, Compose files and scripts for it work unchanged.
+# Starts Coffer the way the images of Vault and OpenBao start their programs, so that charts, Compose files and scripts
+# for them work unchanged.
 # docs/start/kubernetes-install.md lists the arguments and variables.
 set -eu
 
-config=/vault/config
-
 is_root() { [ "$(id -u)" = 0 ]; }
+
+has_configuration() { ls "$1" | grep -q -e '\.hcl$' -e '\.json$'; }
+
+# name_for ARGUMENT: `bao` if the container was set up for OpenBao's image, because only that name reads BAO_*.
+name_for() {
+  case $1 in
+    vault | coffer | agent-inject) echo vault && return ;;
+    bao) echo bao && return ;;
+  esac
+  # A client with VAULT_ADDR may have the variables of a second server.
+  if env | grep -q '^BAO_' && { [ "$1" = server ] || [ -z "${VAULT_ADDR-}" ]; }; then echo bao && return; fi
+  if has_configuration /openbao/config; then echo bao; else echo vault; fi
+}
 
 # For a name that is no command, the program prints its list of commands.
 is_command() {
-  case $(vault "$1" -help 2>&1 | head -n 1) in
+  case $(bao "$1" -help 2>&1 | head -n 1) in
     *'<command>'*) return 1 ;;
   esac
 }
@@ -26,7 +38,7 @@ with_address_of() {
 
 # Volumes often belong to root at first.
 give_folders_to_vault() {
-  for folder in "$config" /vault/data /vault/file /vault/logs; do
+  for folder in /vault/config /vault/data /vault/file /vault/logs /openbao/config /openbao/file /openbao/logs; do
     if [ -d "$folder" ] && [ "$(stat -c %u "$folder")" != "$(id -u vault)" ]; then
       chown -R vault:vault "$folder" || echo "$folder stays with its owner. SKIP_CHOWN=true leaves out this step." >&2
     fi
@@ -44,6 +56,23 @@ exec_as_vault() {
   exec $as_vault "$@"
 }
 
+# write_configuration TEXT FOLDER
+write_configuration() {
+  [ -n "$1" ] || return 0
+  (umask 077 && printf '%s\n' "$1" > "$2/local.json")
+  if is_root; then chown vault:vault "$2/local.json"; fi
+}
+
+name=$(name_for "${1-}")
+
+if [ "$name" = bao ] && [ -n "${BAO_REDIRECT_INTERFACE-}" ]; then
+  BAO_API_ADDR=$(with_address_of "$BAO_REDIRECT_INTERFACE" "${BAO_API_ADDR:-${BAO_REDIRECT_ADDR:-http://0.0.0.0:8200}}")
+  export BAO_API_ADDR
+fi
+if [ "$name" = bao ] && [ -n "${BAO_CLUSTER_INTERFACE-}" ]; then
+  BAO_CLUSTER_ADDR=$(with_address_of "$BAO_CLUSTER_INTERFACE" "${BAO_CLUSTER_ADDR:-https://0.0.0.0:8201}")
+  export BAO_CLUSTER_ADDR
+fi
 if [ -n "${VAULT_REDIRECT_INTERFACE-}" ]; then
   VAULT_API_ADDR=$(with_address_of "$VAULT_REDIRECT_INTERFACE" \
     "${VAULT_API_ADDR:-${VAULT_REDIRECT_ADDR:-http://0.0.0.0:8200}}")
@@ -54,34 +83,35 @@ if [ -n "${VAULT_CLUSTER_INTERFACE-}" ]; then
   export VAULT_CLUSTER_ADDR
 fi
 
-if [ -n "${VAULT_LOCAL_CONFIG-}" ]; then
-  (umask 077 && printf '%s\n' "$VAULT_LOCAL_CONFIG" > "$config/local.json")
-  if is_root; then chown vault:vault "$config/local.json"; fi
-fi
+write_configuration "${VAULT_LOCAL_CONFIG-}" /vault/config
+[ "$name" != bao ] || write_configuration "${BAO_LOCAL_CONFIG-}" /openbao/config
 
 # Vault's chart kills the server five seconds after SIGTERM.
 export COFFER_SHUTDOWN_TIMEOUT="${COFFER_SHUTDOWN_TIMEOUT:-4s}"
 
 case ${1-} in
-  vault | coffer) ;;
+  vault | coffer | bao) ;;
   server)
     shift
     # The port has to be reachable from outside the container.
     export VAULT_DEV_LISTEN_ADDRESS="${VAULT_DEV_LISTEN_ADDRESS:-0.0.0.0:8200}"
     # A development server needs no configuration, and a folder without any is an error.
-    if ls "$config" | grep -q -e '\.hcl$' -e '\.json$'; then set -- -config="$config" "$@"; fi
-    set -- vault server "$@"
+    for folder in /openbao/config /vault/config; do
+      if has_configuration "$folder"; then set -- -config="$folder" "$@"; fi
+    done
+    set -- "$name" server "$@"
     ;;
   # Vault's chart starts its injector like this, with an argument for a shell.
   agent-inject) set -- vault kubernetes injector ;;
-  '' | -*) set -- vault "$@" ;;
-  *) if is_command "$1"; then set -- vault "$@"; fi ;;
+  '' | -*) set -- "$name" "$@" ;;
+  *) if is_command "$1"; then set -- "$name" "$@"; fi ;;
 esac
 
 case $1 in
-  vault | coffer) ;;
+  vault | coffer | bao) ;;
   *) exec "$@" ;;
 esac
 is_root || exec "$@"
+[ "$name" != bao ] || [ -z "${BAO_SKIP_DROP_ROOT-}" ] || exec "$@"
 [ -n "${SKIP_CHOWN-}" ] || give_folders_to_vault
 exec_as_vault "$@"

@@ -1,4 +1,4 @@
-{{/* Values of Vault's chart that this one accepts, and does not use. */}}
+{{/* Values of Vault's and OpenBao's charts that this one accepts, and does not use. */}}
 
 {{- define "coffer.keysWithoutEffect" -}}
 - csi
@@ -16,8 +16,10 @@
 - injector.strategy
 - injector.topologySpreadConstraints
 - injector.webhook.matchPolicy
+- server.configAnnotation
 - server.enterpriseLicense
 - server.ha.raft.redundancyZones
+- server.podManagementPolicy
 - server.route
 - server.service.instanceSelector
 - server.serviceCA
@@ -25,17 +27,26 @@
 - serverTelemetry.serviceMonitor.matchLabels
 - serverTelemetry.serviceMonitor.metricRelabelings
 - serverTelemetry.serviceMonitor.tlsConfig
+- snapshotAgent
 - ui.serviceIPFamilies
 - ui.serviceIPFamilyPolicy
 {{- end }}
 
-{{- define "coffer.notes.withoutEffect" }}
+{{/* Those paths in the template `keys` whose values are neither empty nor false, as JSON. */}}
+{{- define "coffer.keysWithValue" }}
 {{- $found := list }}
-{{- range $path := include "coffer.keysWithoutEffect" . | fromYamlArray }}
-{{- $value := $.Values.AsMap }}
+{{- range $path := include .keys .root | fromYamlArray }}
+{{- $value := $.root.Values.AsMap }}
 {{- range splitList "." $path }}{{ $value = get ($value | default dict) . }}{{ end }}
 {{- if $value }}{{ $found = append $found $path }}{{ end }}
 {{- end }}
+{{- toJson $found }}
+{{- end }}
+
+{{- define "coffer.notes.withoutEffect" }}
+{{- $found := include "coffer.keysWithValue" (dict "root" . "keys" "coffer.keysWithoutEffect") | fromJsonArray }}
+{{- /* Also if it is false, because the web interface stays on. */}}
+{{- if hasKey .Values.server "ui" }}{{ $found = append $found "server.ui" }}{{ end }}
 {{- /* The schema cannot refuse a misspelled key here, because other charts share `global`. */}}
 {{- range omit .Values.global "enabled" "namespace" "imagePullSecrets" "tlsDisable" "externalVaultAddr" "clusterDomain" "openshift" | keys }}
 {{- $found = append $found (print "global." .) }}

@@ -325,6 +325,26 @@ def test_all_keys_of_vaults_chart_are_taken_and_named_if_they_have_no_effect(hel
     assert "only-here" in text and "vault-k8s" not in text and "server.image is HashiCorp's image" in text
 
 
+def test_harmless_keys_of_other_charts_are_named(helm):
+    settings = "server.ui.enabled=true,injector.strategy=text,snapshotAgent.enabled=false,ui.activeOpenbaoPodOnly=false"
+    text = helm.run("install", "coffer", CHART, "--dry-run=server", "--set=" + settings)
+    assert "These values have no effect: injector.strategy, server.ui, snapshotAgent." in text
+
+
+def test_the_storage_path_must_be_on_a_volume(helm, tmp_path):
+    config = """
+        # storage "file" { path = "/vault/data" }
+        storage raft {
+          retry_join { leader_api_addr = "http://a:8200" } /* path = "/vault/data" */
+          path = "/srv/data/../raft/"
+        }"""
+    (tmp_path / "config").write_text(config)
+    words = ["template", "coffer", CHART, f"--set-file=server.standalone.config={tmp_path}/config"]
+    assert "/srv/raft is on no volume" in helm.error(*words, "--set=server.dataStorage.mountPath=/srv/data")
+    helm.run(*words, "--set=server.dataStorage.mountPath=/srv/raft/")
+    helm.run(*words, "--set=server.volumeMounts[0].name=own,server.volumeMounts[0].mountPath=/srv")
+
+
 def test_traefik_trusts_the_certificate_of_the_preset(helm):
     objects = helm.render_alone(
         PRESET, "--set=preset.tls=true,server.ingress.enabled=true", "--api-versions=traefik.io/v1alpha1"
@@ -608,6 +628,13 @@ def test_the_server_stops_before_it_is_killed(helm, settings, timeout):
         ("server.serviceCA.enabled=true", "/server/serviceCA/enabled"),
         ("configuration.files.shop=text", "'shop'"),
         ("server.httproute.enabled=true", "needs parentRefs"),
+        ("server.dataStorage.enabled=false", "/vault/data is on no volume"),
+        ("server.extraEnvironmentVars.VAULT_RAFT_PATH=/data", "/data is on no volume"),
+        ("server.standalone.config.storage.file.path=/vault/database", "/vault/database is on no volume"),
+        ("server.standalone.config.storage.raft.path=/openbao/data", "Move from OpenBao"),
+        ("ui.activeOpenbaoPodOnly=true", "for OpenBao's chart: ui.activeOpenbaoPodOnly"),
+        ("server.enabled=false,snapshotAgent.enabled=true", "Move from OpenBao"),
+        ("server.image.registry=quay.io", "Move from OpenBao"),
     ],
 )
 def test_mistakes_are_explained(helm, settings, message):

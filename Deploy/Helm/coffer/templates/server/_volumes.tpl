@@ -60,3 +60,36 @@
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The folder of the server's data. Empty if the values do not show it. */}}
+{{- define "coffer.storagePath" -}}
+{{- $server := .Values.server }}
+{{- $text := print (include "coffer.configuration" .) "\n" (tpl $server.extraConfig .) }}
+{{- /* Removes comments, and keeps the strings, which can contain their marks. */}}
+{{- $text = regexReplaceAll `("(?:[^"\\\n]|\\.)*")|#[^\n]*|//[^\n]*|(?s:/\*.*?\*/)` $text "${1}" }}
+{{- $pattern := `(?is)\b(?:storage|backend)["\s:=\[{]+(raft|file)"?[\s:=\[]*\{(?:.*?\bpath"?\s*[:=]\s*"([^"]*)")?` }}
+{{- with regexFind $pattern $text }}
+{{- $path := regexReplaceAll $pattern . "${2}" }}
+{{- if eq (regexReplaceAll $pattern . "${1}" | lower) "raft" }}
+{{- $path = get $server.extraEnvironmentVars "VAULT_RAFT_PATH" | default $path | toString }}
+{{- range $server.extraSecretEnvironmentVars }}{{ if eq .envName "VAULT_RAFT_PATH" }}{{ $path = "" }}{{ end }}{{ end }}
+{{- end }}
+{{- if and $path (not (contains "$(" $path)) }}{{ clean (print "/" $path) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Stops a server that could not write its data, or would lose it with its pod. */}}
+{{- define "coffer.checkStoragePath" -}}
+{{- $server := .Values.server }}
+{{- $path := "" }}
+{{- if not $server.dev.enabled }}{{ $path = include "coffer.storagePath" . }}{{ end }}
+{{- $mounts := list }}
+{{- range include "coffer.storages" . | fromYamlArray }}{{ $mounts = append $mounts (index $server (print . "Storage")).mountPath }}{{ end }}
+{{- range $server.volumeMounts }}{{ if not .readOnly }}{{ $mounts = append $mounts .mountPath }}{{ end }}{{ end }}
+{{- $isOnVolume := false }}
+{{- range $mounts }}{{ if hasPrefix (print (clean (print "/" .)) "/") (print $path "/") }}{{ $isOnVolume = true }}{{ end }}{{ end }}
+{{- if and $path (not $isOnVolume) }}
+{{- $advice := hasPrefix "/openbao/" $path | ternary (print (include "coffer.adviceForOpenBao" .) "\n") "" }}
+{{- fail (printf "\n\nThe storage path %s is on no volume. Enable server.dataStorage with this mountPath, or mount a volume there with server.volumeMounts.\n%s" $path $advice) }}
+{{- end }}
+{{- end }}

@@ -101,7 +101,7 @@ extension InjectorInstallation {
         sideEffects: None
         admissionReviewVersions: ["v1"]
         namespaceSelector: \(otherNamespaces)
-    \(matchCondition("'vault.hashicorp.com/agent-inject' in object.metadata.?annotations.orValue({})"))\
+    \(matchCondition(Self.asksForAgent("object.metadata")))\
       # Only warns about mistakes.
       - name: workloads.vault.hashicorp.com
         clientConfig:
@@ -123,7 +123,12 @@ extension InjectorInstallation {
 
   private static let workloadCondition =
     "[object.?metadata, object.spec.?template.metadata, object.spec.?jobTemplate.spec.template.metadata]"
-    + ".exists(m, 'vault.hashicorp.com/agent-inject' in m.?annotations.orValue({}))"
+    + ".exists(m, " + asksForAgent("m") + ")"
+
+  private static func asksForAgent(_ metadata: String) -> String {
+    "['vault.hashicorp.com/agent-inject', 'openbao.org/agent-inject']"
+      + ".exists(k, k in \(metadata).?annotations.orValue({}))"
+  }
 
   /// Pods of the cluster itself and of the injector never wait for the injector.
   private var otherNamespaces: String {

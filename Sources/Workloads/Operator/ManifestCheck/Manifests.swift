@@ -49,8 +49,6 @@ package struct Manifests: Sendable {
 
   private static func mayNeedSecrets(_ text: ArraySlice<UInt8>) -> Bool {
     let text = String(decoding: text, as: UTF8.self)
-    return ["secrets.hashicorp.com/", "external-secrets.io/", "vault.hashicorp.com/agent-inject"].contains {
-      text.contains($0)
-    }
+    return ["secrets.hashicorp.com/", "external-secrets.io/", "/agent-inject"].contains { text.contains($0) }
   }
 }

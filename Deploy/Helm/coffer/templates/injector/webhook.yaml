@@ -36,7 +36,7 @@ webhooks:
     {{- if $hasConditions }}
     matchConditions:
       - name: asks-for-an-agent
-        expression: "'vault.hashicorp.com/agent-inject' in object.metadata.?annotations.orValue({})"
+        expression: "['vault.hashicorp.com/agent-inject', 'openbao.org/agent-inject'].exists(k, k in object.metadata.?annotations.orValue({}))"
     {{- end }}
   # Only warns about mistakes.
   - name: workloads.vault.hashicorp.com
@@ -57,7 +57,7 @@ webhooks:
     {{- if $hasConditions }}
     matchConditions:
       - name: asks-for-an-agent
-        expression: "[object.?metadata, object.spec.?template.metadata, object.spec.?jobTemplate.spec.template.metadata].exists(m, 'vault.hashicorp.com/agent-inject' in m.?annotations.orValue({}))"
+        expression: "[object.?metadata, object.spec.?template.metadata, object.spec.?jobTemplate.spec.template.metadata].exists(m, ['vault.hashicorp.com/agent-inject', 'openbao.org/agent-inject'].exists(k, k in m.?annotations.orValue({})))"
     {{- end }}
 ---
 apiVersion: v1

@@ -84,7 +84,8 @@ struct TakeOverCommand: Command {
       ? try takeOver.giveBack(report: report) : try takeOver.handOver(plan, mayUndo: !call[Self.force], report: report)
     switch result {
     case .verified:
-      report(call[Self.undo] ? "Verified: \(family.title) syncs again." : "Verified: Coffer serves the resources.")
+      let served = "Coffer serves \(plan.resources.count(where: \.mustWork)) of \(plan.resources.count) resources"
+      report("Verified: \(call[Self.undo] ? family.title + " syncs again" : served).")
       return nil
     case .undone(let problems): return CommandFailure(status: 4, Self.list(problems, "The handover was undone:"))
     case .incomplete(let problems):

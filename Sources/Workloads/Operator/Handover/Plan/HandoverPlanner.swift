@@ -63,8 +63,11 @@ struct HandoverPlanner {
             entry = moves ? prediction.report : Self.postponed(prediction.report, &report)
             if moves, let warning = prediction.warning { report.warnings.append("\(entry.title): \(warning)") }
             needed += prediction.used + [object]
-          } else {
+          } else if setup.responsibility.isOriginalRunning(family) {
             entry.reason = "it stays with \(family.title), because it uses another provider or controller"
+          } else {
+            entry = ResourceReport(type, object.name, .failing, "it uses another provider or controller")
+            report.warnings.append("\(entry.title): nobody syncs it, because \(family.title) does not run")
           }
           entry.mustWork = moves && (object.isWorking || object.condition("Ready")?.reason == ForeignWrites.reason)
         } catch {

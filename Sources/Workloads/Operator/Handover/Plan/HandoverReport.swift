@@ -15,7 +15,7 @@ package struct ResourceReport: Sendable, Equatable {
   /// Whether it keeps the handover from beginning.
   package var blocks: Bool = false
   /// Whether the resource has worked so far, and Coffer must serve it after the handover.
-  var mustWork: Bool = false
+  package internal(set) var mustWork: Bool = false
 
   init(_ type: ResourceType, _ name: ObjectName, _ change: Change = .unchanged, _ reason: String = "") {
     kind = type.kind

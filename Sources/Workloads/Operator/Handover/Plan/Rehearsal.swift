@@ -162,10 +162,10 @@ final class Rehearsal {
     }
     var read = request
     read.method = "GET"
-    let isStored: Bool
-    switch Self.read(for: object, type, world, { attempt throws(Interruption) in try attempt.isRepeatable(read) }) {
-    case .success(let isRepeatable): isStored = isRepeatable
-    case .failure: return world.perform(.logIn(request.login), object, type).orError("\(request.path) was not checked")
+    let question = Self.read(for: object, type, world) { attempt throws(Interruption) in try attempt.isRepeatable(read)
+    }
+    guard case .success(let isStored) = question else {
+      return .serverError(expectedError(of: request) ?? .configuration("the engine of \(request.path) is not known"))
     }
     if ["LIST", "SCAN"].contains(request.method) || (isStored && request.method == "GET") {
       let result = world.perform(.request(request), object, type)
@@ -173,35 +173,28 @@ final class Rehearsal {
       if case .serverError(.absent) = result { hasReadData = true }
       return result
     }
-    if isDenied(request) {
-      return .serverError(.refused(status: 403, "\(request.method) \(request.path): permission denied"))
-    }
+    if let error = expectedError(of: request) { return .serverError(error) }
     withheld = isStored ? .write(path: request.path) : .credential(request.purpose)
     return .serverError(.configuration("withheld"))
   }
 
-  /// False if the server does not tell.
-  private func isDenied(_ request: ServerRequest) -> Bool {
+  /// Why the request would fail. Nil if the login has the right to it, or if the server does not tell.
+  private func expectedError(of request: ServerRequest) -> ServerError? {
+    if case .serverError(let error) = world.perform(.logIn(request.login), object, type) { return error }
     var question = ServerRequest(
       request.login, "PUT", "sys/capabilities-self", body: ["paths": [.string(request.path)]])
     question.namespace = request.namespace
     question.isOptional = true
     guard case .response(let response) = world.perform(.request(question), object, type),
       let granted = response.data?["capabilities"]?.arrayValue
-    else { return false }
+    else { return nil }
     let enough: [JSONValue] =
       switch request.method {
       case "GET": ["read"]
       case "DELETE": ["delete"]
       default: ["create", "update"]
       }
-    return !granted.contains { $0 == "root" || enough.contains($0) }
-  }
-}
-
-extension ActionResult {
-  /// The result if it is an error, which tells the cause, or else an error with this text.
-  fileprivate func orError(_ text: String) -> ActionResult {
-    if case .serverError = self { self } else { .serverError(.configuration(text)) }
+    if granted.contains(where: { $0 == "root" || enough.contains($0) }) { return nil }
+    return .refused(status: 403, "\(request.method) \(request.path): permission denied")
   }
 }

@@ -21,7 +21,9 @@ struct OperatorChannel {
     // An operator that was killed leaves its Lease behind.
     if leases.count > 1 { leases = leases.filter { $0.end > waiting.clock.now() } }
     guard let lease = leases.first else {
-      throw TakeOverError("Coffer's operator does not run: install it with `coffer kubernetes manifests` or the chart")
+      let place = namespace.map { " in the namespace \($0)" } ?? ""
+      throw TakeOverError(
+        "Coffer's operator does not run\(place): install it with `coffer kubernetes manifests` or the chart")
     }
     guard leases.count == 1 else {
       let names = leases.map(\.name.namespace).joined(separator: ", ")

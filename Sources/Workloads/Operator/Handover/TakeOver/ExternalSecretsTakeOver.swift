@@ -16,6 +16,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
   private let namespace: String?
   private let deployments: [KubernetesObject]
   private var sources: [VaultSource] = []
+  private(set) var hasMoved: Bool = false
 
   /// - Parameter namespace: nil for the whole cluster, with its ClusterSecretStores and ClusterGenerators.
   init(_ api: any KubernetesAPI, namespace: String?, clock: WallClock) throws(KubernetesError) {
@@ -26,12 +27,23 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     for type in VaultSource.types {
       sources += try api.objects(type, namespace: namespace).compactMap { VaultSource(type, $0) }
     }
+    if let namespace, sources.isEmpty, try api.get(.namespace, ObjectName(name: namespace)) == nil {
+      throw KubernetesError(status: 0, "the namespace \(namespace) does not exist")
+    }
   }
 
   var request: HandoverRequest {
     var request = HandoverRequest(Self.family, originals: deployments)
     request.namespace = namespace
     return request
+  }
+
+  func warnings() -> [String] {
+    sources.filter { !$0.isCoffers }.compactMap { source in
+      Management.tool(source.object).map {
+        "\(source.title): \($0) manages it, so this command does not move it. Set \(source.field): coffer in Git."
+      }
+    }
   }
 
   /// Without `helm.sh/resource-policy`, `helm uninstall` deletes the CRDs, and with them all resources and Secrets.
@@ -49,19 +61,15 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     ]
   }
 
-  mutating func handOver(report: (String) -> Void) throws(KubernetesError) -> Bool {
-    let candidates = sources.filter { !$0.isCoffers }
+  mutating func handOver(report: (String) -> Void) throws(KubernetesError) {
+    let candidates = sources.filter { !$0.isCoffers && Management.tool($0.object) == nil }
     sources = []
     for source in candidates {
-      if let tool = Management.tool(source.object) {
-        report("\(source.title): \(tool) manages it, so it has not moved. Set \(source.field): coffer in Git.")
-        continue
-      }
       let moved = try api.patch(source.type, source.object.name, .merge(source.handingOver), subresource: "")
       if let moved = VaultSource(source.type, moved) { sources.append(moved) }
+      hasMoved = true
       report("\(source.title): moved to Coffer")
     }
-    return !sources.isEmpty
   }
 
   // MARK: Going back

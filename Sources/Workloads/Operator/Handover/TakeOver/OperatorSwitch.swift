@@ -6,14 +6,19 @@ protocol OperatorSwitch {
   /// The request for the plan.
   var request: HandoverRequest { get }
 
+  /// Whether `handOver` has changed anything.
+  var hasMoved: Bool { get }
+
+  /// What a person should know before the handover.
+  func warnings() throws(KubernetesError) -> [String]
+
   /// What a person has to do before the handover.
   /// - Parameter home: the namespace of Coffer's operator; nil if that does not run.
   func problems(home: String?) throws(KubernetesError) -> [String]
 
   /// Moves the resources to Coffer.
   /// - Parameter report: receives a line for each change, and for each that a person has to make.
-  /// - Returns: whether it has changed anything.
-  mutating func handOver(report: (String) -> Void) throws(KubernetesError) -> Bool
+  mutating func handOver(report: (String) -> Void) throws(KubernetesError)
 
   /// What going back will change. It needs no operator, because Coffer's may be the reason to go back.
   func planOfReturn() throws(KubernetesError) -> HandoverReport

@@ -45,18 +45,40 @@ package struct TakeOver {
   package mutating func plan(isDryRun: Bool) throws(KubernetesError) -> HandoverReport {
     var plan = HandoverReport()
     plan.problems = try InstalledDefinition.all(api, of: [family]).compactMap(\.problem)
+    plan.warnings = try original.warnings()
+    // Before the plan, so that a resource which is created meanwhile is not missed there.
+    var existing: [ResourceReport] = []
+    for type in ResourceKind.types(.watched, of: family) where type.deliversSecrets || VaultSource.types.contains(type)
+    {
+      existing += try api.objects(type, namespace: original.request.namespace)
+        .filter { $0.isWorking && !$0.isBeingDeleted }.map { ResourceReport(type, $0.name) }
+    }
     do throws(TakeOverError) {
       let channel = try OperatorChannel(api, namespace: operatorNamespace, waiting)
       var request = original.request
       request.movesManaged = isDryRun
       let report = try channel.ask(request)
       plan.resources = report.resources
-      plan.warnings = report.warnings
+      plan.warnings += report.warnings
       plan.problems += report.problems
+      if report.problems.isEmpty { plan.resources += Self.unseen(existing, by: report) }
       self.channel = channel
     } catch { plan.problems.append(error.description) }
     plan.problems += try original.problems(home: channel?.namespace)
     return plan
+  }
+
+  /// An operator that serves only some namespaces does not know of the resources that would be left without one.
+  private static func unseen(_ existing: [ResourceReport], by report: HandoverReport) -> [ResourceReport] {
+    let planned = StringSet(report.resources.map(\.title))
+    return existing.filter { !planned.contains($0.title) }.map { entry in
+      var entry = entry
+      entry.change = .failing
+      entry.reason = "Coffer's operator does not see it: look at its flag -namespace"
+      entry.blocks = true
+      entry.mustWork = true
+      return entry
+    }
   }
 
   package func planOfReturn() throws(KubernetesError) -> HandoverReport { try original.planOfReturn() }
@@ -65,8 +87,8 @@ package struct TakeOver {
   package mutating func handOver(
     _ plan: HandoverReport, mayUndo: Bool, report: (String) -> Void
   ) throws(KubernetesError) -> Result {
-    let hasMoved: Bool
-    do throws(KubernetesError) { hasMoved = try original.handOver(report: report) } catch {
+    do throws(KubernetesError) { try original.handOver(report: report) } catch {
+      guard original.hasMoved else { throw error }
       return .incomplete(["the handover has stopped halfway: \(error)"])
     }
     guard let channel else { return .incomplete(["Coffer's operator has confirmed nothing"]) }
@@ -78,8 +100,11 @@ package struct TakeOver {
       ResourceKind.types().contains { $0.kind == entry.kind && $0.deliversSecrets }
     }
     let hasServed = (delivering.isEmpty ? expected : delivering).contains { served.contains($0.title) }
-    guard hasMoved, mayUndo, !hasServed else { return .incomplete(problems) }
+    guard original.hasMoved, mayUndo, !hasServed else { return .incomplete(problems) }
     report("Coffer serves nothing, so the handover is undone.")
+    for entry in try original.planOfReturn().resources where entry.change != .unchanged {
+      report("\(entry.title) changes on the way back: \(entry.reason)")
+    }
     return .undone(problems + (try original.giveBack(waiting, report: report)))
   }
 

@@ -12,6 +12,7 @@ struct VaultSecretsTakeOver: OperatorSwitch {
   private let api: any KubernetesAPI
   private let clock: WallClock
   private var deployments: [KubernetesObject]
+  private(set) var hasMoved: Bool = false
 
   init(_ api: any KubernetesAPI, clock: WallClock) throws(KubernetesError) {
     self.api = api
@@ -21,6 +22,13 @@ struct VaultSecretsTakeOver: OperatorSwitch {
 
   var request: HandoverRequest { HandoverRequest(Self.family, originals: deployments) }
   private var running: [KubernetesObject] { deployments.filter { $0.replicas > 0 } }
+
+  func warnings() throws(KubernetesError) -> [String] {
+    guard !running.isEmpty else { return [] }
+    return try api.objects(.vaultDynamicSecret).filter { $0.isWorking && !$0.hasLease && !$0.isStaticRole }.map {
+      "VaultDynamicSecret \($0.name): if it generates a value, save that, because going back or an undo replaces it"
+    }
+  }
 
   func problems(home: String?) throws(KubernetesError) -> [String] {
     var problems = running.compactMap { Self.adviceForGit($0, replicas: 0) }
@@ -46,14 +54,13 @@ struct VaultSecretsTakeOver: OperatorSwitch {
     }
   }
 
-  mutating func handOver(report: (String) -> Void) throws(KubernetesError) -> Bool {
-    let hasWork = !running.isEmpty
+  mutating func handOver(report: (String) -> Void) throws(KubernetesError) {
     for index in deployments.indices where deployments[index].replicas > 0 {
       let deployment = deployments[index]
       deployments[index] = try scale(deployment, to: 0, remembered: .string(String(deployment.replicas)))
+      hasMoved = true
       report("Scaled \(deployment.name) to 0. Coffer begins when its last pod and its Lease have ended.")
     }
-    return hasWork
   }
 
   private func scale(
@@ -70,6 +77,7 @@ struct VaultSecretsTakeOver: OperatorSwitch {
 
   func planOfReturn() throws(KubernetesError) -> HandoverReport {
     var plan = HandoverReport()
+    guard running.isEmpty else { return plan }
     for type in ResourceKind.types(.writesSecret, of: Self.family) {
       plan.resources += try api.objects(type).map { Self.predictReturn(of: $0, type) }
     }
@@ -87,11 +95,9 @@ struct VaultSecretsTakeOver: OperatorSwitch {
     // Its own digest has 32 bytes.
     let hasOwnDigest = [0, 44].contains(object.status["secretMAC"]?.stringValue?.utf8.count ?? 0)
     if type == .vaultDynamicSecret {
-      let hasLease = object.status["secretLease"]?["id"]?.stringValue?.isEmpty == false
-      let isStaticRole = object.status["staticCredsMetaData"]?["lastVaultRotation"]?.int64Value ?? 0 > 0
-      entry.change = hasLease ? .replaced : .different
+      entry.change = object.hasLease ? .replaced : .different
       entry.reason =
-        if hasLease { "its lease ends with Coffer's login" } else if isStaticRole {
+        if object.hasLease { "its lease ends with Coffer's login" } else if object.isStaticRole {
           "the password stays, but keys that show its remaining time change"
         } else { "the Vault Secrets Operator requests it again at each start, so a generated value is replaced" }
     } else if hasOwnDigest {
@@ -147,4 +153,8 @@ struct VaultSecretsTakeOver: OperatorSwitch {
 extension KubernetesObject {
   /// Of a Deployment.
   var replicas: Int64 { spec["replicas"]?.int64Value ?? 1 }
+
+  /// Of a VaultDynamicSecret.
+  fileprivate var hasLease: Bool { status["secretLease"]?["id"]?.stringValue?.isEmpty == false }
+  fileprivate var isStaticRole: Bool { status["staticCredsMetaData"]?["lastVaultRotation"]?.int64Value ?? 0 > 0 }
 }

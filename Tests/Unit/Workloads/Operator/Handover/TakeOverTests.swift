@@ -25,9 +25,8 @@ import Testing
   @Test func stopsAndStartsTheVaultSecretsOperator() throws {
     let name = try deployment()
     var takeOver = try VaultSecretsTakeOver(cluster, clock: clock)
-    #expect(try takeOver.handOver { _ in })
-    #expect(cluster.object(.deployment, name)?.replicas == 0)
-    #expect(try !takeOver.handOver { _ in })
+    try takeOver.handOver { _ in }
+    #expect(takeOver.hasMoved && cluster.object(.deployment, name)?.replicas == 0)
     #expect(try takeOver.giveBack(waiting) { _ in } == ["the Vault Secrets Operator has not started: look at its pods"])
     #expect(cluster.object(.deployment, name)?.replicas == 2)
     #expect(cluster.object(.deployment, name)?.annotations.isEmpty == true)
@@ -52,10 +51,13 @@ import Testing
     func controllers() -> [String?] {
       objects.map { cluster.object($0.0, ObjectName(namespace: "shop", name: $0.1))?.spec["controller"]?.stringValue }
     }
+    #expect(throws: KubernetesError.self) { try ExternalSecretsTakeOver(cluster, namespace: "other", clock: clock) }
+    try cluster.create(.namespace, KubernetesObject(.namespace, ObjectName(name: "other")))
     var elsewhere = try ExternalSecretsTakeOver(cluster, namespace: "other", clock: clock)
-    #expect(try !elsewhere.handOver { _ in })
+    try elsewhere.handOver { _ in }
+    #expect(!elsewhere.hasMoved)
     var takeOver = try ExternalSecretsTakeOver(cluster, namespace: nil, clock: clock)
-    #expect(try takeOver.handOver { _ in })
+    try takeOver.handOver { _ in }
     #expect(controllers() == ["coffer", nil, "coffer"])
     #expect(try takeOver.giveBack(waiting) { _ in }.count == 1)
     #expect(controllers() == ["blue", nil, nil])

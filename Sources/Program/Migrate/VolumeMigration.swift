@@ -54,7 +54,7 @@ final class VolumeMigration: MigrationSource {
     case .joins(let node): return "\(data) \(node) converts it, and this node joins it. \(join)"
     case .unidentified(let first):
       return "\(data) Neither its node_id nor its cluster_addr is that of one of them. \(first) converts the data: "
-        + "if that is this node, set node_id to this name and restart. Otherwise this node joins it. \(join)"
+        + "only if that is this node, set node_id to this name and restart. Otherwise this node joins it. \(join)"
     }
   }
 
@@ -105,7 +105,9 @@ final class VolumeMigration: MigrationSource {
     let source = VaultSource(entries: try volume.entries())
     let keys = try VaultKeys(source, shares: { _ in entered }, seals: { _, _ in try configuredSeals() })
     let migration = try VaultMigration(keys.vault, engines: Parts.engines)
-    if let obstacles = migration.obstacles(flagsOf: "coffer migrate vault ") { throw MigrationError(obstacles) }
+    if let obstacles = migration.obstacles(flagsOf: "coffer migrate vault -to=NEW_FOLDER OLD_FOLDER, with ") {
+      throw MigrationError(obstacles)
+    }
     log.info("converting the data of \(program)", [("path", location)])
     for mount in migration.lacking {
       log.warn(

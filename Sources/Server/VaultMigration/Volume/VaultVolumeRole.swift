@@ -14,7 +14,7 @@ package enum VaultVolumeRole: Sendable, Equatable {
 
   /// - Parameters:
   ///   - members: the stored ones, in the order that all nodes have.
-  ///   - names: what this node may have been called, the most likely first.
+  ///   - names: what this node may have been called.
   ///   - clusterAddress: this node's, as a URL.
   ///   - firstPod: the first pod of the StatefulSet; nil elsewhere.
   ///   - hostname: the name of this pod.
@@ -26,7 +26,9 @@ package enum VaultVolumeRole: Sendable, Equatable {
       self = asPod ?? .converts
       return
     }
-    let named = names.lazy.compactMap { name in members.first { $0.name.utf8.elementsEqual(name.utf8) } }.first
+    // A `node_id` can be copied from another node, so one name of another member is enough to make this node wait.
+    let matching = names.compactMap { name in members.first { $0.name.utf8.elementsEqual(name.utf8) } }
+    let named = matching.first { $0 != first } ?? matching.first
     let address = clusterAddress.split(separator: "/").dropFirst().first ?? ""
     let addressed = members.filter { !address.isEmpty && $0.address.utf8.elementsEqual(address.utf8) }
     guard let own = named ?? (addressed.count == 1 ? addressed.first : nil) else {

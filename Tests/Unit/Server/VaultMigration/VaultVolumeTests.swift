@@ -29,6 +29,7 @@ import VaultData
 
   @Test func aNodeIsKnownByAnyOfItsNamesOrByItsAddress() {
     #expect(Self.role(["a", "b"], "new-name", "a") == .converts)
+    #expect(Self.role(["a", "b"], "a", "b") == .joins("a"))
     #expect(Self.role(["a@one", "b@two"], host: "one") == .converts)
     #expect(Self.role(["a@one", "b@two"], host: "two") == .joins("a"))
     #expect(Self.role(["a@one", "b@one"], host: "one") == .unidentified(first: "a"))

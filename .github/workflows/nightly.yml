@@ -23,6 +23,7 @@ jobs:
           - engines
           - providers
           - kubernetes
+          - originals
           - recovery
           - server
           - security

@@ -19,6 +19,7 @@ PATHS: dict[str, tuple[str, ...]] = {
     "engines": ("engines",),
     "providers": ("engines/rotation",),
     "kubernetes": ("kubernetes", "manual"),
+    "originals": ("kubernetes/originals",),
     "recovery": ("kubernetes/pods/test_lost_cluster.py",),
     "server": ("server",),
     "security": ("security",),

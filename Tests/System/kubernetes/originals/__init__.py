@@ -1,0 +1,1 @@
+"""The handover from the real Vault Secrets Operator and External Secrets Operator, and the way back."""

@@ -125,7 +125,7 @@ def test_a_crd_without_conditions_stops_the_handover(site):
 def test_crds_are_not_adopted_while_their_owner_runs(site, definitions):
     before = versions_of(site, definitions)
     with eso_pod(site):
-        site.coffer("kubernetes", "adopt-crds", "-serve=eso")
+        assert site.coffer("kubernetes", "adopt-crds", "-serve=eso").returncode == 2
     assert versions_of(site, definitions) == before
 
 
@@ -138,10 +138,10 @@ def test_crds_that_an_earlier_coffer_has_broken_are_named_and_repaired(site, def
 
     site.stop_operator()
     assert named() == set()
-    added, turned_on = (
-        [version("v1beta1"), version("v1", storage=False)],
-        [version("v1"), version("v1beta1", True, False)],
-    )
+    # As Coffer 0.3.0 has written them.
+    schema = {**ANYTHING, "description": "Copies values from a store to a Kubernetes Secret."}
+    added = [version("v1beta1"), version("v1", storage=False, schema=schema)]
+    turned_on = [version("v1"), version("v1beta1", storage=False)]
     site.objects.patch(EXTERNAL_SECRETS, "coffer", spec={"versions": added})
     site.objects.patch(CLUSTER_STORES, "coffer", spec={"versions": turned_on})
     eventually(lambda: not can_list(site), "the damage shows", every=0.5)
@@ -150,7 +150,7 @@ def test_crds_that_an_earlier_coffer_has_broken_are_named_and_repaired(site, def
     assert named() == {each["metadata"]["name"] for each in (EXTERNAL_SECRETS, CLUSTER_STORES)}
 
     with eso_pod(site):
-        site.coffer("kubernetes", "adopt-crds", "-serve=eso")
+        assert site.coffer("kubernetes", "adopt-crds", "-serve=eso").returncode == 0
     assert served(site, EXTERNAL_SECRETS) == {"v1beta1"}
     assert site.objects.get(EXTERNAL_SECRETS)["spec"]["conversion"]["strategy"] == "Webhook"
     eventually(lambda: can_list(site), "kubectl lists them again", every=0.5)

@@ -4,8 +4,8 @@
 """
 
 import contextlib
-import hashlib
 import json
+import re
 import time
 
 import pytest
@@ -17,10 +17,10 @@ from harness.waiting import eventually
 from ..handover.cases import LEASED, nature
 from ..handover.eso_cases import ESO_0_14, ESO_2_9, provider, stored
 from ..handover.imitation import Imitation
-from ..handover.journey import QUIET_SECONDS, ESOJourney, Trip, VSOJourney, key_of, predicted
+from ..handover.journey import QUIET_SECONDS, ESOJourney, Trip, VSOJourney, predicted
 from ..handover.kubelet import KUSTOMIZE_LABELS, VSO_LABELS, Kubelet, pod_in_phase, vso_deployment
 from ..handover.objects import DEFINITIONS, ESO, VSO, condition, data_of, manifest, title
-from ..handover.recording import DATA_HASH, data_hash, restore
+from ..handover.recording import restore
 from ..handover.site import POLICY, Site
 from ..handover.vso_cases import APPROLE, VSO_1_4, static
 
@@ -43,7 +43,8 @@ def site(binary, api_server):
 
 
 def remove_cases(trip):
-    for item in reversed(trip.all_objects()):
+    """The Secrets come last, because the operator restores those of a resource."""
+    for item in sorted(trip.all_objects(), key=lambda item: item["kind"] in ("Secret", "Namespace")):
         if item["kind"] == "Namespace":
             trip.objects.remove(item)
             trip.objects.finalize_namespace(item)
@@ -78,31 +79,7 @@ class TestVaultSecretsOperator(VSOJourney):
         assert restarts == dict.fromkeys(set(trip.last.generations) - {"shop/kv-no-hmac"}, 1)
 
 
-def change_token(item, hash_name):
-    """What ESO expects in `status.syncedResourceVersion` of a resource that nobody has edited since its last sync."""
-
-    def printed(field):
-        return " ".join(f"{key}:{value}" for key, value in sorted(item["metadata"].get(field, {}).items()))
-
-    text = f"{{annotations:map[{printed('annotations')}] labels:map[{printed('labels')}]}}"
-    return f"{item['metadata']['generation']}-{hashlib.new(hash_name, text.encode()).hexdigest()}"
-
-
 class RecordedESOJourney(ESOJourney):
-    def check_bookkeeping(self, trip):
-        """Otherwise ESO would take a resource or its Secret for edited, and generate new values."""
-        name, resources = trip.original.hash_name, trip.resources()
-        tokens = {title(item): item["status"]["syncedResourceVersion"] for item in resources}
-        assert tokens == {title(item): change_token(item, name) for item in resources}
-        secrets = [item for item in trip.objects.list("v1", "Secret") if key_of(item) in trip.first.data]
-        hashes = {title(item): item["metadata"]["annotations"][DATA_HASH] for item in secrets}
-        assert hashes == {title(item): data_hash(name, data_of(item)) for item in secrets}
-
-    def hand_over(self, trip):
-        # Here, it shows that the expectations are those of the original.
-        self.check_bookkeeping(trip)
-        super().hand_over(trip)
-
     def check_return(self, trip, plan):
         assert trip.advance("going back") == ({}, {})
         self.check_bookkeeping(trip)
@@ -233,9 +210,9 @@ class TestChecks:
             copies = [{**item, "spec": site.objects.get(item)["spec"]} for item in copies]
             for item in copies:
                 site.objects.remove(item)
-            problems = [line for line in self.refusal(vso).splitlines() if line.startswith("Problem: ")]
+            said = self.refusal(vso)
             for item in copies:
-                assert any(item["kind"] in line and "default" in line for line in problems), problems
+                assert re.search(f"{item['kind']} vso/default .* copy it to the namespace coffer", said), said
                 site.objects.create(item)
             site.take_over("vso")
             assert vso.unready() == {}
@@ -244,7 +221,7 @@ class TestChecks:
         spec = {**APPROLE, "vaultConnectionRef": "shop/server", "storageEncryption": {"mount": "a", "keyName": "b"}}
         labels = {"labels": {"cacheStorageEncryption": "true"}}
         site.objects.create(manifest(VSO, "VaultAuth", "transit", "vso", labels, spec=spec))
-        assert "storageEncryption" in self.refusal(vso)
+        assert "Problem: the VaultAuth vso/transit" in self.refusal(vso)
         site.objects.create(manifest(VSO, "VaultAuth", "transit", "coffer", labels, spec=spec))
         assert site.plan("vso")["problems"] == []
 
@@ -259,7 +236,7 @@ class TestChecks:
         marks = [
             ("Argo CD", {"annotations": tracking}, {"annotations": None}),
             (
-                "OLM",
+                "Operator Lifecycle Manager",
                 {"labels": {"olm.owner": "a"}, "ownerReferences": [owner]},
                 {"labels": {"olm.owner": None}, "ownerReferences": None},
             ),
@@ -349,7 +326,7 @@ class TestChecks:
         release = {"meta.helm.sh/release-name": "eso", "meta.helm.sh/release-namespace": "eso"}
         site.objects.patch(definition, metadata={"annotations": release})
         try:
-            assert "helm.sh/resource-policy" in self.refusal(eso)
+            assert "resource-policy" in self.refusal(eso)
             site.objects.patch(definition, metadata={"annotations": {"helm.sh/resource-policy": "keep"}})
             assert site.plan("eso")["problems"] == []
         finally:

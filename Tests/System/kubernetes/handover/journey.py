@@ -6,9 +6,12 @@ its cases. The tests continue each other.
 
 import collections
 import dataclasses
+import hashlib
 import json
 import re
 import time
+
+import pytest
 
 from harness.waiting import eventually
 
@@ -16,6 +19,7 @@ from .cases import LEASED, nature
 from .eso_cases import TEAMS
 from .kubelet import report_rollout
 from .objects import DEFINITIONS, PUSH, condition, data_of, manifest, title
+from .recording import DATA_HASH, data_hash
 
 NATURES = ("kv", "role", "login", "cert", "leasedcert", "generated", "random", "foreign")
 # Longer than the shortest interval of a case.
@@ -66,6 +70,7 @@ class Trip:
         self.site, self.original, self.kubelet, self.report = site, original, kubelet, report
         self.objects, self.family = site.objects, original.family
         self.first = self.last = self.plan = None
+        self.is_handed_over = False
         # Of the tokens that the original has before the handover.
         self.accessors = set()
 
@@ -203,6 +208,11 @@ def check_prediction(plan, changes, restarts):
 
 
 class Journey:
+    @pytest.fixture
+    def handed_over(self, trip):
+        """Saves the later steps from waiting in vain."""
+        assert trip.is_handed_over, "the handover has failed"
+
     def test_the_operator_starts_beside_the_original_and_changes_nothing(self, trip):
         before = trip.versions()
         trip.site.start_operator()
@@ -228,17 +238,14 @@ class Journey:
 
     def test_the_handover_replaces_only_leased_credentials_as_predicted(self, trip):
         self.hand_over(trip)
+        trip.is_handed_over = True
         changes, restarts = trip.advance("handover", trip.plan)
         assert {key: keys for key, keys in changes.items() if nature(key) not in (*LEASED, "random")} == {}
         check_prediction(trip.plan, changes, restarts)
         trip.check_contents()
+        self.check_handover(trip)
 
-    def test_credentials_outlive_the_tokens_of_the_original(self, trip):
-        for accessor in trip.accessors:
-            trip.site.root.answer("POST", "auth/token/revoke-accessor", {"accessor": accessor})
-        assert trip.advance("the original's tokens end") == ({}, {})
-        trip.check_credentials(trip.last)
-
+    @pytest.mark.usefixtures("handed_over")
     def test_renewed_secrets_have_the_keys_and_layout_of_the_original(self, trip):
         before = trip.last
         for item in trip.resources():
@@ -277,6 +284,7 @@ class Journey:
         if not is_child:
             trip.objects.patch(item, metadata={"annotations": {"force-sync": "1"}})
 
+    @pytest.mark.usefixtures("handed_over")
     def test_going_back_changes_what_its_dry_run_predicts(self, trip):
         self.prepare_return(trip)
         plan = trip.site.plan("-undo", trip.family)
@@ -300,9 +308,17 @@ class VSOJourney(Journey):
         trip.site.take_over("vso")
         assert trip.kubelet.replicas == 0
 
+    def check_handover(self, trip):
+        """Nobody renews the tokens of VSO any more, so no credential may depend on them."""
+        for accessor in trip.accessors:
+            trip.site.root.answer("POST", "auth/token/revoke-accessor", {"accessor": accessor})
+        assert trip.advance("the tokens of VSO end") == ({}, {})
+        trip.check_credentials(trip.last)
+
     def prepare_return(self, trip):
         assert trip.kubelet.pod is None
 
+    @pytest.mark.usefixtures("handed_over")
     def test_resources_can_be_deleted_after_a_second_handover(self, trip):
         trip.site.take_over("vso")
         items = [*trip.resources(), *(item for kind in trip.original.supporting for item in trip.objects.list(*kind))]
@@ -310,12 +326,23 @@ class VSOJourney(Journey):
             await_deletion(trip, group)
 
 
+def change_token(item, hash_name):
+    """What ESO expects in `status.syncedResourceVersion` of a resource that nobody has edited since its last sync."""
+
+    def printed(field):
+        return " ".join(f"{key}:{value}" for key, value in sorted(item["metadata"].get(field, {}).items()))
+
+    text = f"{{annotations:map[{printed('annotations')}] labels:map[{printed('labels')}]}}"
+    return f"{item['metadata']['generation']}-{hashlib.new(hash_name, text.encode()).hexdigest()}"
+
+
 class ESOJourney(Journey):
     replaced_on_return = LEASED
 
     def hand_over(self, trip):
         """Resources without a store stay with ESO until it is removed."""
-        tokens = {title(item): item["status"]["syncedResourceVersion"] for item in trip.resources()}
+        # Here, it shows that the expectations are those of the original.
+        self.check_bookkeeping(trip)
         trip.site.take_over("eso")
         trip.kubelet.uninstall()
         probe = next(item for item in trip.resources() if item["metadata"]["name"] == "generated-uuid")
@@ -323,11 +350,23 @@ class ESOJourney(Journey):
         secret = manifest("v1", "Secret", "probe")
         eventually(lambda: trip.objects.get(secret), "Coffer serves generators", every=0.5)
         await_deletion(trip, [probe, secret])
-        assert {title(item): item["status"]["syncedResourceVersion"] for item in trip.resources()} == tokens
+
+    def check_bookkeeping(self, trip):
+        """Otherwise ESO would take a resource or its Secret for edited, and generate new values."""
+        name, resources = trip.original.hash_name, trip.resources()
+        tokens = {title(item): item["status"]["syncedResourceVersion"] for item in resources}
+        assert tokens == {title(item): change_token(item, name) for item in resources}
+        secrets = [item for item in trip.objects.list("v1", "Secret") if key_of(item) in trip.first.data]
+        hashes = {title(item): item["metadata"]["annotations"][DATA_HASH] for item in secrets}
+        assert hashes == {title(item): data_hash(name, data_of(item)) for item in secrets}
+
+    check_handover = check_bookkeeping
 
     def prepare_return(self, trip):
         trip.kubelet.install()
+        trip.site.await_detection("eso", True)
 
+    @pytest.mark.usefixtures("handed_over")
     def test_stores_and_namespaces_can_be_deleted_after_a_second_handover(self, trip):
         def named(kind, name):
             return next(item for item in trip.all_objects() if (item["kind"], item["metadata"]["name"]) == (kind, name))

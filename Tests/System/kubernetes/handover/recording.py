@@ -188,8 +188,10 @@ def create(objects, item, declared):
     fields = {key: value for key, value in item.items() if key not in ("status", "managers", "statusManagers")}
     # An original that adds its finalizer also writes the spec in its own spelling, which counts as an edit.
     first = declared if generation > 1 else {**fields, "metadata": metadata}
-    # The Secret of the login and the namespaces outlast a test.
-    created = objects.create(first, managers[0], tolerate=(409,)) or objects.get(item)
+    if item["kind"] == "Secret":
+        # The site has the one of the login, and a sync that was under way can have left another.
+        objects.delete(item)
+    created = objects.create(first, managers[0])
     if finalizers or generation > 1:
         edit = {"spec": item["spec"]} if generation > 1 else {}
         created = objects.patch(item, managers[-1], metadata={"finalizers": finalizers}, **edit)

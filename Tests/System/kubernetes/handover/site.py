@@ -56,7 +56,8 @@ class Site(contextlib.ExitStack):
 
     def take_over(self, *words, status=0):
         done = self.coffer("kubernetes", "take-over", *words)
-        assert done.returncode == status, f"take-over {' '.join(words)} ended with {done.returncode}:\n{done.said}"
+        said = re.sub(r'(?m)^unchanged .*\n|{[^{}]*"change": "unchanged"[^{}]*},?\s*', "", done.said)
+        assert done.returncode == status, f"take-over {' '.join(words)} ended with {done.returncode}:\n{said}"
         return done
 
     def plan(self, *words, status=0):

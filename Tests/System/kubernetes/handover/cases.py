@@ -8,6 +8,7 @@ The first word of the name says what the Secret holds:
 | cert, leasedcert | a certificate without and with a lease |
 | generated | a password or ID that cannot be read again |
 | random | the result of a template with a random function |
+| inexact | a number that ESO rounds or spells in another way than Coffer |
 | foreign | values of another provider, which Coffer never serves |
 """
 

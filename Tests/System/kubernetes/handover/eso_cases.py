@@ -74,10 +74,12 @@ def for_teams(child):
 
 def common_cases():
     """Those that ESO 0.14 has, too."""
-    for path in ("plain", "numbers", "nested"):
+    for path in ("plain", "amounts", "nested"):
         yield stored(f"kv-2-{path}", dataFrom=extract(path))
         yield stored(f"kv-1-{path}", "kv1", dataFrom=extract(path))
-    yield stored("kv-number-fields", data=fields_of("numbers", "price", "count", "big", "power", "tiny", "zero"))
+    yield stored("kv-number-fields", data=fields_of("numbers", "price", "count", "big", "tiny", "zero"))
+    yield stored("inexact-large", dataFrom=extract("numbers"))
+    yield stored("inexact-exponent", data=fields_of("numbers", "power"))
     yield stored("kv-short-interval", refreshInterval="3s")
     yield stored("kv-zero-interval", refreshInterval="0")
     yield stored("kv-helm", metadata=HELM)
@@ -107,7 +109,7 @@ def newer_cases():
         yield stored(f"kv-2-{path}", dataFrom=extract(path))
     yield stored("kv-1-number-fields", "kv1", data=fields_of("numbers", "price", "big", "power"))
     yield stored("kv-nested-fields", data=fields_of("nested", "list", "map", "map.a.b", "list.1", "flag"))
-    whole = [{"secretKey": key, "remoteRef": {"key": key}} for key in ("numbers", "nested", "text")]
+    whole = [{"secretKey": key, "remoteRef": {"key": key}} for key in ("amounts", "nested", "text")]
     yield stored("kv-whole", data=whole)
     yield stored("kv-inner-document", dataFrom=extract("encoded", property="document"))
     yield stored("kv-version", data=fields_of("versions", "key", version="1"))

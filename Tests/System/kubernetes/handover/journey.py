@@ -21,7 +21,7 @@ from .kubelet import report_rollout
 from .objects import DEFINITIONS, PUSH, condition, data_of, manifest, title
 from .recording import DATA_HASH, data_hash
 
-NATURES = ("kv", "role", "login", "cert", "leasedcert", "generated", "random", "foreign")
+NATURES = ("kv", "role", "login", "cert", "leasedcert", "generated", "random", "inexact", "foreign")
 # Longer than the shortest interval of a case.
 QUIET_SECONDS = 4
 
@@ -200,10 +200,12 @@ def predicted(plan):
 
 
 def check_prediction(plan, changes, restarts):
-    """The result of a random template may stay, although the plan warns of it."""
+    """The plan also warns of a random template that is not rendered, and of a static role that hides its TTL."""
     secrets, workloads = predicted(plan)
     assert {key: keys for key, keys in changes.items() if key not in secrets} == {}, "the plan lacks these changes"
-    assert {key for key in secrets - set(changes) if nature(key) != "random"} == set(), "these did not change"
+    assert {key for key in secrets - set(changes) if nature(key) not in ("random", "role")} == set(), (
+        "these did not change"
+    )
     assert restarts == workloads
 
 
@@ -225,6 +227,7 @@ class Journey:
             certificates = [trip.site.root.request("LIST", f"{mount}/certs")["data"] for mount in ("root", "issuing")]
             return certificates, trip.site.database.users()
 
+        self.prepare_plan(trip)
         before, credentials = trip.versions(), issued()
         trip.plan = trip.site.plan(trip.family)
         listed = {"{kind} {namespace}/{name}".format(**each) for each in trip.plan["resources"]}
@@ -304,6 +307,9 @@ class VSOJourney(Journey):
     # Any start of VSO reads these again. The Secret of a static role has the time until its rotation.
     replaced_on_return = (*LEASED, "cert", "generated", "role")
 
+    def prepare_plan(self, trip):
+        """VSO has no case that stops a handover."""
+
     def hand_over(self, trip):
         trip.site.take_over("vso")
         assert trip.kubelet.replicas == 0
@@ -338,6 +344,18 @@ def change_token(item, hash_name):
 
 class ESOJourney(Journey):
     replaced_on_return = LEASED
+
+    def prepare_plan(self, trip):
+        """Numbers that would change stop the handover, so the user removes them."""
+        resources = trip.site.plan("eso", status=2)["resources"]
+        blocking = {"{namespace}/{name}".format(**each): each["change"] for each in resources if each["blocks"]}
+        assert blocking == dict.fromkeys(trip.with_nature("inexact"), "different")
+        trip.report(f"{trip.original.name}, refused as different, and removed: {', '.join(blocking)}")
+        for item in trip.all_objects():
+            if nature(item["metadata"]["name"]) == "inexact":
+                trip.objects.remove(item)
+        for key in blocking:
+            del trip.first.data[key], trip.last.data[key]
 
     def hand_over(self, trip):
         """Resources without a store stay with ESO until it is removed."""

@@ -18,6 +18,7 @@ POLICY = 'path "*" { capabilities = ["create", "read", "update", "delete", "list
 VALUES = {
     "plain": '{"username": "shop", "password": "s3cret", "host": "db.example.com"}',
     "numbers": '{"price": 1.50, "count": 3, "big": 12345678901234567890, "power": 1e3, "tiny": 0.000001, "zero": -0.0}',
+    "amounts": '{"price": 1.50, "count": 3, "tiny": 0.000001, "zero": -0.0}',
     "nested": '{"list": [1, 2.50, "a"], "map": {"z": 1, "a": {"b": true}}, "flag": false, "empty": ""}',
     "text": r'{"html": "<a href=\"x\">&</a>", "lines": "one\ntwo\n", "unicode": "grüße \u2028 🔑", "blank": " a "}',
     "encoded": r'{"binary": "AAEC/w==", "document": "{\"b\": 1.50, \"a\": \"x\"}"}',

@@ -36,9 +36,11 @@ def database():
 
 @pytest.fixture(scope="class")
 def site(binary, api_server):
-    """Its operator runs, and has created the CRDs."""
+    """Its operator has created the CRDs, and does not run."""
     with Servers(binary) as servers, Site(binary, api_server, servers.start(dev=True)) as site:
-        site.start_operator()
+        if not site.objects.serves(VSO, "VaultAuth"):
+            site.start_operator()
+            site.stop_operator()
         yield site
 
 
@@ -55,9 +57,8 @@ def remove_cases(trip):
 @pytest.fixture(scope="class")
 def trip(request, site, database):
     original = request.cls.original
-    site.stop_operator()
     site.prepare_credentials(database)
-    with Kubelet(site.objects, original.deployment, Imitation(site.objects, original.family)) as kubelet:
+    with Kubelet(site.objects, original.deployment, Imitation(site.objects, original)) as kubelet:
         trip = Trip(site, original, kubelet, print)
         try:
             restore(site, original)
@@ -70,6 +71,8 @@ def trip(request, site, database):
 
 class TestVaultSecretsOperator(VSOJourney):
     original = VSO_1_4
+    # It is dear, and Coffer's finalizers have the names of VSO's.
+    test_resources_can_be_deleted_after_a_second_handover = None
 
     def check_return(self, trip, plan):
         """Coffer has stopped, and its plan says what the real VSO does."""
@@ -93,12 +96,14 @@ class TestExternalSecretsOperator(RecordedESOJourney):
 
 class TestOldExternalSecretsOperator(RecordedESOJourney):
     original = ESO_0_14
+    # This release has no finalizer that the newer one lacks.
+    test_stores_and_namespaces_can_be_deleted_after_a_second_handover = None
 
 
 @contextlib.contextmanager
 def running(site, original, *names, deployment=None):
     """A few recorded objects of an original whose pod runs, beside Coffer's operator."""
-    imitation = Imitation(site.objects, original.family)
+    imitation = Imitation(site.objects, original)
     with Kubelet(site.objects, deployment or original.deployment, imitation) as kubelet:
         site.await_detection(original.family, True)
         trip = Trip(site, original, kubelet, print)
@@ -145,6 +150,10 @@ class TestChecks:
     """What `take-over` refuses, warns of and verifies."""
 
     CASES = ("server", "approle", "kv-1-plain", "kv-1-text")
+
+    @pytest.fixture(scope="class", autouse=True)
+    def operator(self, site):
+        site.start_operator()
 
     @pytest.fixture
     def vso(self, site):
@@ -355,7 +364,7 @@ class TestChecks:
         with contextlib.ExitStack() as stack:
             site.stop_operator()
             for original in (VSO_1_4, ESO_2_9):
-                imitation = Imitation(site.objects, original.family)
+                imitation = Imitation(site.objects, original)
                 kubelet = stack.enter_context(Kubelet(site.objects, original.deployment, imitation))
                 trip = Trip(site, original, kubelet, print)
                 stack.callback(remove_cases, trip)

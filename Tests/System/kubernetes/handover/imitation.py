@@ -5,7 +5,8 @@ import os
 import time
 
 from .kubelet import VSO_LEASE
-from .objects import ESO, PUSH, VSO, timestamp
+from .objects import ESO, VSO, timestamp
+from .recording import change_token
 
 MANAGERS = {"vso": "vault-secrets-operator", "eso": "external-secrets"}
 STORES = ("SecretStore", "ClusterSecretStore")
@@ -16,10 +17,14 @@ def ready(reason, message, name="Ready"):
 
 
 class Imitation:
-    """For `Kubelet`. It holds VSO's Lease, and writes the status of each resource when it starts. It syncs nothing."""
+    """For `Kubelet`. It holds VSO's Lease, and writes the status that a start writes. It syncs nothing.
 
-    def __init__(self, objects, family):
-        self.objects, self.family, self.manager = objects, family, MANAGERS[family]
+    As ESO, it writes nothing while a store is Coffer's.
+    """
+
+    def __init__(self, objects, original):
+        self.objects, self.family, self.manager = objects, original.family, MANAGERS[original.family]
+        self.hash_name = original.hash_name
         self.holder, self.renewed = None, 0
         # A test can make the next start useless, or let something happen at the next stop.
         self.is_working, self.at_stop = True, lambda: None
@@ -46,12 +51,14 @@ class Imitation:
                     {"conditions": conditions, "lastGeneration": item["metadata"]["generation"], "secretMAC": mac},
                 )
             return
-        for item in existing(ESO, *STORES):
-            if not item["spec"].get("controller"):
-                yield item, {"conditions": [ready("Valid", "store validated")]}
-        for item in [*existing(ESO, "ExternalSecret"), *existing(PUSH, "PushSecret")]:
-            reason = "Synced" if item["kind"] == "PushSecret" else "SecretSynced"
-            yield item, {"conditions": [ready(reason, "secret synced")], "refreshTime": timestamp()}
+        stores = existing(ESO, *STORES)
+        if any(item["spec"].get("controller") for item in stores):
+            return
+        for item in stores:
+            yield item, {"conditions": [ready("Valid", "store validated")]}
+        for item in existing(ESO, "ExternalSecret"):
+            if not item.get("status", {}).get("syncedResourceVersion"):
+                yield item, {"syncedResourceVersion": change_token(item, self.hash_name), "refreshTime": timestamp()}
 
     def tick(self):
         if self.family == "vso" and time.monotonic() > self.renewed + 2:

@@ -6,7 +6,6 @@ its cases. The tests continue each other.
 
 import collections
 import dataclasses
-import hashlib
 import json
 import re
 import time
@@ -19,7 +18,7 @@ from .cases import LEASED, nature
 from .eso_cases import TEAMS
 from .kubelet import report_rollout
 from .objects import DEFINITIONS, PUSH, condition, data_of, manifest, title
-from .recording import DATA_HASH, data_hash
+from .recording import DATA_HASH, change_token, data_hash
 
 NATURES = ("kv", "role", "login", "cert", "leasedcert", "generated", "random", "inexact", "foreign")
 # Longer than the shortest interval of a case.
@@ -173,7 +172,7 @@ class Trip:
 
     def versions(self):
         """What any write changes. The original itself keeps writing the status of cases with a short interval."""
-        items = [*self.all_objects(), *self.objects.list(*DEFINITIONS)]
+        items = [*self.all_objects(), *self.objects.list(*DEFINITIONS, only_metadata=True)]
         busy = "kv-short-interval"
         return {
             f"{item['apiVersion']} {title(item)}": (
@@ -332,16 +331,6 @@ class VSOJourney(Journey):
             await_deletion(trip, group)
 
 
-def change_token(item, hash_name):
-    """What ESO expects in `status.syncedResourceVersion` of a resource that nobody has edited since its last sync."""
-
-    def printed(field):
-        return " ".join(f"{key}:{value}" for key, value in sorted(item["metadata"].get(field, {}).items()))
-
-    text = f"{{annotations:map[{printed('annotations')}] labels:map[{printed('labels')}]}}"
-    return f"{item['metadata']['generation']}-{hashlib.new(hash_name, text.encode()).hexdigest()}"
-
-
 class ESOJourney(Journey):
     replaced_on_return = LEASED
 
@@ -408,7 +397,8 @@ def await_deletion(trip, items):
 
     for item in items:
         trip.objects.delete(item)
-    eventually(lambda: not remaining(), lambda: f"these are deleted: {remaining()}", every=0.5)
+    for item in items:
+        eventually(lambda item=item: not trip.objects.get(item), lambda: f"these are deleted: {remaining()}", every=0.3)
 
 
 def delete_namespace(trip, namespace):

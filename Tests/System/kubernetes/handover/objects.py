@@ -61,7 +61,7 @@ class Objects:
         self.context = ssl.create_default_context(cafile=api_server.path("ca.crt"))
         self.of_thread = threading.local()
 
-    def request(self, method, path, body=None, tolerate=(), content="application/json"):
+    def request(self, method, path, body=None, tolerate=(), content="application/json", accept="*/*"):
         """None for a status in `tolerate`."""
         # The API server closes connections that have been idle for a minute and a half.
         if time.monotonic() > getattr(self.of_thread, "fresh_until", 0):
@@ -69,7 +69,7 @@ class Objects:
                 "127.0.0.1", self.port, context=self.context, timeout=60
             )
         self.of_thread.fresh_until = time.monotonic() + 30
-        headers = {"Authorization": "Bearer admin-token", "Content-Type": content}
+        headers = {"Authorization": "Bearer admin-token", "Content-Type": content, "Accept": accept}
         self.of_thread.connection.request(method, path, None if body is None else json.dumps(body), headers)
         response = self.of_thread.connection.getresponse()
         text = response.read()
@@ -90,9 +90,10 @@ class Objects:
     def get(self, item):
         return self.request("GET", _path(item), tolerate=(404,))
 
-    def list(self, version, kind, namespace=None):
-        items = self.request("GET", _collection(version, kind, namespace))["items"]
-        return [{"apiVersion": version, "kind": kind, **item} for item in items]
+    def list(self, version, kind, namespace=None, only_metadata=False):
+        accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1" if only_metadata else "*/*"
+        items = self.request("GET", _collection(version, kind, namespace), accept=accept)["items"]
+        return [{**item, "apiVersion": version, "kind": kind} for item in items]
 
     def serves(self, version, kind):
         return self.request("GET", _collection(version, kind, None), tolerate=(404,)) is not None

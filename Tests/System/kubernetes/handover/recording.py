@@ -35,6 +35,16 @@ def data_hash(name, data):
     return hashlib.new(name, f"map[{' '.join(entries)}]".encode()).hexdigest()
 
 
+def change_token(item, hash_name):
+    """What ESO expects in `status.syncedResourceVersion` of a resource that nobody has edited since its last sync."""
+
+    def printed(field):
+        return " ".join(f"{key}:{value}" for key, value in sorted(item["metadata"].get(field, {}).items()))
+
+    text = f"{{annotations:map[{printed('annotations')}] labels:map[{printed('labels')}]}}"
+    return f"{item['metadata']['generation']}-{hashlib.new(hash_name, text.encode()).hexdigest()}"
+
+
 def leaves(value, path=()):
     if isinstance(value, dict | list):
         for key, inner in value.items() if isinstance(value, dict) else enumerate(value):

@@ -29,6 +29,14 @@ def key_of(item):
     return "{namespace}/{name}".format(**item["metadata"])
 
 
+def syncs_once(item):
+    """For such an ExternalSecret, ESO asks only whether it has ever been synced."""
+    spec = item["spec"]
+    return item["kind"] == "ExternalSecret" and (
+        spec.get("refreshPolicy") == "CreatedOnce" or spec["refreshInterval"] in ("0", "0s")
+    )
+
+
 def layout(key, data):
     """What two credentials of one kind have in common: the keys, and the text around the random parts."""
     if nature(key) in ("generated", "random"):
@@ -273,15 +281,12 @@ class Journey:
         name, spec = item["metadata"]["name"], item["spec"]
         secret = manifest("v1", "Secret", name, item["metadata"]["namespace"])
         is_child = bool(item["metadata"].get("ownerReferences"))
-        is_once = item["kind"] == "ExternalSecret" and (
-            spec.get("refreshPolicy") == "CreatedOnce" or spec["refreshInterval"] in ("0", "0s")
-        )
         if item["kind"] == "PushSecret":
             if nature(name) == "kv":
                 trip.site.root.request("DELETE", f"secret/metadata/pushed/{name}")
         elif name in ("kv-existing", "kv-merge"):
             trip.objects.patch(secret, data={key: None for key in trip.last.data[key_of(item)] if key != "own"})
-        elif nature(name) in ("kv", "role") or is_child or is_once:
+        elif nature(name) in ("kv", "role") or is_child or syncs_once(item):
             trip.objects.delete(secret)
         if not is_child:
             trip.objects.patch(item, metadata={"annotations": {"force-sync": "1"}})
@@ -362,7 +367,8 @@ class ESOJourney(Journey):
         """Otherwise ESO would take a resource or its Secret for edited, and generate new values."""
         name, resources = trip.original.hash_name, trip.resources()
         tokens = {title(item): item["status"]["syncedResourceVersion"] for item in resources}
-        assert tokens == {title(item): change_token(item, name) for item in resources}
+        assert all(tokens.pop(title(item)) for item in resources if syncs_once(item))
+        assert tokens == {title(item): change_token(item, name) for item in resources if not syncs_once(item)}
         secrets = [item for item in trip.objects.list("v1", "Secret") if key_of(item) in trip.first.data]
         hashes = {title(item): item["metadata"]["annotations"][DATA_HASH] for item in secrets}
         assert hashes == {title(item): data_hash(name, data_of(item)) for item in secrets}

@@ -278,7 +278,7 @@ class Journey:
     @staticmethod
     def force_renewal(trip, item):
         """An annotation renews a credential. Stored values are removed, so that Coffer must write all their bytes."""
-        name, spec = item["metadata"]["name"], item["spec"]
+        name = item["metadata"]["name"]
         secret = manifest("v1", "Secret", name, item["metadata"]["namespace"])
         is_child = bool(item["metadata"].get("ownerReferences"))
         if item["kind"] == "PushSecret":

@@ -37,7 +37,7 @@ package enum SecretChange: Sendable, Equatable {
     annotations.merge(contents.annotations) { $1 }
     labels[SecretNames.managedLabel] = "true"
     let algorithm = DataHash.Algorithm(
-      of: secret.annotations[SecretNames.hashAnnotation], apiVersion: resource.apiVersion)
+      of: secret.annotations[SecretNames.hashAnnotation] ?? resource.syncedHash, apiVersion: resource.apiVersion)
     let ownerHash = DataHash.ofOwner(namespace: resource.name.namespace, name: resource.name.name, algorithm)
     if target.creationPolicy == .owner {
       labels[SecretNames.ownerLabel] = ownerHash

@@ -16,6 +16,8 @@ package struct ExternalSecret: Sendable, Equatable {
   package let uid: String
   /// The version that the cluster serves, which an owner reference must name.
   let apiVersion: String
+  /// The hash in its status, which tells the algorithm of the operator that has synced it. Nil before the first sync.
+  let syncedHash: String?
   package let store: StoreReference?
   package let refreshPolicy: RefreshPolicy
   /// Zero reads the store only once.
@@ -52,6 +54,7 @@ package struct ExternalSecret: Sendable, Equatable {
     let spec = object.spec
     name = object.name
     uid = object.uid
+    syncedHash = ChangeToken.hash(in: object)
     apiVersion = object.apiVersion.isEmpty ? ResourceType.externalSecret.apiVersion : object.apiVersion
     store = try StoreReference(spec.object("secretStoreRef"))
     refreshPolicy = try spec.choice("refreshPolicy", default: .periodic)

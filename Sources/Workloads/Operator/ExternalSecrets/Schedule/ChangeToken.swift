@@ -47,9 +47,12 @@ package struct ChangeToken {
 
   /// The token with which the External Secrets Operator takes the resource for unchanged.
   package static func token(of object: KubernetesObject) -> String {
-    let hash = object.status.text(field)?.split(separator: "-").last.map { String($0) }
     let text = "{annotations:\(GoMapText.text(object.annotations)) labels:\(GoMapText.text(object.labels))}"
-    return "\(object.generation)-" + DataHash.digest(text, .init(of: hash, apiVersion: object.apiVersion))
+    return "\(object.generation)-" + DataHash.digest(text, .init(of: hash(in: object), apiVersion: object.apiVersion))
+  }
+
+  static func hash(in object: KubernetesObject) -> String? {
+    object.status.text(field)?.split(separator: "-").last.map { String($0) }
   }
 
   /// Whether the status has the token of Coffer 0.3.0, and the resource is unchanged since.

@@ -8,7 +8,12 @@ package struct OperatorPresence: Sendable {
   /// A Lease that looks older at first sight has ended. One that looks younger may come from a clock that is behind.
   private static let maxClockSkew: TimeSpan = .minutes(10)
 
+  /// Without a Lease, this bridges the moment between an operator's last pod and its successor.
+  private static let restartTime: TimeSpan = .seconds(3)
+
   private let family: ResourceFamily
+  /// When the operator counts as gone if it has no pod by then.
+  private var end: Timestamp?
   /// The uids of the live pods that each selector has found.
   private var pods: StringMap<StringSet> = [:]
   /// With the time at which each ends, by this process's steady clock. Nil before the first list.
@@ -29,14 +34,19 @@ package struct OperatorPresence: Sendable {
   /// Nil until all watches have listed their objects.
   package func isRunning(now: Timestamp) -> Bool? {
     guard let leases, pods.count == family.podSelectors.count else { return nil }
-    return pods.values.contains { !$0.isEmpty } || leases.values.contains { $0.end > now }
+    return hasPod || end.map { $0 > now } == true || leases.values.contains { $0.end > now }
   }
+
+  private var hasPod: Bool { pods.values.contains { !$0.isEmpty } }
 
   /// - Parameters:
   ///   - now: by a clock that does not jump.
   ///   - calendar: the time of day.
   package mutating func observe(_ scope: WatchScope, _ event: WatchEvent, now: Timestamp, calendar: Timestamp) {
-    guard scope.type == .lease else { return observePods(event, of: scope.selector) }
+    guard scope.type == .lease else {
+      if family == .eso, hasPod { end = now + Self.restartTime }
+      return observePods(event, of: scope.selector)
+    }
     var known = leases ?? [:]
     func note(_ lease: KubernetesObject) {
       guard let state = LeaseState(lease) else {

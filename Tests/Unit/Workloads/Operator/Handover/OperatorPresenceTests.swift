@@ -46,6 +46,14 @@ import Testing
     #expect(runs() == false)
   }
 
+  @Test mutating func theExternalSecretsOperatorMayReplaceItsPod() {
+    presence = OperatorPresence(.eso)
+    report(1, lease(age: 7200))
+    report(0, pod(["app.kubernetes.io/name": "external-secrets"]))
+    report(0, pod(["app.kubernetes.io/name": "external-secrets"], phase: "Succeeded"), at: 10)
+    #expect(runs(at: 12) == true && runs(at: 13) == false)
+  }
+
   @Test mutating func onlyPodsOfTheControllerCount() {
     report(0, pod(Self.chart.merging(["app.kubernetes.io/component": "csi-driver"]) { $1 }))
     report(1, pod(["control-plane": "controller-manager"], command: "/manager"))

@@ -352,13 +352,31 @@ class TestChecks:
         site.objects.create(stored("kv-new", "kv1"))
         await_sync(site, "kv-new", "plain")
 
+    def test_a_store_in_git_is_named_and_stays(self, site, eso):
+        store = manifest(ESO, "SecretStore", "kv1")
+        site.objects.patch(store, metadata={"labels": {"argocd.argoproj.io/instance": "shop"}})
+        assert any("SecretStore shop/kv1: Argo CD" in warning for warning in site.plan("eso")["warnings"])
+        assert "Coffer serves 0 of 2 resources" in site.take_over("eso").said
+        assert "controller" not in site.objects.get(store)["spec"]
+        assert "shpo does not exist" in site.take_over("-namespace=shpo", "eso", status=REFUSED).said
+
     def test_manifests_label_only_their_own_namespace(self, site):
         label = "pod-security.kubernetes.io/enforce"
         assert label in site.coffer("kubernetes", "manifests").stdout
         printed = site.coffer("kubernetes", "manifests", "-install-namespace=vso").stdout
         assert "kind: Deployment" in printed and label not in printed
 
-    # The remaining tests have no operator.
+    # The remaining tests end the operator.
+
+    def test_resources_that_the_operator_does_not_see_are_refused(self, site):
+        site.start_operator("-serve=vso", "-namespace=vso")
+        with Kubelet(site.objects, VSO_1_4.deployment, Imitation(site.objects, VSO_1_4)) as kubelet:
+            trip = Trip(site, VSO_1_4, kubelet, print)
+            try:
+                restore(site, VSO_1_4, self.CASES)
+                assert "shop/kv-1-plain: Coffer's operator does not see it" in self.refusal(trip)
+            finally:
+                remove_cases(trip)
 
     def test_no_handover_without_the_operator_of_coffer(self, site):
         with contextlib.ExitStack() as stack:

@@ -68,7 +68,8 @@ final class OtherOperators: Sendable {
   }
 
   private func observe(_ family: ResourceFamily, _ scope: WatchScope, _ event: WatchEvent) {
-    let (now, calendar) = (WallClock.uptime.now(), WallClock.system.now())
+    let now = WallClock.uptime.now()
+    let calendar = WallClock.system.now()
     state.update { state in
       state.presences[family]?.observe(scope, event, now: now, calendar: calendar)
       state.hasNews = true

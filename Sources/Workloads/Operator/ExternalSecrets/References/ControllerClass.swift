@@ -60,19 +60,29 @@ package enum ControllerClass: Sendable {
   ) throws(Interruption) -> [ControllerClass] {
     var classes = ofStores(references(in: spec), in: namespace, attempt)
     for reference in generators(in: spec) {
-      let generator: JSONValue?
-      if reference.isForVault {
-        let name = ObjectName(namespace: namespace, name: reference.name)
-        generator = try attempt.get(.dynamicSecretGenerator, name)?["spec"]
-      } else if reference.isOfCluster {
-        let object = try attempt.get(.clusterGenerator, ObjectName(name: reference.name))
-        generator = object?.spec["generator"]?["vaultDynamicSecretSpec"]
-      } else {
-        continue
+      if let generator = try settings(of: reference, in: namespace, attempt) {
+        classes.append(ControllerClass(generator["controller"]?.stringValue ?? ""))
       }
-      if let generator { classes.append(ControllerClass(generator["controller"]?.stringValue ?? "")) }
     }
     return classes
+  }
+
+  /// The `spec` of a generator for Vault. Nil for other kinds, and if it is missing or may not be read: the sync then
+  /// reports that.
+  private static func settings(
+    of reference: GeneratorReference, in namespace: String, _ attempt: Attempt
+  ) throws(Interruption) -> JSONValue? {
+    do throws(Interruption) {
+      if reference.isForVault {
+        return try attempt.get(.dynamicSecretGenerator, ObjectName(namespace: namespace, name: reference.name))?["spec"]
+      }
+      guard reference.isOfCluster else { return .none }
+      let object = try attempt.get(.clusterGenerator, ObjectName(name: reference.name))
+      return object?.spec["generator"]?["vaultDynamicSecretSpec"]
+    } catch {
+      guard case .kubernetes(let failure) = error, [400, 403, 404].contains(failure.status) else { throw error }
+      return .none
+    }
   }
 
   private static func references(in spec: JSONObject) -> [JSONObject] {

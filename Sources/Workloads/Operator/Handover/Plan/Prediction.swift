@@ -57,7 +57,7 @@ struct Prediction {
       warning = "if its role has generate_lease, the certificate is replaced, and its workloads restart"
       return
     case .credential(.foreignLease): set(.replaced, "its lease ends with the login of the other operator")
-    case .credential(.refresh): set(.replaced, "its refresh is due")
+    case .credential(.refresh): set(.replaced, "its refresh is due, and can create a credential")
     case .credential(.irreplaceableValue): set(.different, "it requests a new value", blocks: true)
     }
     report.restarts = object.restartTargets(reconciler.type)

@@ -81,6 +81,17 @@ import Testing
     #expect(shop.condition("mixed")?.status == .no)
   }
 
+  /// An operator with `-namespace` has no right to it.
+  @Test func aGeneratorThatMayNotBeReadIsReported() throws {
+    let source = #"{"sourceRef": {"generatorRef": {"kind": "ClusterGenerator", "name": "a"}}}"#
+    try shop.create(.externalSecret, "web", #"{"dataFrom": [\#(source)]}"#)
+    shop.simulation.failure = {
+      if case .get(.clusterGenerator, _) = $0 { KubernetesError(status: 403, "no") } else { nil }
+    }
+    endOriginal()
+    #expect(shop.condition("web")?.status == .no)
+  }
+
   @Test func aStoreForAnotherControllerStaysAloneWithoutTheOriginal() throws {
     try shop.cluster.patch(.secretStore, name("vault"), ["spec": ["controller": "team-b"]])
     try shop.createExternalSecret("plain", reads: "web")

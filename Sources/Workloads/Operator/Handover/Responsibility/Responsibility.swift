@@ -32,9 +32,13 @@ package struct Responsibility: Sendable {
 }
 
 extension ResourceType {
+  private static let families: [ResourceType: ResourceFamily] = Dictionary(
+    uniqueKeysWithValues: ResourceKind.all.map { ($0.type, $0.family) })
+  private static let delivering: Set<ResourceType> = Set(ResourceKind.types(.writesSecret) + [.pushSecret])
+
   /// Nil for the kinds of Kubernetes itself.
-  var family: ResourceFamily? { ResourceKind.all.first { $0.type == self }?.family }
+  var family: ResourceFamily? { Self.families[self] }
 
   /// Whether its objects move secrets, as opposed to settings for those that do.
-  var deliversSecrets: Bool { self == .pushSecret || ResourceKind.types(.writesSecret).contains(self) }
+  var deliversSecrets: Bool { Self.delivering.contains(self) }
 }

@@ -83,7 +83,7 @@ struct AuditRecord {
       device.state(\.salt, "salt").storedAsHex().essential()
       device.state(\.isDeclared, "declared")
       device.state(\.memoryID, "memory")
-      device.state(\.awaitsStanza, "awaits_stanza")
+      device.state(\.awaitsStanza, "awaits_stanza").stored(.unlessDefault)
     }
   }
 }

@@ -56,10 +56,10 @@ ESO_IN_CLUSTER = {
     **served("external-secrets.io", "clusterexternalsecrets", "clusterpushsecrets", "clustersecretstores"),
     "externalsecrets.external-secrets.io": SERVE[""] | {"create", "delete"},
     "pushsecrets.external-secrets.io": SERVE[""] | {"create", "delete"},
-    "namespaces": READ,
+    "namespaces": READ | {"patch"},
 }
 DEFINITIONS = {"customresourcedefinitions.apiextensions.k8s.io": {"create", "get", "update"}}
-OTHER_OPERATORS = {"pods": {"list", "watch"}}
+OTHER_OPERATORS = {"pods": {"list", "watch"}, "leases.coordination.k8s.io": {"list", "watch"}}
 INJECTED_WORKLOADS = {
     **{f"{plural}.apps": READ | {"patch"} for plural in ("daemonsets", "deployments", "statefulsets")},
     "jobs.batch": READ,

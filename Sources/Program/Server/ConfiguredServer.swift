@@ -28,6 +28,7 @@ struct ConfiguredServer {
   let configuration: ServerConfiguration
   let environment: StringMap<String>
   let http: any HTTPClient
+  var isCalledBao: Bool = false
   let reloadConfiguration: @Sendable () throws -> ServerConfiguration
 
   func plan() throws -> ServerPlan {
@@ -66,7 +67,7 @@ struct ConfiguredServer {
       }
     }
     if let registration = configuration.podRegistration {
-      plan.podLabels = try PodRegistrationParts(registration, variables: environment).labels
+      plan.podLabels = try PodRegistrationParts(registration, variables: environment, isCalledBao: isCalledBao).labels
     }
     plan.certificate = try configuration.managedCertificate.map(certificate)
     plan.metrics.prefix = configuration.telemetry.metricsPrefix

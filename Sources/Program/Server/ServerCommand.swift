@@ -102,7 +102,7 @@ struct ServerCommand: Command {
       }
       plan = try ConfiguredServer(
         configuration: try reader.read(paths: paths), environment: call.environment.variables, http: http,
-        reloadConfiguration: { try reader.read(paths: paths) }
+        isCalledBao: call.environment.openBao.areRead, reloadConfiguration: { try reader.read(paths: paths) }
       ).plan()
     }
     if call.isSet(Self.restore) {

@@ -11,13 +11,14 @@ package struct ServerLabels: Sendable, Equatable {
   /// The chart drops no pod that is still a member.
   package var isRemoved: Bool = false
   package var version: String
+  /// The Services of OpenBao's chart select the same labels with another prefix.
+  package var replacesOpenBao: Bool = false
 
   package init(version: String) { self.version = version }
 
   var json: JSONObject {
     var labels = JSONObject()
-    // The Services of OpenBao's chart select the second prefix.
-    for prefix in ["vault-", "openbao-"] {
+    for prefix in replacesOpenBao ? ["vault-", "openbao-"] : ["vault-"] {
       labels[prefix + "active"] = .string(String(isActive))
       labels[prefix + "initialized"] = .string(String(isInitialized))
       labels[prefix + "perf-standby"] = .string("false")

@@ -7,6 +7,8 @@ import Testing
   @Test func labelsAreThoseThatServicesSelect() {
     var labels = ServerLabels(version: "1.21.0+coffer.0.1.0")
     (labels.isActive, labels.isInitialized, labels.isSealed) = (true, true, false)
+    #expect(!labels.json.names.contains { $0.hasPrefix("openbao-") })
+    labels.replacesOpenBao = true
     #expect(
       labels.json == [
         "vault-active": "true", "vault-initialized": "true", "vault-perf-standby": "false", "vault-sealed": "false",

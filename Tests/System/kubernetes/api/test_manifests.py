@@ -384,9 +384,9 @@ def test_the_operator_runs_with_its_rights(install, api_server, server):
     lease = json.loads(kubectl("-n", "work", "get", "lease", "coffer-operator", "-o", "json"))
     assert not lease["spec"].get("holderIdentity")
 
-    # An installation with -serve goes on working without the right to watch pods.
+    # An installation with -serve goes on working without the rights to watch pods and Leases.
     role = json.loads(kubectl("get", "clusterrole", "coffer-operator", "-o", "json"))
-    role["rules"] = [rule for rule in role["rules"] if rule["resources"] != ["pods"]]
+    role["rules"] = [rule for rule in role["rules"] if rule["resources"] not in (["pods"], ["leases"])]
     kubectl("replace", "-f", "-", input=json.dumps(role))
     installation.has_exactly("shop", COMMON, VSO, DEFINITIONS)
     kubectl("-n", "shop", "delete", "secret", "web")

@@ -69,4 +69,5 @@ class Imitation:
     def stop(self):
         """The real VSO leaves its Lease to expire, which would make each test wait."""
         self.at_stop()
-        self.objects.delete(VSO_LEASE)
+        if self.family == "vso":
+            self.objects.delete(VSO_LEASE)

@@ -1,5 +1,6 @@
 """A crash leaves a report in the log."""
 
+import ctypes
 import json
 import re
 import signal
@@ -16,7 +17,8 @@ pytestmark = [pytest.mark.independent, pytest.mark.optimised, pytest.mark.logs("
 
 
 def crash(server, number):
-    server.process.send_signal(number)
+    """Signals the main thread. With kill(2), the kernel may choose any thread, and so any stack."""
+    assert ctypes.CDLL(None).tgkill(server.process.pid, server.process.pid, number) == 0
     assert server.process.wait(60) == -number
 
 

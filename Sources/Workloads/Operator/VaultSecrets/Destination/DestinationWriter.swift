@@ -155,8 +155,9 @@ struct DestinationWriter {
     let hasSameData = (live["data"] ?? [:]) == (new["data"] ?? [:])
     let before = StableContents.of(Self.decoded(live))
     let after = StableContents.of(data)
+    // A new version with equal values keeps the note. A later state would be lost in a restore that loses no value.
     let note = try origin.next(
-      for: live, isChanged: !hasSameData, losesValues: before.contains { after[$0.key] != $0.value })
+      for: live, isChanged: before != after, losesValues: before.contains { after[$0.key] != $0.value })
     new.annotations[VaultResources.originAnnotation] = note
     fresh.annotations[VaultResources.originAnnotation] = note
     if hasSameData && hasExpectedMetadata(live, new) {

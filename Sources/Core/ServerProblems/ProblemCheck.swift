@@ -5,13 +5,14 @@ internal import Primitives
 package enum ProblemCheck: String, Sendable, CaseIterable {
   case storage, clock, role, audit, volume, certificates, configuration, notifications, migration, progress
   case sealTokens = "seal_tokens"
-  case members, keys, snapshots, leases, census, engines, watchers
+  case members, keys, snapshots, leases, census, engines, watchers, restore
+  case frozenSecrets = "held_secrets"
 
   /// Whether the check concerns the whole cluster. Only the leader runs such a check, and the next leader takes over
   /// its problems.
   package var isOfCluster: Bool {
     switch self {
-    case .members, .keys, .snapshots, .leases, .census, .engines, .watchers: true
+    case .members, .keys, .snapshots, .leases, .census, .engines, .watchers, .restore, .frozenSecrets: true
     default: false
     }
   }

@@ -45,6 +45,13 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case connectionFailed = "connection_failed"
   case filesNotApplied = "files_not_applied"
   case watcherSilent = "watcher_silent"
+  case backupStale = "backup_stale"
+  case secondCluster = "second_cluster"
+  case restored
+  case valuesGenerated = "values_generated"
+  case secretsFrozen = "secrets_held"
+  case credentialOutdated = "credential_outdated"
+  case credentialUnverified = "credential_unverified"
 
   /// Whether a problem of this kind makes a node unhealthy. An unhealthy leader hands leadership over to a healthy
   /// node.

@@ -171,6 +171,41 @@ extension ProblemKind {
         .failure, "nothing applies the files of the configuration any more", "start the watch again",
         "files-that-are-not-applied"
       )
+    case .backupStale:
+      (
+        .warning, "changes are not in the backup yet", "look for a storage that hangs, or raise the schedule's limits",
+        "a-missing-snapshot"
+      )
+    case .secondCluster:
+      (
+        .failure, "two servers of one cluster use the same snapshot folder", "stop the one that should not run",
+        "two-servers-of-one-cluster"
+      )
+    case .restored:
+      (
+        .warning, "the server was restored from a snapshot, and has lost all later changes",
+        "repeat them, and accept this warning", "after-a-restore"
+      )
+    case .valuesGenerated:
+      (
+        .warning, "values were generated since a restore, and may replace lost ones",
+        "put back those that applications already use, and accept this warning", "after-a-restore"
+      )
+    case .secretsFrozen:
+      (
+        .warning, "Kubernetes Secrets are held, because they may have the last copy of a value",
+        "run `coffer kubernetes import-secrets` or `release-secrets`", "after-a-restore"
+      )
+    case .credentialOutdated:
+      (
+        .failure, "a restored password or key is dead, so it is not served",
+        "make sure that the earlier server is gone, and call `rotate-role`", "after-a-restore"
+      )
+    case .credentialUnverified:
+      (
+        .failure, "a restored password or key is unverified, so it is not served",
+        "start the other system, or correct the engine's own login", "after-a-restore"
+      )
     }
   }
 }

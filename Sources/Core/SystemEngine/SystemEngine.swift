@@ -23,6 +23,7 @@ package struct SystemEngine: Engine {
     unsealKeyRoutes,
     verificationRoutes,
     dataStateRoutes,
+    restoreRoutes,
     migrationRoutes,
     clusterRoutes,
     clockRoutes,

@@ -190,7 +190,10 @@ struct OperatorProcess {
     }
     if serves(.eso) {
       let identity = OwnIdentity(account: settings.account, namespaces: settings.tenants.identityNamespaces)
-      let selection = StoreSelection(identity: identity) { responsibility.isOriginalRunning(.eso) }
+      var selection = StoreSelection(identity: identity) { responsibility.isOriginalRunning(.eso) }
+      selection.ownServer = OwnServer(
+        address: secrets.defaultAddress,
+        authority: ObjectName(namespace: settings.account.namespace, name: secrets.defaultAuthoritySecret))
       reconcilers += ExternalSecretsResources.reconcilers(
         selection, key: secrets.digestKey, isClusterWide: settings.namespaces.isEmpty)
     }

@@ -57,6 +57,8 @@ enum MetricCatalog {
     "vault.autosnapshots.last.success.age":
       "Gauge: the age of the last good snapshot of the schedule `name`, in seconds.",
     "vault.autosnapshots.snapshot.size": "Gauge: the bytes of the last snapshot of the schedule `name`.",
+    "vault.autosnapshots.unsaved.age":
+      "Gauge: the age of the oldest change that the schedule `name` has not saved, in seconds, if it follows changes.",
     "vault.autosnapshots.save.errors": "Counter: scheduled snapshots that failed.",
   ]
 

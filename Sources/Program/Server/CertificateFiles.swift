@@ -9,11 +9,16 @@ final class CertificateFiles: Sendable {
 
   private let server: HTTPServer
   private let managed: PodCertificate?
+  private let isUnsealed: @Sendable () -> Bool
   private let log: Logger
   private let isStopped = ConditionLocked(false)
   private let thread = Locked<BackgroundThread?>(nil)
 
-  init(_ server: HTTPServer, managed: PodCertificate? = nil, log: Logger) {
+  init(
+    _ server: HTTPServer, managed: PodCertificate? = nil, log: Logger,
+    isUnsealed: @escaping @Sendable () -> Bool = { true }
+  ) {
+    self.isUnsealed = isUnsealed
     self.managed = managed
     self.server = server
     self.log = log
@@ -23,7 +28,7 @@ final class CertificateFiles: Sendable {
     thread.withLock {
       $0 = BackgroundThread { [self] in
         while isStopped.wait(atMost: pause, until: { $0 ? true : nil }) == nil {
-          managed?.maintain(log: log)
+          managed?.maintain(log: log, isUnsealed: isUnsealed())
           reload()
         }
       }

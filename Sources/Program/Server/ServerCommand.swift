@@ -32,6 +32,9 @@ struct ServerCommand: Command {
       + "No effect if the storage has data.")
   static let restoreDamaged = Flag<Bool>(
     "restore-damaged", "With -restore: accept a snapshot with values that cannot be decrypted, to save the others.")
+  static let restoreConfirm: Flag<String> = Flag(
+    "restore-confirm",
+    "With -restore: the code that this server has shown, after it has seen the earlier cluster alive.")
   static let drill = Flag<Bool>(
     "drill", "With -restore: test the snapshot in memory, without calls to any other system but the seals.")
   static let dev = Flag<Bool>(
@@ -64,7 +67,7 @@ struct ServerCommand: Command {
   let flags: [any AnyFlag] = [
     config, test, logLevel, logFormat, logFile, logRotateBytes, logRotateDuration, logRotateMaxFiles, disableGatedLogs,
     experiments, exitOnCoreShutdown, recovery, restore, drill, dev, devRootToken, devAddress, devNoStoreToken, devNoKV,
-    devPlainKV, restoreDamaged, SnapshotSource.region, SnapshotSource.endpoint,
+    devPlainKV, restoreDamaged, restoreConfirm, SnapshotSource.region, SnapshotSource.endpoint,
     devPluginFolder, devTLS, devCertificateFolder, devNames,
   ]
 
@@ -107,7 +110,8 @@ struct ServerCommand: Command {
     }
     if call.isSet(Self.restore) {
       plan.restore = RestoreAtStart(
-        source: SnapshotSource(call[Self.restore], call, http: http), verifies: !call[Self.restoreDamaged])
+        source: SnapshotSource(call[Self.restore], call, http: http), verifies: !call[Self.restoreDamaged],
+        confirmation: call[Self.restoreConfirm])
     }
     if call[Self.drill] {
       guard plan.restore != nil else { throw CommandFailure.local("-drill needs -restore") }

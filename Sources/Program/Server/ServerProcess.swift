@@ -98,7 +98,7 @@ struct ServerProcess {
     try initialization?.start()
     let maintenance = ProcessMaintenance(metrics: metrics, server: server, node: node, store: opened.store)
     maintenance.start()
-    let certificates = CertificateFiles(server, managed: plan.certificate, log: log.logger("http"))
+    let certificates = CertificateFiles(server, managed: plan.certificate, log: log.logger("http")) { !node.isSealed }
     certificates.start()
     let problems = ProblemWatch(
       node: node, process: ProcessChecks(plan, node: node, server: server, control: control), notifier: notifier)
@@ -126,6 +126,7 @@ struct ServerProcess {
         maintenance.stop()
         // Clients that stream the log would otherwise stay connected until the timeout.
         log.endListeners()
+        node.lifecycle.saveUnsavedChanges(atMost: TimeSpan(nanoseconds: end.remaining.nanoseconds / 4))
         // Kubernetes Services go on sending clients here until they have noticed the end of the pod and the new leader.
         let available = TimeSpan(nanoseconds: end.remaining.nanoseconds / 4 * 3)
         if labels != nil { opened.cluster?.drain(for: min(.seconds(3), available)) }

@@ -1,5 +1,5 @@
 package import JSONText
-internal import Primitives
+package import Primitives
 
 /// A place outside of the server that keeps snapshots: a folder or a bucket.
 ///
@@ -18,14 +18,43 @@ package protocol SnapshotStorage: Sendable {
   /// Reads a file in pieces. An error of `receive` ends the download and is thrown again.
   func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws
 
-  /// The names of all files that begin with the prefix.
+  /// The names of all files that begin with the prefix. Both can begin with a folder.
   func names(beginningWith prefix: String) throws -> [String]
 
   func delete(_ name: String) throws
+
+  /// Whether the storage is an object store, from which a server on another machine could restore.
+  var isBucket: Bool { get }
+
+  /// For small files. Nil if there is no such file, or if the storage does not tell the time.
+  func modification(of name: String) throws -> FileModification?
+
+  func objectLock() throws -> ObjectLock
+}
+
+/// When a file was last written, by the clock of its storage.
+package struct FileModification: Sendable, Equatable {
+  package let time: Timestamp
+  package let age: TimeSpan
+
+  package init(time: Timestamp, age: TimeSpan) {
+    self.time = time
+    self.age = age
+  }
+}
+
+/// Whether a bucket keeps deleted files for a time that nobody can shorten.
+package enum ObjectLock: String, Sendable {
+  case enabled, disabled
+  /// The credentials may not ask.
+  case unknown
 }
 
 extension SnapshotStorage {
   package func place(of name: String) -> String { url(of: name) }
+  package var isBucket: Bool { false }
+  package func modification(of name: String) throws -> FileModification? { nil }
+  package func objectLock() throws -> ObjectLock { .disabled }
 }
 
 /// Why a storage failed. Messages are for operators and contain no secrets.

@@ -33,9 +33,13 @@ package struct PodAuthority: Sendable {
 
   /// Returns the key and certificate of the CA that the server's pods share, and first creates their Kubernetes Secrets
   /// if they are missing.
-  func issuer(now: Timestamp, random: RandomSource) throws -> Issuer {
+  /// - Parameter isUnsealed: whether the seal key has opened the data. A wrong key must not decide the CA for good.
+  func issuer(now: Timestamp, random: RandomSource, isUnsealed: Bool) throws -> Issuer {
     let name = ObjectName(namespace: secret.namespace, name: secret.name + "-key")
     let seed = try value("seed", in: name) {
+      guard isUnsealed || sealKey == nil else {
+        throw KubernetesError(status: 0, "the Secret \(name) is created when a node is unsealed")
+      }
       let source = try sealKey?() ?? SecretBytes(count: 32, fill: random.fill)
       // Trim the seal key, because people save it with or without a line break, and both must give the same authority.
       let text = source.withBytes { SecretBytes(copying: $0.trimming { $0.isASCIIWhitespace }) }

@@ -38,23 +38,23 @@ package final class PodCertificate: Sendable {
   /// CA is derived from the seal key, but nodes must talk to each other before they generate the seal key, so they may
   /// begin with a certificate that no client trusts.
   package func prepare(log: Logger) throws {
-    maintain(log: log)
+    maintain(log: log, isUnsealed: false)
     if isTrusted { return }
     let standIn = try ServerCertificate(
       names: names, title: "Coffer starting", now: clock.now(), random: random)
     try write(standIn.certificatePEM, key: standIn.keyPEM, authority: standIn.authorityPEM)
   }
 
-  package func maintain(log: Logger) {
+  package func maintain(log: Logger, isUnsealed: Bool) {
     var failure = ""
-    do { try renewIfDue() } catch { failure = "\(error)" }
+    do { try renewIfDue(isUnsealed: isUnsealed) } catch { failure = "\(error)" }
     let last = state.withLock { [failure] in exchange(&$0.failure, with: failure) }
     if !failure.isEmpty, failure != last { log.warn("cannot issue this pod's certificate yet", [("error", failure)]) }
   }
 
-  private func renewIfDue() throws {
+  private func renewIfDue(isUnsealed: Bool) throws {
     let now = clock.now()
-    let issuer = try authority.issuer(now: now, random: random)
+    let issuer = try authority.issuer(now: now, random: random, isUnsealed: isUnsealed)
     if let last = state.withLock({ $0.issued }), last.authority == issuer.certificate.der, last.time <= now,
       now < last.time + Self.renewal
     {

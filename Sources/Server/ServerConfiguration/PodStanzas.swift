@@ -11,6 +11,7 @@ package struct DisasterRecoveryConfiguration: Sendable, Equatable {
   package var recordNamespace: String
   package var volumeClaims: String
   package var beginAnew: String
+  package var confirmRestore: String
 }
 
 /// The stanza `managed_certificate`, with which a pod issues and renews the TLS certificate of its own listeners.
@@ -37,7 +38,8 @@ enum PodStanzas {
     return DisasterRecoveryConfiguration(
       snapshots: snapshots, region: try text("s3_region"), endpoint: try text("s3_endpoint"),
       credentialsSecret: try text("s3_secret"), recordNamespace: try text("record_namespace"),
-      volumeClaims: try text("volume_claims"), beginAnew: try text("begin_anew"))
+      volumeClaims: try text("volume_claims"), beginAnew: try text("begin_anew"),
+      confirmRestore: try text("confirm_restore"))
   }
 
   static func managedCertificate(_ stanzas: [Stanza]) throws(ConfigurationError) -> ManagedCertificateConfiguration? {
@@ -66,6 +68,8 @@ enum PodStanzas {
       "volume_claims": "The data volumes' claims without their number, such as `data-coffer-`. Needs to list volumes.",
       "begin_anew":
         "The code that a waiting server shows. It begins an empty cluster in spite of an earlier one, once.",
+      "confirm_restore":
+        "The code that a server shows after it has seen the earlier cluster alive. It restores when that has stopped.",
     ])
   static let certificateKeys: StringMap<KeySupport> = keySupport(
     used: [

@@ -1,6 +1,8 @@
 """A stand-in for S3 on loopback, with any bucket: PUT, GET, DELETE, lists, and uploads in parts. It checks that requests are signed, but not how."""
 
+import time
 import urllib.parse
+from email.utils import formatdate
 from xml.sax.saxutils import escape
 
 from harness.http_mock import MockHandler, MockServer
@@ -9,6 +11,13 @@ from harness.http_mock import MockHandler, MockServer
 class Bucket:
     def __init__(self, host="127.0.0.1"):
         self.objects, self.parts = {}, {}
+        # When each object was stored, and the method and key of each request.
+        self.times, self.requests = {}, []
+        # How far the bucket's clock is ahead.
+        self.lead = 0
+        self.has_object_lock = False
+        # Tells by a request's method and key whether it gets status 403.
+        self.refuses = lambda method, key: False
         # The access key and the region of each request.
         self.signers = []
         outer = self
@@ -19,6 +28,9 @@ class Bucket:
             def do_PUT(self):
                 outer.answer(self)
 
+            def date_time_string(self, timestamp=None):
+                return formatdate(time.time() + outer.lead, usegmt=True)
+
             do_GET = do_POST = do_DELETE = do_PUT
 
         self.server = MockServer(Handler, host)
@@ -28,15 +40,28 @@ class Bucket:
         url = urllib.parse.urlsplit(request.path)
         key, query = urllib.parse.unquote(url.path), dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
         body = request.read_body()
+        self.requests.append((request.command, key))
+        if self.refuses(request.command, key):
+            return request.reply(403, b"<Error><Code>AccessDenied</Code></Error>")
         status, answer = self.perform(request.command, key, query, body)
+        if request.command in ("PUT", "POST"):
+            self.times[key] = time.time() + self.lead
         if not request.headers.get("Authorization", "").startswith("AWS4-HMAC-SHA256 "):
             status, answer = 403, b"<Error><Code>AccessDenied</Code></Error>"
         else:
             scope = request.headers["Authorization"].partition("Credential=")[2].split("/")
             self.signers.append((scope[0], scope[2]))
-        request.reply(status, answer, {"ETag": '"tag"'})
+        request.reply(status, answer, {"ETag": '"tag"', "Last-Modified": formatdate(self.times.get(key, 0), usegmt=True)})
+
+    def let_time_pass(self, seconds):
+        """By the bucket's clock."""
+        self.lead += seconds
 
     def perform(self, method, key, query, body):
+        if "object-lock" in query:
+            if not self.has_object_lock:
+                return 404, b"<Error><Code>ObjectLockConfigurationNotFoundError</Code></Error>"
+            return 200, b"<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>"
         if "uploads" in query:
             return 200, b"<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"
         if method == "PUT" and "partNumber" in query:

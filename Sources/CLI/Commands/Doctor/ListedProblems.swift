@@ -58,11 +58,11 @@ enum ListedProblems {
   private static func check(of kind: ProblemKind) -> String {
     switch kind {
     case .auditBlocked, .auditFailing, .auditVolumeLow: "audit"
-    case .snapshotFailed, .snapshotLate, .snapshotFolder: "snapshots"
+    case .snapshotFailed, .snapshotLate, .snapshotFolder, .backupStale, .secondCluster: "snapshots"
     case .leasesIrrevocable, .leasesRetrying, .leaseQuotaLow, .leaseQuotaFull: "leases"
     case .nodeUnhealthy, .noLeader: "cluster"
     case .keys, .sealFailing, .emergencyAccess, .issuerExpiring, .secretsOverdue, .secretsExpiring, .migration: "status"
-    case .rotationFailed, .connectionFailed: "engines"
+    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified: "engines"
     case .filesNotApplied, .watcherSilent: "files"
     default: kind.rawValue
     }

@@ -40,8 +40,13 @@ struct RecoveryChecks {
           leased.formUnion(names("leased"))
           candidates.append((mount, connection, names("unleased")))
         } catch {
-          let text = "cannot list the users of \(connection): \(error.summary)"
-          findings.append(DoctorFinding(.skipped, mount, PlainText.oneLine(text)).about(mount: mount))
+          let text = PlainText.oneLine("cannot list the users of \(connection): \(error.summary)")
+          let isBroken = error.isFromServer && error.status == 500
+          let finding =
+            isBroken
+            ? DoctorFinding(.failure, mount, text, advice: "start the database, or correct the connection")
+            : DoctorFinding(.skipped, mount, text)
+          findings.append(finding.about(mount: mount))
         }
       }
     }

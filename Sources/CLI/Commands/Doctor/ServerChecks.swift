@@ -43,6 +43,8 @@ struct ServerChecks {
       return findings + warnings + [server] + leases() + mounts() + policies() + namespaces
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
+    // Without the right to ask, the list has the results of the server's regular checks.
+    if !isQuick { _ = try? client.put("sys/problems/check", [:]) }
     var acceptances: [JSONValue] = []
     let listed = check("problems", ListedProblems.path) { list in
       acceptances = list["accepted"]?.arrayValue ?? []

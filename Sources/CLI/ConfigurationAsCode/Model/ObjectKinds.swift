@@ -100,6 +100,8 @@ package enum ObjectKinds {
     text schedule
     duration interval
     number retain=1
+    flag follow_changes follow_changes_if_locked
+    number follow_max_time_percent=5 follow_max_bytes_per_day=1000000000
     text storage_type path_prefix file_prefix=coffer-snapshot
     text aws_s3_bucket aws_s3_region aws_s3_endpoint aws_s3_kms_key aws_access_key_id
     secret aws_secret_access_key=aws_access_key_id aws_session_token=aws_session_token_set

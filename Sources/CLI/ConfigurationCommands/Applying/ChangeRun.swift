@@ -41,6 +41,7 @@ struct ChangeRun {
     changeObjects(writers)
     if !isStopped, !made.isEmpty { confirm() }
     addValues(environment.random)
+    reportGeneratedValues()
     if !isStopped { releaseCopies() }
   }
 
@@ -108,6 +109,24 @@ struct ChangeRun {
         fail(title, "Error adding values to \(title): \(error)")
         if !error.isFromServer { goesOn = false }
       }
+    }
+  }
+
+  /// After a restore, a generated value may take the place of one that an application has used. The server tells its
+  /// owner.
+  private mutating func reportGeneratedValues() {
+    let values = madeSecrets.flatMap { change in change.generated.map { "\(change.secret.title)#\($0.key)" } }
+    let client = comparison.client
+    guard !values.isEmpty, client.showsInstead == nil, !client.addressesTenant(), client.lastRestoreID() != nil else {
+      return
+    }
+    do throws(APIError) {
+      _ = try client.put("sys/problems/generated-values", ["values": .strings(Array(values.prefix(200)))])
+    } catch {
+      client.warn([
+        "The server was restored once, and could not be told that these values are new (\(error.summary)): "
+          + values.joined(separator: ", ")
+      ])
     }
   }
 

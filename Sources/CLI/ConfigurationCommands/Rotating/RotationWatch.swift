@@ -13,6 +13,8 @@ struct RotationWatch {
     var failures: Int = 0
     var unrecorded: String?
     var warnings: [String] = []
+    /// The last restore after which the stored value has worked.
+    var verifiedRestore: String?
   }
 
   /// The pauses after failed rotations. They grow long, because each attempt can create a key at the vendor.
@@ -50,14 +52,20 @@ struct RotationWatch {
     visits[index].unrecorded = nil
     var isRecorded = false
     do throws(CommandFailure) {
-      let (next, published) = try login.session { client throws(CommandFailure) in
+      let (next, published, restore) = try login.session { client throws(CommandFailure) in
         let vendor = HTTPVendor(rotation, call, client)
         var run = try vendor.secretRotation()
         run.updateCopies = { [secrets = visits[index].copies] in CopyRun(secrets, client).failures }
         run.warn = { warnings.append($0) }
         run.didRecordError = { isRecorded = true }
-        return try run.attend(with: vendor)
+        let restore = client.lastRestoreID()
+        run.verifiesRestoredValue = restore != nil && restore != visits[index].verifiedRestore
+        var isVerified = false
+        run.didVerifyValue = { isVerified = true }
+        let (next, published) = try run.attend(with: vendor)
+        return (next, published, isVerified ? restore : nil)
       }
+      visits[index].verifiedRestore = restore ?? visits[index].verifiedRestore
       if let published {
         reporter.tell(.info, "Rotated", "The rotation \(rotation.title) has published version \(published.new)")
       }

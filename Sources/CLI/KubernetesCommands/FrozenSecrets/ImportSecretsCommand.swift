@@ -17,8 +17,9 @@ struct ImportSecretsCommand: Command {
 
         $ coffer kubernetes login -- coffer kubernetes import-secrets
 
-    Whoever can edit a namespace chooses its paths and values, so read the list. A Secret that was made
-    with a template stays held, and the exit status is then 2.
+    It writes only to KV secrets of this server that the resource's own login may read. Whoever can edit
+    a namespace chooses among these, and chooses the values, so read the list. A Secret with other paths
+    or with a template stays held, and the exit status is then 2.
     """
   let arity: Arity = .atLeast(0)
   let sharedFlags: SharedFlags = [.client]
@@ -32,7 +33,7 @@ struct ImportSecretsCommand: Command {
     var plan = SecretImport(client)
     var accepted: [(secret: FrozenSecret, paths: [String])] = []
     for secret in selection.secrets {
-      do { accepted.append((secret, try plan.add(try secret.storedFields()))) } catch {
+      do { accepted.append((secret, try plan.add(try secret.storedFields(), of: secret.resourceID))) } catch {
         call.warn(PlainText.oneLine("\(secret.name) stays held: \(Self.text(error))"))
       }
     }
@@ -50,10 +51,17 @@ struct ImportSecretsCommand: Command {
     call.print(Table.text(header: ["Path", "New Fields", "Replaced Fields", "Last Written", "From"], rows: rows))
     try selection.confirm("Write these to \(client.configuration.address.origin)?")
     for write in plan.writes {
-      do { try plan.perform(write) } catch {
-        call.warn(PlainText.oneLine("\(write.path) was not written: \(Self.text(error))"))
-        accepted.removeAll { $0.paths.contains(write.path) }
+      let fields = write.changes.map(\.name).joined(separator: ", ")
+      switch plan.perform(write) {
+      case .unchanged: continue
+      case .written:
+        call.print(PlainText.oneLine("Wrote \(write.path): \(fields)"))
+        continue
+      case .refused(let error): call.warn(PlainText.oneLine("\(write.path) was not written: \(Self.text(error))"))
+      case .unconfirmed(let error):
+        call.warn(PlainText.oneLine("\(write.path) may have been written (\(fields)): \(Self.text(error))"))
       }
+      accepted.removeAll { $0.paths.contains(write.path) }
     }
     try selection.release(accepted.map(\.secret))
     let left = selection.secrets.count - accepted.count

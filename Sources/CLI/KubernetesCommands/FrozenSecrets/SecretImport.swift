@@ -27,13 +27,16 @@ struct SecretImport {
   init(_ client: APIClient) { self.client = client }
 
   /// Adds all fields of one Kubernetes Secret to the planned writes, or none of them if it throws.
+  /// - Parameter resource: the UID of the Secret's resource.
   /// - Returns: the KV paths that the Secret's fields belong to.
   /// - Throws: `StoredFields.Refusal`, and errors of the server.
-  mutating func add(_ parts: [StoredFields]) throws -> [String] {
+  mutating func add(_ parts: [StoredFields], of resource: String) throws -> [String] {
+    // Tenants can edit resource and Secret. Only the server knows what the resource's login may read there.
+    let readable = try client.read("sys/held-secrets/" + resource)?.data?["kv_secrets"]
     var next = writes
     var paths: [String] = []
     for part in parts {
-      let found = try place(of: part)
+      let found = try place(of: part, among: readable)
       if !next.contains(where: { $0.path == found.path }) { next.append(found) }
       guard let index = next.firstIndex(where: { $0.path == found.path }) else { continue }
       for field in part.fields.members {
@@ -56,29 +59,47 @@ struct SecretImport {
     return paths
   }
 
-  /// Writes the changed fields to one KV secret, and reads it back to verify them.
-  func perform(_ write: Write) throws {
-    var fields = write.before
-    for change in write.changes { fields[change.name] = change.value }
-    if fields == write.before { return }
-    if !write.isVersioned, try read(write.path, isVersioned: false)?.before ?? [:] != write.before {
-      throw StoredFields.Refusal("somebody has changed it meanwhile")
-    }
-    _ = try client.put(
-      write.path, write.isVersioned ? ["options": ["cas": .int(write.version)], "data": .object(fields)] : fields)
-    let stored = try read(write.path, isVersioned: write.isVersioned)?.before ?? [:]
-    guard write.frozen.members.allSatisfy({ Self.isSame(stored[$0.name], $0.value) }) else {
-      throw StoredFields.Refusal("the write was accepted, but the server returns other values")
-    }
+  enum Outcome {
+    case unchanged, written
+    case refused(any Error)
+    /// The write may have taken effect.
+    case unconfirmed(any Error)
   }
 
-  private func place(of part: StoredFields) throws -> Write {
-    for (number, path) in part.paths.enumerated() {
+  /// Writes the changed fields to one KV secret, and reads it back to verify them.
+  func perform(_ write: Write) -> Outcome {
+    var fields = write.before
+    for change in write.changes { fields[change.name] = change.value }
+    if fields == write.before { return .unchanged }
+    do throws(APIError) {
+      if !write.isVersioned, try read(write.path, isVersioned: false)?.before ?? [:] != write.before {
+        return .refused(StoredFields.Refusal("somebody has changed it meanwhile"))
+      }
+    } catch { return .refused(error) }
+    do throws(APIError) {
+      _ = try client.put(
+        write.path, write.isVersioned ? ["options": ["cas": .int(write.version)], "data": .object(fields)] : fields)
+    } catch { return error.isFromServer && error.status ?? 500 < 500 ? .refused(error) : .unconfirmed(error) }
+    do throws(APIError) {
+      let stored = try read(write.path, isVersioned: write.isVersioned)?.before ?? [:]
+      if write.frozen.members.allSatisfy({ Self.isSame(stored[$0.name], $0.value) }) { return .written }
+      return .unconfirmed(StoredFields.Refusal("the write was accepted, but the server returns other values"))
+    } catch { return .unconfirmed(error) }
+  }
+
+  private func place(of part: StoredFields, among readable: JSONValue?) throws -> Write {
+    let paths = part.paths.filter { readable?[$0]?["version"]?.int64Value == (part.isVersioned ? 2 : 1) }
+    guard let first = paths.first else {
+      throw StoredFields.Refusal(
+        "\(part.paths.first ?? "") is no KV secret of this server that both you and the resource's login may read, or "
+          + "the operator has not said so in the last minute")
+    }
+    for (number, path) in paths.enumerated() {
       do throws(APIError) { if let found = try read(path, isVersioned: part.isVersioned) { return found } } catch {
         if number == 0 { throw error }
       }
     }
-    return Write(path: part.paths.first ?? "", isVersioned: part.isVersioned, version: 0, before: [:])
+    return Write(path: first, isVersioned: part.isVersioned, version: 0, before: [:])
   }
 
   private func read(_ path: String, isVersioned: Bool) throws(APIError) -> Write? {

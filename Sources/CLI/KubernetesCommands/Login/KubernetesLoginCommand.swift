@@ -140,7 +140,11 @@ struct KubernetesLoginCommand: Command, ForwardsFlags {
         let reason = tunnel?.failure?.description ?? error.summary
         guard AdministratorLogin.isTemporary(error), tunnel?.failure?.isNotFound != true,
           !end.hasPassed
-        else { throw .remote("Error logging in: \(reason)") }
+        else {
+          let hint =
+            "\nIf no pod of the server is ready, `kubectl exec POD -- coffer status` in the first one says why."
+          throw .remote("Error logging in: \(reason)" + (tunnel?.failure?.isNotFound == false ? hint : ""))
+        }
         if reason != shown { call.environment.writeError("Waiting for the server: \(reason)") }
         shown = reason
         call.environment.sleep(.seconds(1))

@@ -13,8 +13,8 @@ package final class DataHistory: Sendable {
   private let cluster: String
   private let random: RandomSource
   private let status: (@Sendable () -> StorageStatus)?
-  /// The committed Raft index at the time this node became the leader. The previous leader's epoch (its part of the
-  /// data's history, recorded to detect rollbacks) ends at this index.
+  /// The Raft index of the last write before this node became the leader. The previous leader's epoch ends there. Later
+  /// indexes are those of elections, and can be the same as those of writes that a restore has lost.
   private let inherited: UInt64
   private let epoch: Locked<String?> = Locked(nil)
   private let mutex: FiberMutex<Void> = FiberMutex(())
@@ -24,7 +24,7 @@ package final class DataHistory: Sendable {
     self.cluster = cluster
     random = context.composition.random
     status = context.composition.storageStatus
-    inherited = status?().committedIndex ?? 0
+    inherited = context.changes.lastWrite
   }
 
   /// Encodes a snapshot's Raft index for the record that a restore leaves in storage. The history of the restored data

@@ -20,6 +20,7 @@ struct EngineDependencies: Sendable {
   let http: any HTTPClient
   let report: @Sendable (ChangeEvent, MountEntry) -> Void
   let hasOtherNodes: @Sendable () -> Bool
+  var lastRestore: @Sendable () throws -> LastRestore? = { nil }
   /// Called after a mount was added, changed, moved or removed.
   var mountsChanged: @Sendable () -> Void = {}
 }

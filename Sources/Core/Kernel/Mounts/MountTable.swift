@@ -202,6 +202,7 @@ package final class MountTable: Sendable {
       guard let self else { return true }
       return self.dependencies.hasOtherNodes() && mount(accessor: accessor)?.isLeaving != true
     }
+    context.lastRestore = dependencies.lastRestore
     context.leaseData = { [store = dependencies.store] in
       try LeaseStore.data(below: current.withLock { $0.requestPath }, in: namespace, of: store)
     }

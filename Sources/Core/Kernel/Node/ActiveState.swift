@@ -41,6 +41,8 @@ package final class ActiveState: Sendable {
   package let snapshots: SnapshotWriter
   package let snapshotScheduler: SnapshotScheduler
   package let watchers: ConfigurationWatchers
+  package let frozenSecrets: FrozenSecrets
+  let systemsCheck: BackgroundJob = BackgroundJob()
   package let since: Timestamp
   /// The time by which tokens and leases expire.
   package let clock: WallClock
@@ -63,6 +65,7 @@ package final class ActiveState: Sendable {
     random = context.composition.random
     since = calendar.now()
     watchers = ConfigurationWatchers(store: barrier, since: since, random: random)
+    frozenSecrets = FrozenSecrets(since: since)
     let mountLog = context.log.named("mount")
     let events = EventPublisher(context: context)
     self.events = events
@@ -111,7 +114,7 @@ package final class ActiveState: Sendable {
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
     snapshots = SnapshotWriter(context: context, barrier: barrier, clusterID: cluster.id)
-    snapshotScheduler = SnapshotScheduler(
+    snapshotScheduler = try SnapshotScheduler(
       context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
     audit = try AuditTable(store: barrier, context: context)
     tokens.onRevoked({ ApprovalStore.removal(with: $0) }, committed: { events.bus.recheck(holder: $0.accessor) })
@@ -174,7 +177,7 @@ package final class ActiveState: Sendable {
     gate.close(leaving: remaining, atMost: limit)
     leases.stop()
     mountWork.stop()
-    snapshotScheduler.timer.stop()
+    snapshotScheduler.stop()
     for namespace in namespaces.loaded { namespace.mounts.close() }
     tokens.stopExpiry()
     audit.close()

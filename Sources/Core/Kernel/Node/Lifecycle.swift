@@ -1,6 +1,6 @@
 internal import Barrier
 internal import EngineAPI
-internal import Primitives
+package import Primitives
 internal import SecretMemory
 internal import ServerMetrics
 
@@ -86,6 +86,7 @@ package final class Lifecycle: NodePart {
   func becomeStandby(rootKey: SecretBytes) throws {
     let barrier = try context.sealedBarrier.unseal(rootKey: rootKey)
     try PlaintextCheck(context: context, barrier: barrier).checkedReceipt()
+    context.restore.withLock { $0 = nil }
     let identity = try ClusterIdentity.load(from: barrier)
     followers.closeReads()
     setStandby(StandbyState(cluster: identity, rootKey: rootKey, barrier: barrier))
@@ -103,11 +104,15 @@ package final class Lifecycle: NodePart {
   /// Refuses new requests, waits for the running ones, and deletes all keys from memory. Does nothing on a sealed node.
   /// - Parameter remaining: the number of requests that this does not wait for, such as the request to seal the node.
   package func seal(leaving remaining: Int = 0) {
+    saveUnsavedChanges(atMost: .seconds(3))
     mutex.withLock { _ in
       sealNow(leaving: remaining)
       pending.retry.withLock { $0 = nil }
     }
   }
+
+  /// Lets a leader that is about to stop complete its backups.
+  package func saveUnsavedChanges(atMost limit: TimeSpan) { state?.snapshotScheduler.saveUnsavedChanges(atMost: limit) }
 
   /// The caller must hold `mutex`.
   func sealNow(leaving remaining: Int) {

@@ -9,6 +9,9 @@ final class NodeContext: Sendable {
   let settings: NodeSettings
   let log: Logger
   let time: NodeTime
+  let changes: StoreChanges
+  /// Set from the restore of a snapshot on this node until its next unsealing.
+  let restore: Locked<RestoreCircumstances?> = Locked(nil)
   private let timings: BarrierTimings
 
   init(_ composition: Composition, settings: NodeSettings) {
@@ -21,6 +24,7 @@ final class NodeContext: Sendable {
     self.settings = settings
     log = composition.log.logger("core")
     timings = BarrierTimings(composition.metrics, hasLog: composition.storageStatus != nil)
+    changes = StoreChanges(composition)
   }
 
   var sealedBarrier: SealedBarrier {

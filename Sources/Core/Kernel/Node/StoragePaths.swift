@@ -59,6 +59,9 @@ enum StoragePaths {
   static let configurationOwners: String = "core/raft/owners/"
   static let snapshotSchedules = "core/snapshots/schedules/"
   static let snapshotStatus = "core/snapshots/status/"
+  /// The schedules that have stopped, because a second server of this cluster uses their folder.
+  static let stoppedSchedules: String = "core/snapshots/stopped/"
+  static let lastRestore: String = "core/snapshots/restore"
   static let quotas = "core/quotas/rate-limit/"
   static let leaseCounts = "core/quotas/lease-count/"
   static let quotaConfiguration = "core/quotas/config"

@@ -498,7 +498,10 @@ final class Exchange {
 
   func performAndFinish() throws -> Outcome {
     // Also after a failure, which can have done a part.
-    defer { if mayChangeConfiguration { state.watchers.noteWrite() } }
+    defer {
+      if mayChangeConfiguration { state.watchers.noteWrite() }
+      if mayChangeConfiguration || route?.traits.contains(.revokes) == true { state.snapshotScheduler.unsaved.hurry() }
+    }
     let reply: Reply
     do { reply = try perform() } catch let need as ApprovalNeeded { return try hold(need) }
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {

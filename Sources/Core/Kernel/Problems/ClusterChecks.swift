@@ -26,7 +26,19 @@ extension Node {
       problemList.run(.census) { gauges.collection.finding }
       problemList.run(.engines) { try engineProblems(state, now: now) }
       problemList.run(.watchers) { try state.watchers.finding(now: now) }
+      problemList.run(.restore) { .complete(try state.lastRestore.get()?.problems ?? []) }
+      problemList.run(.frozenSecrets) { state.frozenSecrets.finding(now: now) }
     }
+  }
+
+  /// Tries the seals and the snapshot folders now, which otherwise happens only now and then, and updates the list of
+  /// problems. It waits at most five seconds for them.
+  package func examineOtherSystems(_ state: ActiveState) {
+    state.systemsCheck.run(atMost: .seconds(5)) { [wrapping] in
+      wrapping.checkSeals()
+      state.snapshotScheduler.lookForLastSnapshots()
+    }
+    examineCluster()
   }
 
   /// Stores the list of problems if it has changed, so that it survives a restart or a change of the leader. The caller
@@ -83,6 +95,8 @@ extension Node {
           case .unverified: .rotationUnverified
           case .leftover: .rotationLeftover
           case .conflict: .accountConflict
+          case .outdated: .credentialOutdated
+          case .unchecked: .credentialUnverified
           }
         let subject = mount.entry.requestPath + problem.name
         return ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)

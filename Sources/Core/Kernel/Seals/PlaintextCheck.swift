@@ -34,12 +34,23 @@ struct PlaintextCheck: NodePart {
       batch.put(StoragePaths.restoreMark, DataHistory.restoreMark(index: receipt?.index ?? 0))
       if receipt == nil { log.warn("the data was restored from a snapshot that is not authenticated") }
     }
+    if let restore = restore(receipt) { batch.put(StoragePaths.lastRestore, restore.encoded) }
     if !batch.writes.isEmpty { _ = try barrier.commit(batch) }
+    context.restore.withLock { $0 = nil }
     let keys = try barrier.repairPlaintext()
     for key in keys {
       log.error("somebody without the root key has changed a stored record; that is undone", [("key", key)])
     }
     return !keys.isEmpty
+  }
+
+  /// Nil unless this is the first unsealing after a restore. Only the process that has restored knows the circumstances.
+  private func restore(_ receipt: RestoreReceipt?) -> RestoreRecord? {
+    let circumstances =
+      context.restore.withLock { $0 }
+      ?? receipt.map { RestoreCircumstances(snapshotTime: $0.time, isOriginalGone: false) }
+    guard let circumstances, !settings.isDrill else { return nil }
+    return RestoreRecord(id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), circumstances)
   }
 
   /// Returns the receipt of a restore (the snapshot's stored metadata and checksums) after verifying it with the root

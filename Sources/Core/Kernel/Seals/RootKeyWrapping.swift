@@ -46,6 +46,12 @@ final class RootKeyWrapping: NodePart {
     guard lifecycle.state != nil, !seals.isEmpty, let checked = wrappings.withLock({ $0.checked }),
       now >= checked + Self.checkInterval
     else { return }
+    checkSeals()
+  }
+
+  func checkSeals() {
+    let seals = composition.seals.automatic
+    if seals.isEmpty { return }
     // A seal learns here that its system encrypts with a new key. Errors appear again below.
     for named in seals { try? named.seal.check() }
     update()

@@ -13,6 +13,8 @@ struct SnapshotContents: StoreContents {
   private(set) var count = 0
   private(set) var format: Int = DataFormat.first
   let time: Timestamp?
+  /// Nil in snapshots of Coffer 0.2.
+  let clusterID: String?
   /// See `DataHistory.restoreMark`.
   private let mark: [UInt8]?
   private let source: ByteSource
@@ -50,6 +52,7 @@ struct SnapshotContents: StoreContents {
     self.format = format
     meta = parts.metaText
     time = parts.meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+    clusterID = parts.meta["ClusterID"]?.stringValue
     mark = hasHistory && !hasMark ? DataHistory.restoreMark(index: parts.meta["Index"]?.int64Value ?? 0) : nil
     self.count = count
     self.keyring = keyring

@@ -18,7 +18,8 @@ extension SystemEngine {
     Route(
       "problems/accept", traits: [.sudo, .keepsConfiguration, .auditedInClear], outbound: [.update],
       fields: [Fields.id.description, Fields.ttl.description, Fields.reason.description],
-      summary: "Accept a warning for a time", help: "It stays in the list, marked. A failure cannot be accepted.",
+      summary: "Accept a warning for a time",
+      help: "It stays in the list, marked, unless it is about a restore. A failure cannot be accepted.",
       [.update: { try accept($1) }]),
     Route(
       "problems/reopen", traits: [.sudo, .keepsConfiguration, .auditedInClear], fields: [Fields.id.description],
@@ -39,7 +40,9 @@ extension SystemEngine {
     acceptance.person = person.isEmpty ? token?.displayName ?? "" : person
     acceptance.time = call.now
     acceptance.until = call.now + ttl
-    try call.active.state.acceptedWarnings.change { warnings, _ in try warnings.add(acceptance) }
+    let state = try call.active.state
+    try state.acceptedWarnings.change { warnings, _ in try warnings.add(acceptance) }
+    try state.changeLastRestore { $0.accept(problem: acceptance.id) }
     return .data(acceptance.json.objectValue ?? [:])
   }
 

@@ -16,6 +16,16 @@ extension SystemEngine {
       "problems", traits: .aboutNode, summary: "The problems of the cluster and of all its nodes",
       [.read: { try problems($1) }]),
     Route(
+      "problems/check", traits: .keepsConfiguration, outbound: [.update],
+      summary: "Try the seals and the snapshot folders now", help: "The list of problems then has the result.",
+      [
+        .update: { _, call in
+          let (session, state) = try call.active
+          session.node.examineOtherSystems(state)
+          return .none
+        }
+      ]),
+    Route(
       "problems/test", traits: .keepsConfiguration, outbound: [.update], summary: "Send a test notification",
       help: "It fails unless the receiver accepts the message.", [.update: { try notify($1) }]),
     Route(

@@ -88,12 +88,13 @@ extension SystemEngine {
         help: note, otherPaths: withoutID("renew"),
         [.update: { try renew($1.capture("url_lease_id"), $1) }]),
       Route(
-        pattern("revoke"), otherNames: other("revoke"), traits: forOneLease, outbound: [.update],
+        pattern("revoke"), otherNames: other("revoke"), traits: forOneLease.union(.revokes), outbound: [.update],
         fields: Fields.revoking,
         summary: "Revoke a lease and its secret", help: note,
         otherPaths: withID("revoke"), [.update: { try revoke(try id($1), $1) }]),
       Route(
-        pattern("revoke/{url_lease_id...}"), otherNames: other("revoke/{url_lease_id...}"), traits: forOneLease,
+        pattern("revoke/{url_lease_id...}"), otherNames: other("revoke/{url_lease_id...}"),
+        traits: forOneLease.union(.revokes),
         outbound: [.update],
         fields: Fields.revoking,
         summary: "Revoke a lease and its secret",

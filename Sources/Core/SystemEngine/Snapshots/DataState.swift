@@ -13,7 +13,8 @@ extension SystemEngine {
       "data-state", traits: [.noPolicy, .everyNamespace, .followsCaller, .preflight, .unaudited, .nonBlocking],
       fields: [Fields.since.description], summary: "The state of the data, and which earlier states it includes",
       help:
-        "Every token may ask. A state is not included if it is of another cluster, or newer than a restored backup.",
+        "Every token may ask. A state is not included if it is of another cluster, or newer than a restored backup. "
+        + "restore_id differs after each restore.",
       [.read: { try dataState($1) }])
   ]
 
@@ -21,8 +22,10 @@ extension SystemEngine {
     let history = try call.active.state.history
     let asked = (try call[Fields.since] ?? "").split(separator: ",").map(String.init)
     guard asked.count <= 32 else { throw EngineError.invalid("since has more than 32 states") }
-    return .data([
+    var data: JSONObject = [
       "state": .string(try history.state() ?? ""), "included": .strings(try asked.filter(history.includes)),
-    ])
+    ]
+    data["restore_id"] = try call.active.state.lastRestore.get().map { .string($0.id) }
+    return .data(data)
   }
 }

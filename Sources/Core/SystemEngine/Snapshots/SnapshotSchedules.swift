@@ -9,6 +9,11 @@ private enum Fields {
     "schedule", "The times of the snapshots in the format of cron and in UTC, such as \"0 3 * * *\". Replaces interval."
   ).asFreeText
   static let retain = Field.int("retain", "How many snapshots to keep. 1 by default.")
+  static let numbers: [Field<Int64>] = [
+    .int("follow_max_time_percent", "The share of the time that following changes may take. 5 by default."),
+    .int("follow_max_bytes_per_day", "How much following changes may upload. 1000000000 by default."),
+  ]
+  static let resume: Field<Bool> = .bool("resume", "Go on after the schedule has stopped because of a second server.")
   static let texts = [
     Field.string(
       "storage_type", "Where to store the snapshots: \"local\", \"aws-s3\", \"google-gcs\" or \"azure-blob\"."),
@@ -36,6 +41,8 @@ private enum Fields {
     Field.string("azure_account_key", "The key of the storage account.", secret: true),
   ]
   static let flags = [
+    Field.bool("follow_changes", "Also save a snapshot soon after each change, in the subfolder recent/."),
+    Field.bool("follow_changes_if_locked", "Follow changes even if the bucket has Object Lock."),
     Field.bool("aws_s3_disable_tls", "Use plain HTTP if aws_s3_endpoint has no scheme."),
     Field.bool("aws_s3_force_path_style", "Put the bucket's name into the path. Always so with aws_s3_endpoint."),
     Field.bool("aws_s3_server_side_encryption", "Let S3 encrypt the files with its own keys (AES256)."),
@@ -53,7 +60,7 @@ extension SystemEngine {
       "storage/raft/snapshot-auto/config/{name}", traits: [.sudo],
       fields: [Fields.interval.description, Fields.schedule.description, Fields.retain.description]
         + (Fields.texts + Fields.secrets).map(\.description)
-        + Fields.flags.map(\.description), summary: "Take snapshots regularly",
+        + Fields.flags.map(\.description) + Fields.numbers.map(\.description), summary: "Take snapshots regularly",
       [
         .read: { try snapshotSchedule($1) }, .update: { try setSnapshotSchedule($1) },
         .delete: { _, call in
@@ -65,6 +72,11 @@ extension SystemEngine {
     Route(
       "storage/raft/snapshot-auto/status/{name}", summary: "The last and the next snapshot of a schedule",
       [.read: { try snapshotStatus($1) }]),
+    Route(
+      "storage/raft/snapshot-auto/save/{name}", traits: [.sudo, .keepsConfiguration], outbound: [.update],
+      fields: [Fields.resume.description], summary: "Take a schedule's next snapshot now",
+      help: "It responds when the snapshot is stored and tested. The snapshot counts towards retain.",
+      [.update: { try saveSnapshot($1) }]),
   ]
 
   private static func snapshotSchedules(_ call: Call) throws -> Reply {
@@ -98,8 +110,17 @@ extension SystemEngine {
       if let text = try call[field] { settings[field.name] = .string(text) }
     }
     for field in Fields.flags { if let flag = try call[field] { settings[field.name] = .bool(flag) } }
+    for field in Fields.numbers { if let number = try call[field] { settings[field.name] = .int(number) } }
     try state.snapshotScheduler.set(name, try SnapshotSchedule(settings))
     return .none
+  }
+
+  private static func saveSnapshot(_ call: Call) throws -> Reply {
+    let scheduler = try call.active.state.snapshotScheduler
+    guard let saved = try scheduler.saveNow(call.capture("name"), resumes: try call[Fields.resume] ?? false) else {
+      throw EngineError.invalid("there is no such schedule")
+    }
+    return .data(["url": .string(saved.url), "size": .int(saved.bytes), "sha256": .string(saved.sha256)])
   }
 
   private static func snapshotStatus(_ call: Call) throws -> Reply {
@@ -117,7 +138,14 @@ extension SystemEngine {
       "next_snapshot_start": text(status.next(schedule, now: now) ?? now),
     ]
     if !status.otherClusters.isEmpty { data["other_clusters"] = .strings(status.otherClusters) }
-    if !status.passedOver.isEmpty { data["passed_over"] = .strings(status.passedOver) }
+    let passedOver = status.passedOver + status.recentPassedOver
+    if !passedOver.isEmpty { data["passed_over"] = .strings(passedOver) }
+    if let recent = status.pace.last {
+      data["recent_snapshot_start"] = text(recent.start)
+      data["recent_snapshot_url"] = .string(recent.url)
+      data["recent_snapshot_size"] = .int(recent.bytes)
+    }
+    for field in state.snapshotScheduler.progress(of: name, now: now).members { data[field.name] = field.value }
     return .data(data)
   }
 }

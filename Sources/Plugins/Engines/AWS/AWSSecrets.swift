@@ -22,7 +22,8 @@ package enum AWSSecrets {
 /// - `roles/NAME`: a `RoleRecord`;
 /// - `static-roles/NAME`: a `StaticRole`;
 /// - `rotations/NAME`: a `KeyJournal`;
-/// - `creations/ID`: the record of a user that has no lease yet.
+/// - `creations/ID`: the record of a user that has no lease yet;
+/// - `verified-restore`: see `RestoreVerification`.
 struct AWSMount: Engine {
   static let names: NameForm = .exact
 
@@ -34,6 +35,7 @@ struct AWSMount: Engine {
   let ownSources = Locked<StringMap<any AWSCredentialSource>>([:])
   let creations: AccountCreations
   let rotations = PasswordRotations()
+  let restored: RestoreVerification
   var storage: StorageView { context.storage }
   var rootConfiguration: StoredRecord<RootConfiguration> { StoredRecord(storage, "config/root") }
   var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
@@ -45,12 +47,14 @@ struct AWSMount: Engine {
     self.context = context
     self.aws = aws.limited(to: context.access)
     creations = AccountCreations(context)
+    restored = RestoreVerification(context)
   }
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
-      { try creations.cleanUp(now: now, delete: deleteUser) }, { try rotateDueKeys(now: now) },
+      { try restored.run(self, rotations, now: now) }, { try creations.cleanUp(now: now, delete: deleteUser) },
+      { try rotateDueKeys(now: now) },
     ]
     let times = tasks.map { task -> Timestamp? in
       do { return try task() } catch {
@@ -64,7 +68,7 @@ struct AWSMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + rotations.conflicts.problems(search: conflicts)
+    try rotations.problems(in: storage) + restored.problems + rotations.conflicts.problems(search: conflicts)
   }
 
   func revoke(_ lease: LeaseRequest) throws {

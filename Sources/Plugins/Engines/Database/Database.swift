@@ -28,12 +28,16 @@ struct DatabaseMount: Engine {
   /// Names of connections whose root password is being rotated by a request.
   let rotating = Locked<StringSet>([])
   let unverifiedConnections: Locked<UnverifiedConnections> = Locked(UnverifiedConnections())
+  let restored: RestoreVerification
+  /// Whether the connections are on the list for a check after a restore.
+  let hasScheduledChecks: Locked<Bool> = Locked(false)
   var storage: StorageView { context.storage }
 
   init(context: MountContext, plugins: [DatabasePluginType]) {
     self.context = context
     self.plugins = plugins
     creations = AccountCreations(context)
+    restored = RestoreVerification(context)
   }
 
   /// Prefixes of storage keys.
@@ -51,7 +55,9 @@ struct DatabaseMount: Engine {
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
-    let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles, retryFailedConnections]
+    let parts = [
+      finishRootRotations, verifyRestoredPasswords, cleanUpCreations, rotateStaticRoles, retryFailedConnections,
+    ]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
         context.log(
@@ -66,7 +72,7 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try failedConnections() + rotations.problems(in: storage)
+    try failedConnections() + rotations.problems(in: storage) + restored.problems
       + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 

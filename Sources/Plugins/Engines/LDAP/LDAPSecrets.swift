@@ -34,6 +34,7 @@ struct LDAPMount: Engine {
   /// Nil while the entries of all accounts are known.
   let nextIdentification: Locked<Timestamp?> = Locked(Timestamp(seconds: 0))
   let creations: AccountCreations
+  let restored: RestoreVerification
   var storage: StorageView { context.storage }
   var accounts: StoredCollection<ManagedAccount> { StoredCollection(storage, Folder.accounts) }
   var library: StoredCollection<LibrarySet> { StoredCollection(storage, Folder.library) }
@@ -44,6 +45,7 @@ struct LDAPMount: Engine {
     self.connect = connect
     bindAccount = BindAccount(context: context, configurationKey: Configuration.key)
     creations = AccountCreations(context)
+    restored = RestoreVerification(context, longestPause: .minutes(5))
   }
 
   /// Prefixes of storage keys.
@@ -60,7 +62,7 @@ struct LDAPMount: Engine {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
       { try bindAccount.finishRotation(now: now) { try rotationSetup(isBackground: true) } },
-      { try identifyStoredAccounts(now: now) },
+      { try restored.run(self, rotations, now: now) }, { try identifyStoredAccounts(now: now) },
       { try creations.cleanUp(now: now, delete: cleanUp) }, { try rotateDueAccounts(now: now) },
     ]
     let times = tasks.map { task -> Timestamp? in
@@ -77,7 +79,7 @@ struct LDAPMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + rotations.conflicts.problems(search: conflicts)
+    try rotations.problems(in: storage) + restored.problems + rotations.conflicts.problems(search: conflicts)
   }
 
   // MARK: Leases

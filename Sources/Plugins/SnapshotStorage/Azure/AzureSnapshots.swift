@@ -18,6 +18,8 @@ package struct AzureSnapshots: SnapshotStorage {
     self.folder = objectFolder(folder)
   }
 
+  package var isBucket: Bool { true }
+
   package func url(of name: String) -> String { "\(account.endpoint)/\(path(name))" }
 
   private func path(_ name: String) -> String { "\(container)/" + PercentEncoding.encode(folder + name, keeping: "/") }

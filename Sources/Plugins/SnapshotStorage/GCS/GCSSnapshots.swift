@@ -29,6 +29,8 @@ package struct GCSSnapshots: SnapshotStorage {
     self.http = http
   }
 
+  package var isBucket: Bool { true }
+
   package func url(of name: String) -> String { "gs://\(bucket)/\(folder)\(name)" }
 
   private var objects: String { "/storage/v1/b/\(PercentEncoding.encode(bucket))/o" }
@@ -107,6 +109,8 @@ package struct GCSSnapshots: SnapshotStorage {
   private func check(_ response: OutboundResponse) throws {
     if (200..<300).contains(response.status) { return }
     let reason = (try? JSONParser.parse(response.body))?["error"]?["message"]?.stringValue ?? ""
-    throw SnapshotStorageError("the bucket \(bucket) refused: status \(response.status) \(reason)".trimmingWhitespace())
+    throw SnapshotStorageError(
+      "the bucket \(bucket) refused: status \(response.status) \(reason)".trimmingWhitespace(),
+      isMissing: response.status == 404)
   }
 }

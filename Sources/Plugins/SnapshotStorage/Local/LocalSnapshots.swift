@@ -24,8 +24,10 @@ package struct LocalSnapshots: SnapshotStorage {
   private func path(_ name: String) -> String { folder + "/" + name }
 
   package func store(_ name: String, write: (_ send: ([UInt8]) throws -> Void) throws -> Void) throws {
+    let parent = path(Self.subfolder(of: name))
     try Self.reporting {
       try Folder.create(folder)
+      if !Self.subfolder(of: name).isEmpty { try Folder.create(parent.withoutTrailingSlash) }
       let temporary = path(name) + ".incomplete"
       unlink(temporary)
       let file = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW)
@@ -38,7 +40,7 @@ package struct LocalSnapshots: SnapshotStorage {
       }
     }
     // Without this, a power cut could undo the renaming.
-    try? Folder.sync(folder)
+    try? Folder.sync(parent)
   }
 
   package func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
@@ -49,12 +51,22 @@ package struct LocalSnapshots: SnapshotStorage {
   }
 
   package func names(beginningWith prefix: String) throws -> [String] {
-    try Self.reporting { try Folder.names(in: folder) }.filter { $0.hasPrefix(prefix) }
+    let subfolder = Self.subfolder(of: prefix)
+    if !subfolder.isEmpty, File.status(folder) != nil, File.status(path(subfolder)) == nil { return [] }
+    let names = try Self.reporting { try Folder.names(in: path(subfolder).withoutTrailingSlash) }
+    return names.map { subfolder + $0 }.filter { $0.hasPrefix(prefix) }
+  }
+
+  /// Empty, or with a slash at its end.
+  private static func subfolder(of name: String) -> String {
+    name.utf8.lastIndex(of: UInt8(ascii: "/")).map { String(decoding: name.utf8[...$0], as: UTF8.self) } ?? ""
   }
 
   package func delete(_ name: String) throws { try Self.reporting { try File.remove(path(name)) } }
 
   private static func reporting<Value>(_ body: () throws -> Value) throws -> Value {
-    do { return try body() } catch let failure as FileFailure { throw SnapshotStorageError(failure.description) }
+    do { return try body() } catch let failure as FileFailure {
+      throw SnapshotStorageError(failure.description, isMissing: failure.isMissing)
+    }
   }
 }

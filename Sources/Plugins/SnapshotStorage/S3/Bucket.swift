@@ -9,23 +9,33 @@ internal import XMLText
 package struct Bucket: Sendable {
   package let name: String
   private let service: AWSService
-  /// Whether the bucket's name is a part of the path, and not of the host.
-  private let isInPath: Bool
+  /// Whether the bucket's name is a part of the path, and not of the host. Nil until the service has shown it.
+  private let isInPath: Locked<Bool?>
   /// Fields of uploads that choose how S3 encrypts.
   let encryption: [(name: String, value: String)]
 
-  /// - Parameter isInPath: false if the endpoint of `service` already names the bucket.
+  /// - Parameter isInPath: false if the endpoint of `service` already names the bucket, and nil if it may do so.
   package init(
-    name: String, service: AWSService, isInPath: Bool, encryption: [(name: String, value: String)] = []
+    name: String, service: AWSService, isInPath: Bool?, encryption: [(name: String, value: String)] = []
   ) {
     self.name = name
     self.service = service
-    self.isInPath = isInPath
+    self.isInPath = Locked(isInPath)
     self.encryption = encryption
   }
 
+  /// Only an endpoint that names the bucket takes a path with the bucket's name for that of an object.
+  private func isNamedInPath() throws -> Bool {
+    if let known = isInPath.withLock({ $0 }) { return known }
+    let query = "list-type=2&max-keys=0"
+    let response = try service.send(request("GET", "", query: query, isInPath: true))
+    let result = XMLDocument(response.body).text("Code") != "NoSuchKey"
+    isInPath.withLock { $0 = result }
+    return result
+  }
+
   /// - Parameter key: empty for the bucket itself.
-  private func request(_ method: String, _ key: String, query: String = "") -> OutboundRequest {
+  private func request(_ method: String, _ key: String, query: String = "", isInPath: Bool) -> OutboundRequest {
     let path = "/" + (isInPath ? name + "/" : "") + PercentEncoding.encode(key, keeping: "/")
     var request = OutboundRequest(method, service.endpoint + path + (query.isEmpty ? "" : "?" + query))
     // A part takes long on a slow line, but some bytes always move.
@@ -36,15 +46,15 @@ package struct Bucket: Sendable {
 
   func send(
     _ method: String, _ key: String, query: String = "", body: [UInt8]? = nil,
-    headers: [(name: String, value: String)] = []
+    headers: [(name: String, value: String)] = [], alsoAccepting statuses: [Int] = []
   ) throws -> OutboundResponse {
-    var request = request(method, key, query: query)
+    var request = request(method, key, query: query, isInPath: try isNamedInPath())
     request.body = body
     request.headers = headers
     // Buckets with Object Lock refuse objects and parts without it.
     if method == "PUT", let sum = Self.md5(body ?? []) { request.headers.append(("Content-MD5", Base64.encode(sum))) }
     let response = try service.send(request)
-    try check(response)
+    if !statuses.contains(response.status) { try check(response) }
     return response
   }
 
@@ -57,7 +67,7 @@ package struct Bucket: Sendable {
   }
 
   func download(_ key: String, receive: (ArraySlice<UInt8>) -> Bool) throws {
-    var request = request("GET", key)
+    var request = request("GET", key, isInPath: try isNamedInPath())
     request.limits.total = nil
     try check(try service.stream(request, receive: receive))
   }

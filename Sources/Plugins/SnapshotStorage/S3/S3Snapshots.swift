@@ -1,6 +1,6 @@
 internal import HTTPClientAPI
 internal import Primitives
-internal import SnapshotStorageAPI
+package import SnapshotStorageAPI
 internal import XMLText
 
 /// Keeps snapshots in a bucket of S3 or a compatible service.
@@ -15,6 +15,8 @@ package struct S3Snapshots: SnapshotStorage {
     self.bucket = bucket
     self.folder = objectFolder(folder)
   }
+
+  package var isBucket: Bool { true }
 
   package func url(of name: String) -> String { "s3://\(bucket.name)/\(folder)\(name)" }
 
@@ -62,4 +64,19 @@ package struct S3Snapshots: SnapshotStorage {
   }
 
   package func delete(_ name: String) throws { _ = try bucket.send("DELETE", folder + name) }
+
+  package func modification(of name: String) throws -> FileModification? {
+    let response = try bucket.send("GET", folder + name, alsoAccepting: [404])
+    guard response.status != 404, let time = response[header: "Last-Modified"].flatMap({ Timestamp(httpDate: $0) }),
+      let now = response[header: "Date"].flatMap({ Timestamp(httpDate: $0) })
+    else { return nil }
+    return FileModification(time: time, age: now - time)
+  }
+
+  package func objectLock() throws -> ObjectLock {
+    // Services without Object Lock do not agree on the status.
+    let response = try bucket.send("GET", "", query: "object-lock=", alsoAccepting: [400, 403, 404, 405, 501])
+    if response.status == 403 { return .unknown }
+    return XMLDocument(response.body).text("ObjectLockEnabled") == "Enabled" ? .enabled : .disabled
+  }
 }

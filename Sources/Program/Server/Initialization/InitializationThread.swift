@@ -60,13 +60,14 @@ final class InitializationThread: Sendable {
     var configuring = RepeatedTask(longestPause: .seconds(15))
     var recording = RepeatedTask(longestPause: .seconds(15))
     var hasLoggedShares = false
+    var hasStoredKeys = false
     repeat {
       bootstrap.run(log: log, now: Self.now, found)
       unsealing.run(log: log, now: Self.now) {
         do { try local.unsealAfterInitialization() } catch { return Self.failure("cannot unseal this node", error) }
         return .done(nextAfter: .zero)
       }
-      recording.run(log: log, now: Self.now, record)
+      recording.run(log: log, now: Self.now) { record(hasStoredKeys: &hasStoredKeys) }
       configuring.run(log: log, now: Self.now) { configure(hasLoggedShares: &hasLoggedShares) }
       node.initializer.report(
         warning: configuring.warning ?? unsealing.warning ?? bootstrap.warning ?? recording.warning)
@@ -79,6 +80,8 @@ final class InitializationThread: Sendable {
       if case .waiting(let reason) = try bootstrapper.advance() { return .waiting(reason) }
       // A permission that somebody has renewed accidentally is spent again.
       return .done(nextAfter: .minutes(10))
+    } catch let obstacle as OriginalServer.Obstacle {
+      return .waiting(obstacle.description)
     } catch let failure as BootstrapFailure {
       return .failed(failure.summary, cause: failure.cause)
     } catch {
@@ -88,9 +91,13 @@ final class InitializationThread: Sendable {
     }
   }
 
-  private func record() -> RepeatedTask.Outcome {
+  private func record(hasStoredKeys: inout Bool) -> RepeatedTask.Outcome {
     guard let traces, let id = node.state?.cluster.id else { return .done(nextAfter: .zero) }
-    do { try traces.record(cluster: id) } catch {
+    do {
+      if !hasStoredKeys { try recovery?.storeCredentials() }
+      hasStoredKeys = true
+      try traces.record(cluster: id)
+    } catch {
       return Self.failure("cannot record this cluster in Kubernetes", error)
     }
     return .done(nextAfter: .minutes(10))

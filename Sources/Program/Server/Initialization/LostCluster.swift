@@ -47,13 +47,15 @@ final class LostCluster: DisasterRecovery {
   private let log: Logger
   private let isStopped: @Sendable () -> Bool
   private let listing: Locked<(until: Deadline, clusters: [String])?> = Locked(nil)
-  private let failedRestore: Locked<(until: Deadline, failure: BootstrapFailure)?> = Locked(nil)
+  private let failedRestore: Locked<(until: Deadline, failure: any Error)?> = Locked(nil)
+  private let original: OriginalServer
 
   init(
     _ plan: RecoveryPlan, local: LocalBootstrapNode, node: Node, http: any HTTPClient, log: Logger,
     isStopped: @escaping @Sendable () -> Bool
   ) {
     current = Locked(plan)
+    original = OriginalServer(dataFolder: plan.dataFolder, random: .system)
     self.local = local
     self.node = node
     self.http = http
@@ -91,8 +93,11 @@ final class LostCluster: DisasterRecovery {
       let names = try source.folder().map { try SnapshotFolder($0).names() } ?? []
       earlierClusters.snapshots = StringSet(names.map { SnapshotName($0)?.cluster ?? "" }).sorted(by: <)
     } catch {
+      let reason =
+        (error as? SnapshotStorageError)?.isMissing == true ? "it does not exist" : "it is away, or refuses the keys"
       throw BootstrapFailure(
-        "this node does not begin an empty cluster, because it cannot look into the bucket", cause: "\(error)")
+        "this node does not begin an empty cluster, because it cannot look into the bucket (\(reason))",
+        cause: "\(error)")
     }
     if !earlierClusters.snapshots.isEmpty {
       listing.withLock { [earlierClusters] in $0 = (Deadline(after: Self.pause), earlierClusters.snapshots) }
@@ -114,14 +119,21 @@ final class LostCluster: DisasterRecovery {
     }
     do {
       guard let folder = try source.folder() else { throw SnapshotStorageError("the URL is not that of a folder") }
+      let confirmation = plan.settings.confirmRestore
+      try original.requireGone(from: folder, confirmation: confirmation)
       try local.fill {
-        try RestoreAtStart(source: source).restoreNewest(
-          in: folder, node, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
+        try RestoreAtStart(source: source, confirmation: confirmation).restoreNewest(
+          in: folder, node, after: original, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
       }
+    } catch let obstacle as OriginalServer.Obstacle {
+      failedRestore.withLock { $0 = (Deadline(after: Self.pause), obstacle) }
+      throw obstacle
     } catch {
+      let hasOtherKey = (error as? SnapshotSource.NoGoodSnapshot)?.hasOtherKey == true
       let code = (try? earlierClusters().code) ?? ""
       let failure = BootstrapFailure(
-        "the bucket has snapshots, but this node cannot restore them",
+        "the bucket has snapshots, but this node cannot restore them"
+          + (hasOtherKey ? " (the seal key is not theirs: apply the saved one)" : ""),
         cause: "\(error). Only to give up the earlier data, set begin_anew (in the chart: preset.beginAnew) to \(code)")
       let spent = InitializationThread.now() - start
       failedRestore.withLock {
@@ -134,7 +146,7 @@ final class LostCluster: DisasterRecovery {
   private func source() throws -> SnapshotSource {
     var variables = plan.environment
     if !plan.settings.credentialsSecret.isEmpty {
-      for (name, value) in try credentials() { variables["COFFER_RESTORE_S3_" + name] = value }
+      for (name, value) in try credentials().values { variables["COFFER_RESTORE_S3_" + name] = value }
     }
     return SnapshotSource(
       url: plan.settings.snapshots.withoutTrailingSlash + "/",
@@ -144,7 +156,7 @@ final class LostCluster: DisasterRecovery {
 
   /// Reads the bucket's credentials from their Secret, through the Kubernetes API because the Secret may be created
   /// after the pod. The saved Secret with the seal key can contain them too, so that one Secret restores everything.
-  private func credentials() throws -> StringMap<String> {
+  private func credentials() throws -> (values: StringMap<String>, areSaved: Bool) {
     let api = plan.namespace.api
     let name = plan.namespace.object(plan.settings.credentialsSecret)
     func values(_ secret: KubernetesObject?) -> StringMap<String>? {
@@ -157,17 +169,26 @@ final class LostCluster: DisasterRecovery {
       }
       return values
     }
-    if let own = values(try api.get(.secret, name)) { return own }
+    if let own = values(try api.get(.secret, name)) { return (own, false) }
     guard let saved = values(try plan.keySecret.flatMap { try api.get(.secret, plan.namespace.object($0)) }) else {
       throw BootstrapFailure(
         "this node does not begin an empty cluster, because the Secret \(name) with the bucket's keys is missing",
         cause: "it needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     }
-    // Recreate the Secret with the bucket's credentials, because the pod that applies the configuration does not start
-    // without it.
-    var secret = KubernetesObject(.secret, name)
+    return (saved, true)
+  }
+
+  /// Creates the Secret with the bucket's credentials from the saved one, because the pod that applies the configuration
+  /// does not start without it. Call it only when the node has data: a copy of wrong keys would hide their correction.
+  func storeCredentials() throws {
+    if plan.settings.snapshots.isEmpty || plan.settings.credentialsSecret.isEmpty { return }
+    let saved: StringMap<String>
+    do {
+      guard case (let values, true) = try credentials() else { return }
+      saved = values
+    } catch is BootstrapFailure { return }
+    var secret = KubernetesObject(.secret, plan.namespace.object(plan.settings.credentialsSecret))
     secret["data"] = .object(JSONObject(saved.map { ("AWS_" + $0.key, .string(Base64.encode(Array($0.value.utf8)))) }))
-    try api.createUnlessPresent(.secret, secret)
-    return saved
+    try plan.namespace.api.createUnlessPresent(.secret, secret)
   }
 }

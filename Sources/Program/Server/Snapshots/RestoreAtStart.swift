@@ -13,6 +13,10 @@ struct RestoreAtStart {
   var source: SnapshotSource
   /// Whether the snapshot's values are verified. False (`-restore-damaged`) accepts a snapshot with damaged values.
   var verifies: Bool = true
+  /// The code with which a person allows a restore although the original was seen alive.
+  var confirmation: String = ""
+
+  private static let pauseBetweenLooks: TimeSpan = .seconds(5)
 
   /// Writes the snapshot into the storage. Does nothing if the storage or the node's cluster has data, so `-restore`
   /// can stay in the command line of a service.
@@ -20,32 +24,69 @@ struct RestoreAtStart {
     guard try node.composition.store.list("", after: nil, limit: 1).isEmpty else {
       return log.info("the storage has data, so no snapshot is restored")
     }
-    try source.progress("asking the other nodes whether they have data")
-    switch plan.restorePeers?.decide(http: source.storages.http, pause: Retries.persistent.pause) ?? .restore {
-    case .restore: break
-    case .join(let reason): return log.info("no snapshot is restored, and this node joins", [("reason", reason)])
-    case .unknown(let addresses):
-      throw CommandFailure.local(
-        "Error restoring \(source.shown): these nodes may have newer data, and do not answer: "
-          + addresses.joined(separator: ", "))
-    }
+    guard try isFirstNode(plan, log: log) else { return }
     do {
       guard let folder = try source.folder() else {
         return try node.restorer.start(from: try source.copy(to: plan.spool), verifies: verifies)
       }
       guard verifies else { throw SnapshotStorageError("-restore-damaged needs one snapshot, not a folder") }
-      try restoreNewest(in: folder, node, spool: plan.spool, needsKey: false, log: log)
-    } catch { throw CommandFailure.local("Error restoring \(source.shown): \(error)") }
+      // A drill acts on no other system, so the original may run.
+      let original = plan.settings.isDrill ? nil : OriginalServer(dataFolder: plan.dataFolder, random: .system)
+      // Another node may have restored meanwhile.
+      if let original, try awaitEnd(of: original, in: folder, log: log), try !isFirstNode(plan, log: log) { return }
+      // Whoever can write to the folder could bring a snapshot with unseal keys of their own.
+      let needsKey = node.composition.seals.isAutomatic
+      try restoreNewest(in: folder, node, after: original, spool: plan.spool, needsKey: needsKey, log: log)
+    } catch let failure as CommandFailure { throw failure } catch {
+      throw CommandFailure.local("Error restoring \(source.shown): \(error)")
+    }
   }
 
-  func restoreNewest(in folder: any SnapshotStorage, _ node: Node, spool: SpoolFolder?, needsKey: Bool, log: Logger)
-    throws
-  {
+  private func isFirstNode(_ plan: ServerPlan, log: Logger) throws -> Bool {
+    try source.progress("asking the other nodes whether they have data")
+    switch plan.restorePeers?.decide(http: source.storages.http, pause: Retries.persistent.pause) ?? .restore {
+    case .restore: return true
+    case .join(let reason):
+      log.info("no snapshot is restored, and this node joins", [("reason", reason)])
+      return false
+    case .unknown(let addresses):
+      throw CommandFailure.local(
+        "Error restoring \(source.shown): these nodes may have newer data, and do not answer: "
+          + addresses.joined(separator: ", "))
+    }
+  }
+
+  /// - Returns: whether it had to wait.
+  private func awaitEnd(of original: OriginalServer, in folder: any SnapshotStorage, log: Logger) throws -> Bool {
+    var hasWaited = false
+    while true {
+      do {
+        try original.requireGone(from: folder, confirmation: confirmation)
+        return hasWaited
+      } catch OriginalServer.Obstacle.mayLive {
+        if !hasWaited { log.info(OriginalServer.Obstacle.mayLive.description) }
+        hasWaited = true
+        try source.progress("waiting for the end of the earlier cluster")
+        WallClock.sleep(Self.pauseBetweenLooks)
+      }
+    }
+  }
+
+  func restoreNewest(
+    in folder: any SnapshotStorage, _ node: Node, after original: OriginalServer?, spool: SpoolFolder?, needsKey: Bool,
+    log: Logger
+  ) throws {
     let keys = SnapshotKeys(seals: node.composition.seals)
     let choice = try source.newest(in: folder, keys: keys, needsKey: needsKey, spool: spool) {
       log.warn("passed over a snapshot", [("reason", $0)])
     }
+    // The download can have taken long.
+    let markers = try original?.requireGone(from: folder, confirmation: confirmation) ?? [:]
+    let renewal = choice.snapshot.clusterTag.flatMap { markers[LeaderMarker.name(ofCluster: $0)] }
+    // A cluster that took snapshots long after its last renewal did not keep its marker, which then proves nothing.
+    let isGone = renewal.map { choice.snapshot.time ?? $0 < $0 + LeaderMarker.timeout } ?? false
     log.info("restoring the newest good snapshot", [("url", choice.url)])
-    try node.restorer.start(from: choice.snapshot)
+    try node.restorer.start(from: choice.snapshot, isOriginalGone: isGone)
+    try? original?.forgetSighting()
   }
 }

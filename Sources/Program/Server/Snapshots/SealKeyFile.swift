@@ -17,6 +17,8 @@ struct SealKeyFile: Seal {
   /// The credentials of the snapshot bucket, as `COFFER_RESTORE_S3_*` variables. Empty unless the key file is a saved
   /// Kubernetes Secret that contains them.
   private(set) var variables: StringMap<String> = [:]
+  private var isManifest: Bool = false
+  private var hasEmptyBucketKey: Bool = false
 
   init(key: SecretBytes) throws(CommandFailure) {
     self.key = key
@@ -40,6 +42,19 @@ struct SealKeyFile: Seal {
     try self.init(key: SecretBytes(copying: value("key") ?? bytes))
     for name in ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"] {
       variables["COFFER_RESTORE_S3_" + name] = value("AWS_" + name).map { String(decoding: $0, as: UTF8.self) }
+    }
+    isManifest = value("key") != nil
+    hasEmptyBucketKey = variables.values.contains(where: \.isEmpty)
+    if hasEmptyBucketKey { variables = [:] }
+  }
+
+  /// A drill must not pass with credentials that the restore would lack.
+  func checkBucketKeys(_ call: Invocation) throws(CommandFailure) {
+    if hasEmptyBucketKey {
+      throw .remote("The drill has failed: AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY is empty in the saved Secret")
+    }
+    if isManifest, variables.isEmpty {
+      call.warn("The saved Secret has no keys for the bucket, so this uses the credentials of this environment.")
     }
   }
 

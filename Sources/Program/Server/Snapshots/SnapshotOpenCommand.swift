@@ -57,8 +57,9 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
     let source = SnapshotSource(
       url: call.environment.expanded(call.argument(0)),
       storages: SnapshotStorages(
-        environment: call.environment.variables.merging(key?.variables ?? [:]) { given, _ in given },
+        environment: call.environment.variables.merging(key?.variables ?? [:]) { _, saved in saved },
         http: call.environment.http), region: call[SnapshotSource.region], endpoint: call[SnapshotSource.endpoint])
+    if source.pathInS3 != nil, rest.isEmpty { try key?.checkBucketKeys(call) }
     var problems: [String] = []
     do {
       let choice = try choose(source, key, call) {
@@ -96,9 +97,9 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
       return SnapshotSource.Choice(snapshot: try VerifiedSnapshot(file, keys: keys, needsKey: true), url: source.shown)
     }
     let keys = try keys(key, call) {
-      for name in try SnapshotFolder(folder).candidates(SnapshotKeys(seals: SealParts.shamir), unreadable: { _, _ in })
+      for file in try SnapshotFolder(folder).candidates(SnapshotKeys(seals: SealParts.shamir), unreadable: { _, _ in })
       {
-        do { return try SnapshotHead { try folder.read(name, receive: $0) } } catch is DamagedSnapshot {}
+        do { return try SnapshotHead { try folder.read(file.name, receive: $0) } } catch is DamagedSnapshot {}
       }
       throw SnapshotStorageError("all snapshots are damaged")
     }

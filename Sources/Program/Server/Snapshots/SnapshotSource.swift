@@ -19,6 +19,14 @@ struct SnapshotSource: Sendable {
     let url: String
   }
 
+  struct NoGoodSnapshot: Error, CustomStringConvertible {
+    /// The name of the newest one, and what is wrong with it.
+    let newest: String
+    let hasOtherKey: Bool
+
+    var description: String { "no snapshot is intact and opens with this key; the newest is \(newest)" }
+  }
+
   static let region: Flag<String> = Flag(
     "s3-region", variable: "COFFER_RESTORE_S3_REGION", "Region of the bucket with the snapshot.")
   static let endpoint: Flag<String> = Flag(
@@ -38,7 +46,7 @@ struct SnapshotSource: Sendable {
 
   private var isOnWeb: Bool { url.hasPrefix("https://") || url.hasPrefix("http://") }
   private var path: String { String(url.after(prefix: "file://") ?? url[...]) }
-  private var pathInS3: [String]? { url.after(prefix: "s3://")?.split(separator: "/").map(String.init) }
+  var pathInS3: [String]? { url.after(prefix: "s3://")?.split(separator: "/").map(String.init) }
 
   // MARK: Folders
 
@@ -64,18 +72,23 @@ struct SnapshotSource: Sendable {
   func newest(
     in storage: any SnapshotStorage, keys: SnapshotKeys, needsKey: Bool, spool: SpoolFolder?, skipped: (String) -> Void
   ) throws -> Choice {
-    var first: String?
+    var first: NoGoodSnapshot?
     try progress("listing \(storage.url(of: ""))")
-    for name in try SnapshotFolder(storage).candidates(keys, unreadable: { skipped("\($0): \($1)") }) {
+    for candidate in try SnapshotFolder(storage).candidates(keys, unreadable: { skipped("\($0): \($1)") }) {
+      let name = candidate.name
       do {
         let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
-        return Choice(snapshot: try VerifiedSnapshot(file, keys: keys, needsKey: needsKey), url: storage.url(of: name))
+        let snapshot = try VerifiedSnapshot(file, keys: keys, needsKey: needsKey)
+        guard snapshot.time == candidate.time else {
+          throw SnapshotStorageError("\(name) was replaced while it was read")
+        }
+        return Choice(snapshot: snapshot, url: storage.url(of: name))
       } catch  where error is DamagedSnapshot || error is WrongSnapshotKey {
         skipped("\(name): \(error)")
-        first = first ?? "\(name): \(error)"
+        first = first ?? NoGoodSnapshot(newest: "\(name): \(error)", hasOtherKey: error is WrongSnapshotKey)
       }
     }
-    throw SnapshotStorageError("no snapshot is intact and opens with this key; the newest is \(first ?? "")")
+    throw first ?? NoGoodSnapshot(newest: "missing", hasOtherKey: false)
   }
 
   // MARK: Files

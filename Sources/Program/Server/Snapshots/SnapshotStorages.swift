@@ -110,7 +110,9 @@ struct SnapshotStorages {
     var service = AWSService(
       "s3", region: region, endpoint: address, credentials: credentials, http: http, clock: .system)
     service.retries = .persistent
-    return Bucket(name: name, service: service, isInPath: isInPath, encryption: encryption)
+    // Some providers show an endpoint whose host begins with the bucket.
+    let mayBeInHost = custom.split(separator: "/").dropFirst().first?.hasPrefix(name + ".") == true
+    return Bucket(name: name, service: service, isInPath: mayBeInHost ? nil : isInPath, encryption: encryption)
   }
 
   /// Some providers show an endpoint that ends with the bucket. Objects would get its name as a folder.

@@ -58,6 +58,8 @@ package struct MountContext: Sendable {
   package var hasOtherNodes: @Sendable () -> Bool = { false }
   /// The `internalData` of all leases of the mount. It reads each of them.
   package var leaseData: @Sendable () throws -> [JSONObject] = { [] }
+  /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
+  package var lastRestore: @Sendable () throws -> LastRestore? = { nil }
 
   package init(
     path: @escaping @Sendable () -> String, accessor: String, uuid: String, type: String, storage: StorageView,

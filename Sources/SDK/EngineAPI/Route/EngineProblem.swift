@@ -8,6 +8,10 @@ package struct EngineProblem: Sendable, Equatable {
     case connection
     case unverified = "unproven"
     case leftover, conflict
+    /// The other system refuses a credential that a restore has brought back.
+    case outdated
+    /// A restored credential could not be tried yet.
+    case unchecked
   }
 
   package let kind: Kind

@@ -87,6 +87,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let auditedInClear: RouteTraits = RouteTraits(rawValue: 1 << 42)
   /// The route is about the node itself, so it responds without a quorum. All other routes confirm leadership first.
   package static let aboutNode: RouteTraits = RouteTraits(rawValue: 1 << 43)
+  /// Writes revoke something. Backups save that at once, also if the route has the trait `keepsConfiguration`.
+  package static let revokes: RouteTraits = RouteTraits(rawValue: 1 << 44)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.

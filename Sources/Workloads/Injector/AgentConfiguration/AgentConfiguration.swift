@@ -7,7 +7,7 @@ struct AgentConfiguration {
   let connection: ServerConnection
   let secrets: [RequestedSecret]
   let cache: AgentCache
-  private let defaultTemplate: DefaultTemplate
+  let defaultTemplate: DefaultTemplate
   private let templateSettings: TemplateSettings
   private let disabled: [(name: String, parts: [String])]
   private let telemetry: JSONObject

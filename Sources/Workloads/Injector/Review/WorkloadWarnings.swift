@@ -43,9 +43,9 @@ struct WorkloadWarnings {
     ]
   }
 
-  /// Version 2 of the KV engine returns metadata beside the secret, and the default templates write both.
+  /// Version 2 of the KV engine returns metadata beside the secret, and the default templates write both, but `env`.
   private func wrappedSecrets(_ annotations: Annotations, _ request: AgentRequest) -> [String] {
-    if !annotations.text("agent-configmap").isEmpty { return [] }
+    if !annotations.text("agent-configmap").isEmpty || request.configuration.defaultTemplate == .env { return [] }
     return request.configuration.secrets.filter { secret in
       !secret.hasOwnTemplate && secret.path.split(separator: "/").dropFirst().first == "data"
     }.map { secret in

@@ -41,6 +41,8 @@ package struct FrozenSecret {
 
   package var owner: String { "\(type.kind)/\(resource.name.name)" }
 
+  package var resourceID: String { resource.uid }
+
   package func storedFields() throws(StoredFields.Refusal) -> [StoredFields] {
     func find(_ type: ResourceType, _ name: ObjectName) -> KubernetesObject? { try? api.get(type, name) }
     if type == .externalSecret { return try ExternalSecret.storedFields(of: resource, in: secret, find: find) }

@@ -1,5 +1,6 @@
 """Folders of snapshots: what a schedule deletes, what a restore chooses, and copies that people open."""
 
+import base64
 import contextlib
 import json
 import os
@@ -68,6 +69,33 @@ def damage_newest(folder):
     newest = max(folder.glob("*.snap"))
     newest.write_bytes(newest.read_bytes()[:-2000])
     return newest.name
+
+
+def test_the_names_of_the_files_do_not_decide(servers, node, folder):
+    oldest, stranger = min(folder.glob("*.snap")), servers.start()
+    (folder / f"coffer-snapshot-20200201T030000Z{cluster_tag(node)}.snap").write_bytes(oldest.read_bytes())
+    (folder / f"coffer-snapshot-20200202T030000Z{cluster_tag(node)}.snap").write_bytes(fill(stranger))
+    assert value(successor(servers, node, folder)) == "newer"
+
+
+def test_a_file_with_another_key_leaves_the_storage_empty(servers, node, folder):
+    (folder / "other").write_bytes(fill(servers.start()))
+    empty = successor(servers, node, folder / "other", wait=False)
+    assert empty.process.wait(60) == 1 and "the seal cannot open it" in empty.log_tail()
+    empty.start(flags=[f"-restore={folder}"])
+    assert value(empty) == "newer"
+
+
+def test_a_drill_fails_if_the_saved_secret_has_no_keys_for_the_bucket(node, tmp_path):
+    key = base64.b64encode(Path(node.folder, "seal.key").read_bytes()).decode()
+    saved = {"data": {"key": key, "AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": ""}}
+    (tmp_path / "saved.yaml").write_text(json.dumps(saved))
+    keys = {"AWS_ACCESS_KEY_ID": "shell", "AWS_SECRET_ACCESS_KEY": "shell"}
+    with contextlib.closing(Bucket()) as bucket:
+        bucket.objects["/backups/a.snap"] = fill(node)
+        flags = [f"-key-file={tmp_path}/saved.yaml", f"-s3-endpoint={bucket.address}"]
+        done = CommandLine(node).run(*OPEN, *flags, "s3://backups/", **keys)
+    assert done.returncode == 2 and "is empty in the saved Secret" in done.stderr
 
 
 def test_a_restore_takes_the_newest_snapshot_that_is_intact(servers, node, folder):
@@ -170,7 +198,7 @@ def test_an_endpoint_may_end_with_its_bucket(servers, node):
             "path_prefix",
         )
         url = schedule(node, path_prefix="lab", **settings)["last_snapshot_url"]
-        assert list(bucket.objects) == [url.removeprefix("s3:/")]
+        assert [key for key in bucket.objects if key.endswith(".snap")] == [url.removeprefix("s3:/")]
         variables = {"ENDPOINT": bucket.address, "ACCESS_KEY_ID": "a", "SECRET_ACCESS_KEY": "b"}
         environment = {f"COFFER_RESTORE_S3_{name}": text for name, text in variables.items()}
         assert value(successor(servers, node, "s3://backups/lab", environment=environment)) == "newer"

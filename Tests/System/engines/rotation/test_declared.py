@@ -97,6 +97,21 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
         assert list(vendor.keys.values()) == [value[FIELDS[name]]] and owner.problems() == []
 
 
+def test_the_watch_reports_a_revoked_key_that_a_restore_has_brought_back(servers, tmp_path, vendor):
+    owner = Owner(servers.start(), tmp_path)
+    owner.write("sys/mounts/secret", type="kv-v2")
+    prepare(owner, vendor)
+    owner.run("config rotate openai")
+    snapshot = owner.answer("GET", "sys/storage/raft/snapshot").body
+    owner.run("config rotate openai")
+    owner.request("POST", "sys/storage/raft/snapshot", snapshot)
+    keys = dict(vendor.keys)
+    with owner.start("config apply -watch"):
+        eventually(lambda: "rotation_failed:secret/shop/openai" in owner.problems(), "it is a problem", every=0.5)
+    assert vendor.keys == keys
+    owner.run("kv rotation-status secret/shop/openai", says=["that the restore has brought back"])
+
+
 def test_a_lost_key_causes_an_event_and_no_second_request(owner, vendor):
     prepare(owner, vendor)
     vendor.after = lambda *_: None

@@ -181,8 +181,14 @@ class Shop:
         return ["config"]
 
     def restore(self):
-        snapshot = self.root.answer("GET", "sys/storage/raft/snapshot").body
+        def config():
+            return json.loads(self.kubectl("get", "secret", "config", "-o=json"))
+
+        snapshot, before = self.root.answer("GET", "sys/storage/raft/snapshot").body, config()
         self.root.write("secret/data/app", data=self.root.read("secret/data/app")["data"])
+        # With a later origin, the restore would hold the Secret if the next write came before the operator's next look.
+        eventually(lambda: config()["data"] != before["data"], "the new version arrives", every=0.5)
+        assert config()["metadata"]["annotations"] == before["metadata"]["annotations"]
         with contextlib.closing(self.server.connection(self.server.root, 60)) as connection:
             assert connection.request("POST", "/v1/sys/storage/raft/snapshot", snapshot).status in (200, 204)
         eventually(lambda: self.root.answer("GET", "secret/data/app").status == 200, "the server is back")

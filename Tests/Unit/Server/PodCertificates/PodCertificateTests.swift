@@ -18,7 +18,7 @@ import X509
     var sealKey: (@Sendable () throws -> SecretBytes)?
     if let key { sealKey = { SecretBytes(copying: key.utf8) } }
     return try PodAuthority(cluster, secret: Self.secret, sealKey: sealKey)
-      .issuer(now: WallClock.system.now(), random: .system).certificate
+      .issuer(now: WallClock.system.now(), random: .system, isUnsealed: true).certificate
   }
 
   @Test func theSameSealKeyGivesTheSameAuthorityInAnotherCluster() throws {
@@ -48,13 +48,16 @@ import X509
     try pod.prepare(log: log)
     #expect(try !pod.isTrusted && read("tls.crt").alternativeNames.dnsNames == ["coffer"])
     hasKey.withLock { $0 = true }
+    // The key may be a wrong one until it has opened the data.
+    pod.maintain(log: log, isUnsealed: false)
+    #expect(!pod.isTrusted)
     var serials: Set<[UInt8]> = []
     for days in [0, 1, 40, 400, -1000] as [Int64] {
       let now = time.withLock { time in
         time = time + .hours(24 * days)
         return time
       }
-      pod.maintain(log: log)
+      pod.maintain(log: log, isUnsealed: true)
       let certificate = try read("tls.crt")
       #expect(certificate.notBefore < now && certificate.notAfter > now + .hours(24 * 59))
       #expect(try certificate.authorityKeyID == read("ca.crt").subjectKeyID)

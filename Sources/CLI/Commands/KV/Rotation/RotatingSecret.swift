@@ -231,6 +231,15 @@ struct RotatingSecret: RotationTarget {
     )
   }
 
+  mutating func verifyRestored() throws(CommandFailure) {
+    if let reason = failureOfPublished() {
+      throw .remote(
+        "The value that the restore has brought back fails the check (\(reason)). Rotate it, and revoke newer keys at the "
+          + "vendor")
+    }
+    try lock?.write(["error": ""])
+  }
+
   private mutating func failureOfPublished() -> String? {
     let verification = vendor.check(data, secret: data, isCandidate: true)
     return verification == .works ? nil : verification.reason

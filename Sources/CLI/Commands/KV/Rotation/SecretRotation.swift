@@ -40,6 +40,9 @@ package struct SecretRotation {
   /// The interval of a rotation that a configuration file declares, as the file spells it, such as `30d`. Nil for other
   /// rotations.
   package var interval: String?
+  /// Whether `attend` tries the stored value if nothing is due, because a restore may have brought back a revoked one.
+  package var verifiesRestoredValue: Bool = false
+  package var didVerifyValue: () -> Void = {}
   private(set) var isUnattended: Bool = false
 
   package init(target: KVPath, client: APIClient, call: Invocation) {
@@ -93,6 +96,9 @@ package struct SecretRotation {
             throw .remote("No further key is created, because \(secret.journal.leftover)")
           }
           try conclude(begin(&secret), &secret)
+        } else if verifiesRestoredValue, vendor.checks {
+          try secret.verifyRestored()
+          didVerifyValue()
         }
         if let end = secret.journal.graceEnd { return (end, secret.published) }
         let next = try due() ?? now

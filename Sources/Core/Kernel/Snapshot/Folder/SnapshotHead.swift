@@ -15,15 +15,17 @@ package struct SnapshotHead: Sendable {
   private var records: StringMap<[UInt8]> = [:]
 
   /// Reads a snapshot until its cluster identity, keyring and seal configuration have been found.
+  /// - Parameter onlyOrigin: stops as soon as its time and its cluster are known.
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
-  package init(_ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws {
+  package init(onlyOrigin: Bool = false, _ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws
+  {
     let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
     var reader = SnapshotReader(fileBytes: Self.maxBytes) { wanted.contains($0) && $1 <= 16 << 20 }
     var records: StringMap<[UInt8]> = [:]
     do {
       try read { piece in
         try reader.read(piece) { if wanted.contains($0.key) { records[$0.key] = $0.value } }
-        if records.count == wanted.count { throw Enough() }
+        if records.count == wanted.count || onlyOrigin && reader.uncheckedMeta["ClusterID"] != nil { throw Enough() }
       }
       throw DamagedSnapshot()
     } catch is Enough {}

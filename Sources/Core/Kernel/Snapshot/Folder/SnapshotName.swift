@@ -4,6 +4,8 @@ internal import Primitives
 /// The name of a scheduled snapshot, such as `coffer-snapshot-20270115T030000Z3f2a9c1e.snap`. Names sort by time.
 package struct SnapshotName: Sendable {
   package static let ending: String = ".snap"
+  /// The subfolder with the snapshots that follow changes. Coffer 0.3 does not look into it.
+  static let recentFolder: String = "recent/"
   private static let tagLength: Int = 8
   private static let timeLength: Int = 16
 

@@ -1,5 +1,6 @@
 internal import Files
-internal import Primitives
+package import JSONText
+package import Primitives
 internal import ServerProblems
 internal import SnapshotStorageAPI
 
@@ -7,7 +8,7 @@ internal import SnapshotStorageAPI
 extension SnapshotScheduler {
   /// How long a scheduled snapshot may be overdue before that is a problem. It allows for the time a snapshot takes.
   private static let maxDelay: TimeSpan = .hours(1)
-  private static let pauseBetweenLooks: TimeSpan = .hours(1)
+  static let pauseBetweenLooks: TimeSpan = .hours(1)
 
   func problems(now: Timestamp) throws -> [ServerProblem] {
     try names().flatMap { name -> [ServerProblem] in
@@ -16,6 +17,15 @@ extension SnapshotScheduler {
       var problems = try folderTroubles(name, schedule, status).map {
         ServerProblem(.snapshotFolder, "the schedule \(name): \($0)", of: name)
       }
+      if let age = unsavedAge(name, now: now) {
+        composition.metrics.gauge(Self.unsavedGauge, [("name", name)]).set(Double(age.seconds))
+      } else {
+        composition.metrics.removeGauge(Self.unsavedGauge, [("name", name)])
+      }
+      if let rival = try (try? storage(schedule)).flatMap({ try markers.problem(name, $0) }) {
+        return problems + [rival]
+      }
+      if let stale = recent.problem(name, schedule, status, now: now) { problems.append(stale) }
       let due = status.last.map { $0.start + schedule.pause(after: $0.start) } ?? status.created ?? started
       if status.consecutiveErrors > 0 {
         problems.append(ServerProblem(.snapshotFailed, "the schedule \(name) fails: \(status.error)", of: name))
@@ -27,18 +37,39 @@ extension SnapshotScheduler {
     }
   }
 
+  /// The age of the oldest change that is in no snapshot. Nil if the schedule does not follow changes.
+  private func unsavedAge(_ name: String, now: Timestamp) -> TimeSpan? {
+    unsaved.of(name).map { max(.zero, now - ($0.oldest ?? now)) }
+  }
+
+  /// What only the leader's memory has of a schedule's status, as fields of the API.
+  package func progress(of name: String, now: Timestamp) -> JSONObject {
+    let progress = recent.progress(of: name)
+    let age = unsavedAge(name, now: now)
+    var fields: JSONObject = ["follows_changes": .bool(age != nil)]
+    fields["oldest_unsaved_change_age"] = age.map { .int($0.seconds) }
+    if age != nil { fields["has_unsaved_changes"] = .bool(unsaved.of(name)?.oldest != nil) }
+    fields["object_lock"] = progress.objectLock.map { .string($0.rawValue) }
+    for (field, text) in [("recent_snapshot_error", progress.error), ("marker_error", markers.error(name))]
+    where !text.isEmpty {
+      fields[field] = .string(text)
+    }
+    return fields
+  }
+
   private func folderTroubles(
     _ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus
   ) throws -> [String] {
     var troubles: [String] = []
     // If the schedule's status has an error but no failed attempt, the error is about deleting old snapshots.
     if status.consecutiveErrors == 0, !status.error.isEmpty { troubles.append(status.error) }
+    if case let error = recent.progress(of: name).deletionError, !error.isEmpty { troubles.append(error) }
     if !status.otherClusters.isEmpty {
       troubles.append(
         "its folder has snapshots of other clusters (\(status.otherClusters.joined(separator: ", "))), so a restore "
           + "cannot choose by itself. Move them away; the next snapshot looks again")
     }
-    if let newest = status.passedOver.last {
+    if let newest = status.recentPassedOver.last ?? status.passedOver.last {
       troubles.append(
         "the server was restored from an older snapshot than \(newest). Open that to save what only it has, and move it "
           + "away; the next snapshot looks again")
@@ -56,11 +87,14 @@ extension SnapshotScheduler {
 
   /// Checks that a schedule's last snapshot is still in its folder. The storage can lose the file, or begin to refuse
   /// the credentials, long before the next snapshot is due.
-  func lookForLastSnapshot(_ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus) {
+  func lookForLastSnapshot(
+    _ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus,
+    unlessWithin pause: TimeSpan = SnapshotScheduler.pauseBetweenLooks
+  ) {
     guard let last = status.last, status.consecutiveErrors == 0 else { return }
     let now = composition.clock.now()
     let known = looks.withLock { $0[name] }.flatMap { $0.url == last.url ? $0 : nil }
-    guard known?.trouble != nil || now - (known?.time ?? last.end) >= Self.pauseBetweenLooks else { return }
+    guard known?.trouble != nil || now - (known?.time ?? last.end) >= pause else { return }
     var look = Look(url: last.url, time: now)
     do {
       let storage = try storage(schedule)
@@ -69,6 +103,13 @@ extension SnapshotScheduler {
       }
     } catch { look.trouble = "its folder cannot be listed: \(ProblemList.text(error))" }
     looks.withLock { [look] in $0[name] = look }
+  }
+
+  func lookForLastSnapshots() {
+    for name in (try? names()) ?? [] {
+      guard let schedule = try? schedule(name), let status = try? status(name) else { continue }
+      lookForLastSnapshot(name, schedule, status, unlessWithin: .zero)
+    }
   }
 
   struct Look: Sendable {

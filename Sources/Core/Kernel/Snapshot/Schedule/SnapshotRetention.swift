@@ -17,11 +17,12 @@ struct SnapshotRetention {
   /// - Parameters:
   ///   - newest: the snapshot that was stored last. If the clock was wrong before, older files can have later times in
   ///     their names. Those are deleted first, or they would take the places of newer snapshots for years.
+  ///   - restoredFrom: when the last restored snapshot was taken. Nothing until then was passed over.
   ///   - isOwn: verifies that this cluster wrote a file without a cluster tag. Returns nil if the file is not a
   ///     snapshot.
   init(
     _ names: [String], newest: SnapshotName, retain: Int, previous: SnapshotScheduleStatus = SnapshotScheduleStatus(),
-    isOwn: (String) throws -> Bool?
+    restoredFrom: Timestamp? = nil, isOwn: (String) throws -> Bool?
   ) rethrows {
     var own: [SnapshotName] = []
     var others: StringSet = []
@@ -45,6 +46,7 @@ struct SnapshotRetention {
     }
     var unknown = previous.knownUntil.map { files(after: $0, before: newest.time) } ?? []
     if previous.begun == nil { unknown = Array(unknown.dropFirst()) }
+    if let restoredFrom { unknown.removeAll { $0.time <= restoredFrom } }
     if let pause = previous.uncheckedPause { unknown += files(after: pause.start, before: pause.end) }
     let kept = StringSet(previous.passedOver + unknown.map(\.text))
     passedOver = own.map(\.text).filter { kept.contains($0) }

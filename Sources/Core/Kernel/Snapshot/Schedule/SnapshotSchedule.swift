@@ -13,6 +13,12 @@ package struct SnapshotSchedule: Sendable {
   let retain: Int
   let filePrefix: String
   let storageType: String
+  let followsChanges: Bool
+  let followsChangesIfLocked: Bool
+  let limits: BackupLimits
+
+  /// The beginning of the names of the snapshots that follow changes.
+  var recentPrefix: String { SnapshotName.recentFolder + filePrefix }
 
   private enum Times {
     case every(TimeSpan)
@@ -35,6 +41,16 @@ package struct SnapshotSchedule: Sendable {
     guard isName else { throw .invalid("file_prefix must be a part of a file name") }
     guard let storageType = settings["storage_type"]?.stringValue else { throw .invalid("storage_type is required") }
     self.storageType = storageType
+    followsChanges = settings["follow_changes"] == true
+    followsChangesIfLocked = settings["follow_changes_if_locked"] == true
+    var limits = BackupLimits()
+    limits.timePercent = settings["follow_max_time_percent"]?.int64Value ?? limits.timePercent
+    limits.bytesPerDay = settings["follow_max_bytes_per_day"]?.int64Value ?? limits.bytesPerDay
+    guard (1...100).contains(limits.timePercent) else {
+      throw .invalid("follow_max_time_percent must be from 1 to 100")
+    }
+    guard limits.bytesPerDay >= 1_000_000 else { throw .invalid("follow_max_bytes_per_day must be at least 1000000") }
+    self.limits = limits
   }
 
   // MARK: Times

@@ -54,6 +54,11 @@ package struct SnapshotScheduleStatus: Record, Equatable {
   package var otherClusters: [String] = []
   /// Snapshots of this cluster that are newer than the one that it was restored from. They are never deleted.
   package var passedOver: [String] = []
+  /// The same for snapshots of changes.
+  package var recentPassedOver: [String] = []
+  /// The last restore whose newer snapshots are recorded.
+  var restoreID: String = ""
+  package var pace: BackupPace = BackupPace()
   /// Nil for a schedule of an earlier release.
   var created: Timestamp?
   /// Stored before each attempt, so that a scheduled snapshot knows its own time. Nil for an earlier release.
@@ -88,5 +93,8 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     status.state(\.begun, "begun")
     status.state(\.uncheckedPause, "unchecked_pause")
     status.state(\.last, "last")
+    status.state(\.recentPassedOver, "recent_passed_over").stored(.unlessDefault)
+    status.state(\.restoreID, "restore_id").stored(.unlessDefault)
+    status.state(\.pace, "pace").stored(.unlessDefault)
   }
 }

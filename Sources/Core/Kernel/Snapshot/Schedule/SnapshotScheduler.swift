@@ -1,5 +1,4 @@
 internal import Barrier
-internal import Cryptography
 internal import EngineAPI
 internal import JSONText
 package import Primitives
@@ -11,23 +10,35 @@ internal import StorageAPI
 package final class SnapshotScheduler: NodePart {
   let context: NodeContext
   private let barrier: Barrier
-  private let snapshots: SnapshotWriter
+  private let upload: SnapshotUpload
+  private let restore: RestoreRecord?
   private let mounts: MountTable
   private let events: EventPublisher
   let timer: SnapshotTimer
+  let unsaved: UnsavedChanges
+  let recent: RecentSnapshots
+  let markers: LeaderMarkers
+  private let lastSave: BackgroundJob = BackgroundJob()
   /// By URL, for files without a cluster in their name. Nil for those that are not snapshots.
   private let ownership: Locked<StringMap<Bool?>> = Locked([:])
   let looks: Locked<StringMap<Look>> = Locked([:])
   let started: Timestamp
 
-  init(context: NodeContext, barrier: Barrier, snapshots: SnapshotWriter, mounts: MountTable, events: EventPublisher) {
+  init(context: NodeContext, barrier: Barrier, snapshots: SnapshotWriter, mounts: MountTable, events: EventPublisher)
+    throws
+  {
     self.context = context
     self.barrier = barrier
-    self.snapshots = snapshots
     self.mounts = mounts
     self.events = events
     started = context.composition.clock.now()
-    timer = SnapshotTimer(clock: context.composition.clock)
+    let timer = SnapshotTimer(clock: context.composition.clock)
+    self.timer = timer
+    restore = try RestoreRecord.stored(in: barrier).get()
+    upload = SnapshotUpload(context: context, snapshots: snapshots, timer: timer)
+    unsaved = UnsavedChanges(clock: context.composition.clock) { timer.wake() }
+    recent = RecentSnapshots(context: context, upload: upload, unsaved: unsaved)
+    markers = LeaderMarkers(context: context, barrier: barrier, restore: restore, tag: upload.tag) { timer.wake() }
   }
 
   // MARK: Settings
@@ -63,14 +74,18 @@ package final class SnapshotScheduler: NodePart {
     var batch = WriteBatch()
     batch.put(StoragePaths.snapshotSchedules + name, JSONText(schedule.settings).bytes)
     var status = try status(name)
+    let before = status
+    // What was spent counts by the former limits.
+    if (try? self.schedule(name))?.limits != schedule.limits { status.pace.refill() }
     // Whoever corrects a schedule that fails wants to know at once whether it works now.
     let isNew = status == SnapshotScheduleStatus()
     if isNew { status.created = composition.clock.now() }
-    if isNew || status.consecutiveErrors > 0 {
-      status.lastAttempt = nil
-      batch.put(StoragePaths.snapshotStatus + name, status.encoded)
-    }
+    if isNew || status.consecutiveErrors > 0 { status.lastAttempt = nil }
+    if status != before { batch.put(StoragePaths.snapshotStatus + name, status.encoded) }
     _ = try barrier.commit(batch)
+    recent.forget(name)
+    recent.follow(name, schedule)
+    markers.timer.wake()
     timer.wake()
   }
 
@@ -79,9 +94,11 @@ package final class SnapshotScheduler: NodePart {
     var batch = WriteBatch()
     batch.delete(StoragePaths.snapshotSchedules + name)
     batch.delete(StoragePaths.snapshotStatus + name)
+    batch.delete(StoragePaths.stoppedSchedules + name)
     _ = try barrier.commit(batch)
+    recent.forget(name)
     looks.withLock { $0[name] = nil }
-    for gauge in Self.snapshotGauges { composition.metrics.removeGauge(gauge, [("name", name)]) }
+    for gauge in Self.snapshotGauges + [Self.unsavedGauge] { composition.metrics.removeGauge(gauge, [("name", name)]) }
     timer.wake()
   }
 
@@ -98,14 +115,33 @@ package final class SnapshotScheduler: NodePart {
   // MARK: Taking snapshots
 
   private static let snapshotGauges = ["vault.autosnapshots.last.success.time", "vault.autosnapshots.last.success.age"]
+  static let unsavedGauge: String = "vault.autosnapshots.unsaved.age"
 
   /// When the last good snapshot of a schedule was taken.
   package var lastSuccess: Timestamp? { timer.lastSuccess.withLock { $0 } }
 
   func start() {
     guard composition.storageStatus != nil else { return }
-    let isStarted = timer.start { [weak self] in self?.takeDueSnapshots() }
+    context.changes.forward(to: unsaved)
+    let isStarted =
+      timer.start { [weak self] in self?.takeDueSnapshots() }
+      && markers.timer.start { [weak self] in self?.renewMarkers() }
     if !isStarted { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
+  }
+
+  func stop() {
+    markers.timer.stop()
+    timer.stop()
+    for name in unsaved.schedules { recent.forget(name) }
+  }
+
+  private func renewMarkers() -> Timestamp? {
+    guard let names = try? names() else { return composition.clock.now() }
+    var buckets: StringMap<any SnapshotStorage> = [:]
+    for name in names {
+      if let storage = try? schedule(name).map(storage), storage.isBucket { buckets[name] = storage }
+    }
+    return markers.renew(in: buckets)
   }
 
   /// Takes all snapshots that are due. Returns when the next one is.
@@ -121,12 +157,19 @@ package final class SnapshotScheduler: NodePart {
           let now = composition.clock.now()
           // The first attempt can hang.
           setGauges(name, status)
-          // Whoever replaces a key soon throws the old one away.
-          let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: sealDigest())
-          if hasNewKeys || status.next(schedule, now: now).map({ $0 <= now }) ?? true {
-            status = try takeSnapshot(name, schedule, status)
+          recent.follow(name, schedule)
+          if try isPermitted(name, schedule) {
+            // Whoever replaces a key soon throws the old one away.
+            let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: upload.sealDigest())
+            if hasNewKeys || status.next(schedule, now: now).map({ $0 <= now }) ?? true {
+              status = try takeSnapshot(name, schedule, status)
+            }
+            if let due = recent.due(name, schedule, status), due <= composition.clock.now() {
+              saveChanges(name, schedule, &status)
+            }
+            let times = [status.next(schedule, now: composition.clock.now()), recent.due(name, schedule, status), next]
+            next = times.compactMap(\.self).min()
           }
-          if let due = status.next(schedule, now: composition.clock.now()) { next = min(next ?? due, due) }
           if let last = status.last { newest = max(newest ?? last.start, last.start) }
           setGauges(name, status)
           lookForLastSnapshot(name, schedule, status)
@@ -140,6 +183,72 @@ package final class SnapshotScheduler: NodePart {
     }
   }
 
+  /// Settings without a valid storage are permitted, so that the attempt reports them.
+  private func isPermitted(_ name: String, _ schedule: SnapshotSchedule) throws -> Bool {
+    try (try? storage(schedule)).map { try markers.permits(name, $0) } ?? true
+  }
+
+  /// Takes the next regular snapshot of a schedule now.
+  /// - Parameter resumes: also if the schedule has stopped because of a second server.
+  /// - Returns: nil if there is no such schedule.
+  package func saveNow(_ name: String, resumes: Bool) throws -> SnapshotScheduleStatus.Success? {
+    try timer.mutex.withLock { (_) throws -> SnapshotScheduleStatus.Success? in
+      guard let schedule = try schedule(name) else { return nil }
+      if resumes { try markers.resume(name) }
+      guard try isPermitted(name, schedule) else {
+        throw EngineError.invalid(
+          "the server that this one was restored from may use the same folder. If it is gone, add resume=true")
+      }
+      defer { timer.wake() }
+      let status = try takeSnapshot(name, schedule, try status(name))
+      guard status.consecutiveErrors == 0, !timer.isStopping else {
+        throw EngineError(status: 500, messages: ["no snapshot was saved: \(status.error)"])
+      }
+      return status.last
+    }
+  }
+
+  /// Saves the changes that schedules follow, whatever their limits are.
+  func saveUnsavedChanges(atMost limit: TimeSpan) {
+    if unsaved.schedulesWithChanges.isEmpty { return }
+    lastSave.run(atMost: limit) { [self] in
+      timer.mutex.withLock { _ in
+        for name in unsaved.schedulesWithChanges where !timer.isStopping {
+          guard let schedule = try? schedule(name), var status = try? status(name),
+            (try? isPermitted(name, schedule)) == true
+          else { continue }
+          saveChanges(name, schedule, &status)
+        }
+      }
+    }
+  }
+
+  private func saveChanges(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
+    guard let storage = try? storage(schedule) else { return }
+    let before = status
+    notePassedOver(name, schedule, &status)
+    recent.take(name, schedule, in: storage, &status, mayDelete: !time.isAhead && status.restoreID == restore?.id ?? "")
+    if status != before { try? save(status, of: name) }
+  }
+
+  /// Records the snapshots that are newer than the restored one, once after each restore. That happens before the first
+  /// new snapshot, so that a server which is restored from that one keeps them, too.
+  private func notePassedOver(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
+    guard let restore, status.restoreID != restore.id, let storage = try? storage(schedule) else { return }
+    func newer(_ prefix: String) throws -> [String] {
+      let own = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
+        $0.prefix == prefix && $0.cluster == upload.tag
+      }
+      return own.filter { $0.time > restore.snapshotTime ?? restore.time && $0.time <= restore.time }.map(\.text)
+        .sorted()
+    }
+    guard let regular = try? newer(schedule.filePrefix), let recent = try? newer(schedule.recentPrefix) else { return }
+    status.passedOver = StringSet(status.passedOver + regular).sorted()
+    status.recentPassedOver = StringSet(status.recentPassedOver + recent.suffix(1)).sorted()
+    status.restoreID = restore.id
+    try? save(status, of: name)
+  }
+
   /// A schedule that has never succeeded is late from its creation on.
   private func setGauges(_ name: String, _ status: SnapshotScheduleStatus) {
     let age = composition.clock.now() - (status.last?.start ?? status.created ?? started)
@@ -150,8 +259,10 @@ package final class SnapshotScheduler: NodePart {
 
   /// Takes one snapshot and stores the result.
   private func takeSnapshot(
-    _ name: String, _ schedule: SnapshotSchedule, _ previous: SnapshotScheduleStatus
+    _ name: String, _ schedule: SnapshotSchedule, _ stored: SnapshotScheduleStatus
   ) throws -> SnapshotScheduleStatus {
+    var previous = stored
+    notePassedOver(name, schedule, &previous)
     var status = previous
     let start = composition.clock.now()
     status.begun = start
@@ -160,21 +271,20 @@ package final class SnapshotScheduler: NodePart {
     status.lastAttempt = start
     if status.uncheckedPause == nil, let known = previous.knownUntil {
       status.uncheckedPause = SnapshotScheduleStatus.Pause(
-        start: max(known, previous.begun ?? known), end: Timestamp(seconds: start.seconds))
+        start: max(known, previous.begun ?? known, restore?.snapshotTime ?? known),
+        end: Timestamp(seconds: start.seconds))
     }
     do {
       let storage = try storage(schedule)
-      let newest = SnapshotName(prefix: schedule.filePrefix, time: start, cluster: tag)
+      let newest = SnapshotName(prefix: schedule.filePrefix, time: start, cluster: upload.tag)
       let file = newest.text
-      if previous.consecutiveErrors > 0 { try checkReading(schedule, at: start, in: storage) }
-      let seal = try sealDigest()
-      let (bytes, sha256) = try store(file, in: storage)
-      status.last = SnapshotScheduleStatus.Success(
-        start: start, end: composition.clock.now(), url: storage.url(of: file), bytes: bytes, sha256: sha256, seal: seal
-      )
+      if previous.consecutiveErrors > 0 { try upload.checkReading(schedule, at: start, in: storage) }
+      var success = try unsaved.saving(name) { try upload.store(file, in: storage) }
+      success.start = start
+      status.last = success
       status.error = ""
       status.consecutiveErrors = 0
-      composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(bytes))
+      composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(success.bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
       if !time.isAhead { deleteExpired(schedule, newest: newest, after: previous, in: storage, &status) }
     } catch {
@@ -206,14 +316,6 @@ package final class SnapshotScheduler: NodePart {
     throw StoreError.conflict
   }
 
-  func sealDigest() throws -> String {
-    let digest = IncrementalDigest(.sha256)
-    digest.update(try composition.store.get(StoragePaths.sealConfiguration)?.bytes ?? [])
-    return Hex.encode(digest.finish())
-  }
-
-  private var tag: String { SnapshotName.tag(ofCluster: snapshots.clusterID) }
-
   private func deleteExpired(
     _ schedule: SnapshotSchedule, newest: SnapshotName, after previous: SnapshotScheduleStatus,
     in storage: any SnapshotStorage,
@@ -223,7 +325,7 @@ package final class SnapshotScheduler: NodePart {
     do {
       let names = try storage.names(beginningWith: schedule.filePrefix)
       let retention = SnapshotRetention(
-        names, newest: newest, retain: schedule.retain, previous: previous
+        names, newest: newest, retain: schedule.retain, previous: previous, restoredFrom: restore?.snapshotTime
       ) { name in
         // One file that cannot be read must not keep the others.
         do { return failures.count < 3 ? try isOwn(name, in: storage) : nil } catch {
@@ -259,57 +361,5 @@ package final class SnapshotScheduler: NodePart {
     } catch is DamagedSnapshot {}
     ownership.withLock { [result] in $0[url] = .some(result) }
     return result
-  }
-
-  /// Throws if the storage has a recent snapshot that it does not give back. Untested files stay, so each attempt would
-  /// add one.
-  private func checkReading(_ schedule: SnapshotSchedule, at now: Timestamp, in storage: any SnapshotStorage) throws {
-    struct Enough: Error {}
-    let period = schedule.pause(after: now + schedule.pause(after: now))
-    let names = ((try? storage.names(beginningWith: schedule.filePrefix)) ?? []).compactMap {
-      SnapshotName($0)
-    }
-    let own = names.filter { $0.cluster == tag && $0.time > now - period && $0.time <= now }
-    guard let recent = own.map(\.text).max() else { return }
-    do { try storage.read(recent) { _ in throw Enough() } } catch is Enough {} catch { throw Self.untested(error) }
-  }
-
-  private static func untested(_ error: any Error) -> SnapshotStorageError {
-    SnapshotStorageError("the snapshot was stored, but could not be read back for its test: \(ProblemList.text(error))")
-  }
-
-  /// Stores a snapshot, whose values `SnapshotWriter` has decrypted, and compares it with what the storage gives back.
-  /// This calls no seal and no other system but the storage.
-  private func store(
-    _ file: String, in storage: any SnapshotStorage
-  ) throws -> (bytes: Int, sha256: String) {
-    let write = try snapshots.take()
-    let sent = IncrementalDigest(.sha256)
-    var count = 0
-    try storage.store(file) { send in
-      try write { bytes in
-        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
-        sent.update(bytes)
-        count += bytes.count
-        try send(bytes)
-      }
-    }
-    do {
-      let received = IncrementalDigest(.sha256)
-      var reader = SnapshotReader(fileBytes: count) { _, _ in false }
-      try storage.read(file) { piece in
-        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
-        received.update(piece)
-        try reader.read(piece) { _ in }
-      }
-      _ = try reader.finish()
-      let digest = sent.finish()
-      guard received.finish() == digest else { throw DamagedSnapshot() }
-      return (count, Hex.encode(digest))
-    } catch let damage as DamagedSnapshot {
-      // Nobody should find a file there that does not restore.
-      let fate = (try? storage.delete(file)) == nil ? "could not be deleted" : "was deleted"
-      throw SnapshotStorageError("the stored snapshot failed its test and \(fate): \(damage)")
-    } catch { throw Self.untested(error) }
   }
 }

@@ -119,7 +119,7 @@ struct KeyRotation: RotationTarget {
   mutating func publish(unverifiedReason: String?) throws {
     journal.stage = .published
     try mount.storage.transaction { transaction in
-      try report.set([.rotation: nil, .leftover: nil], in: &transaction)
+      try report.set([.rotation: nil, .leftover: nil, .outdated: nil], in: &transaction)
       guard let initial = journal.role else { return try publishRoot(&transaction) }
       var role: StaticRole = try mount.staticRoles[name].get(in: &transaction) ?? initial
       role.previousKeyID = role.keyID
@@ -129,6 +129,7 @@ struct KeyRotation: RotationTarget {
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.journals[name].key)
     }
+    mount.restored.settle(name)
     if journal.role == nil { return }
     mount.context.report(ChangeEvent("aws/rotate", path: "static-creds/" + name, metadata: ["name": name]))
   }

@@ -73,6 +73,7 @@ extension AWSMount {
       "static-creds/{name}", fields: [name.description], summary: "The current access key of a static role",
       [
         .read: { mount, call in
+          try mount.restored.requireWorking(call.capture(name.name), of: mount)
           guard let role = try mount.staticRoles[call.capture(name.name)].get() else { return .none }
           return .data(role.credentials(now: call.now))
         }
@@ -97,6 +98,7 @@ extension AWSMount {
         try service(.users).deleteKey(key, of: role.username)
       }
       try staticRoles[name].delete()
+      try storage.transaction { try report(of: name).set([.outdated: nil], in: &$0) }
       rotations.queue.withLock { $0.cancel(name) }
       rotations.conflicts.invalidate()
       return .none
@@ -166,7 +168,7 @@ extension AWSMount {
 
   // MARK: Schedule
 
-  private func schedule(_ name: String, _ due: Timestamp) {
+  func schedule(_ name: String, _ due: Timestamp) {
     rotations.queue.withLock { $0.schedule(name, at: due) }
     rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(due)

@@ -62,11 +62,13 @@ extension DatabaseMount {
     }
     rotations.conflicts.invalidate()
     rotations.queue.withLock { $0.cancel(name) }
+    restored.settle(name)
     return .none.reporting(Self.event("static-role-delete", "static-roles/", name))
   }
 
   private func readStaticCredentials(_ call: Call) throws -> Reply {
     let name = call.capture("name")
+    try restored.requireWorking(name, of: self)
     guard let role = try staticRoles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
     _ = try connection(role.connection, forRole: name)
     return .data(role.credentials(now: call.now))

@@ -147,9 +147,11 @@ private struct StaticPassword: RotationTarget {
       role.rotated(to: intent.password, at: mount.context.clock.now())
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.rotationIntents[name].key)
-      try mount.report(ofRole: name).set([.rotation: nil, .unverified: unverifiedReason], in: &transaction)
+      try mount.report(ofRole: name).set(
+        [.rotation: nil, .outdated: nil, .unverified: unverifiedReason], in: &transaction)
       return role.due
     }
+    mount.restored.settle(name)
     mount.enqueue(name, at: due)
   }
 

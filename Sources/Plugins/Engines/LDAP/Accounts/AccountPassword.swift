@@ -48,8 +48,10 @@ struct AccountPassword: RotationTarget {
       stored.newPassword = password
       stored.rotated(at: now)
       if endsCheckOut { stored.checkOut = nil }
-      try mount.report(of: account).set([.rotation: nil, .unverified: unverifiedReason], in: &transaction)
+      try mount.report(of: account).set(
+        [.rotation: nil, .outdated: nil, .unverified: unverifiedReason], in: &transaction)
     }
+    mount.restored.settle(account.id)
     mount.schedule(account.id, at: due)
   }
 

@@ -21,7 +21,9 @@ extension LDAPMount {
     let ttl = requested > .zero && (set.ttl == .zero || requested < set.ttl) ? requested : set.ttl
     let checkOut = CheckOut(id: context.random.uuid(), borrower: call.principal)
     for username in set.usernames {
-      guard try account(ManagedAccount.id(username))?.isAvailable == true else { continue }
+      guard try account(ManagedAccount.id(username))?.isAvailable == true,
+        (try? restored.requireWorking(ManagedAccount.id(username), of: self)) != nil
+      else { continue }
       let data = Self.leaseData(of: checkOut, username: username, set: name)
       do {
         return try creations.create(data, now: call.now, delete: endCheckOut) {

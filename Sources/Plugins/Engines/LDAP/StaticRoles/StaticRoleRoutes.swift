@@ -34,6 +34,7 @@ extension LDAPMount {
       [
         .read: { mount, call in
           let name = nameInPath(call)
+          if let id = try mount.staticRole(name)?.id { try mount.restored.requireWorking(id, of: mount) }
           guard let account = try mount.staticRole(name) else { throw EngineError.invalid("unknown role: \(name)") }
           return .data(account.credentials(now: call.now))
         }

@@ -35,7 +35,7 @@ struct ExternalSecretSync {
     self.object = object
     self.attempt = attempt
     resolver = StoreResolver(attempt: attempt, selection: selection)
-    writer = SecretWriter(resource: resource, object: object, attempt: attempt)
+    writer = SecretWriter(resource: resource, object: object, attempt: attempt, resolver: resolver)
     self.token = token
     binding = object.status.object("binding")?.text("name") ?? ""
     last = object.status.text("refreshTime").flatMap { Timestamp(rfc3339: $0) }
@@ -62,15 +62,27 @@ struct ExternalSecretSync {
       return Outcome(.retry(error.description))
     }
     if resource.generatesSecrets { return try generate(isIntact: isIntact) }
-    if case .wait(let span) = decide(since: isSynced ? last : nil, isUnchanged: isUnchanged, isIntact: isIntact) {
+    if case .wait(let span) = decide(since: isSynced ? last : nil, isUnchanged: isUnchanged, isIntact: isIntact),
+      try !hasOutdatedOrigin()
+    {
       return Outcome(span.map { .after($0) } ?? .never)
     }
     if try refresh(keepsGenerated: false, isIntact: isIntact).awaitsSecret { return awaitingSecret }
+    if waitsForEdits { writer.origin.followRestores() }
     guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return Outcome(.never) }
     // A search for secrets (`dataFrom.find`) is repeated at each interval, because the server cannot confirm that it
     // would find nothing new.
     if resource.searchesStores || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
     return Outcome(.refresh(attempt.within(resource.refreshInterval)))
+  }
+
+  /// Whether only an edit makes the resource read its stores again, so that no refresh would notice a restore.
+  private var waitsForEdits: Bool {
+    resource.refreshPolicy == .onChange && resource.syncWindows == nil
+  }
+
+  private func hasOutdatedOrigin() throws(Interruption) -> Bool {
+    waitsForEdits && !binding.isEmpty ? try writer.origin.isOutdated(writer.name) : false
   }
 
   /// The outcome while the target Secret does not exist yet. It polls, because the operator only watches Secrets that
@@ -99,11 +111,13 @@ struct ExternalSecretSync {
       let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
       needsRefresh = try credentials.needReplacement(isIntact: isIntact)
     } else {
-      needsRefresh = !isIntact || !isSynced || (resource.followsStores && !resource.stores.isEmpty)
+      let isDue = !isIntact || !isSynced || (resource.followsStores && !resource.stores.isEmpty)
+      needsRefresh = isDue ? true : try hasOutdatedOrigin()
     }
     if needsRefresh {
       let delivery = try refresh(keepsGenerated: !isAsked, isIntact: isIntact, status: changes)
       if delivery.awaitsSecret { return awaitingSecret }
+      if waitsForEdits { writer.origin.followRestores() }
       if !delivery.hasKeptValues || last == nil { last = attempt.now }
     } else {
       try writer.origin.confirm(writer.name)

@@ -12,8 +12,13 @@ struct SecretWriter {
   let resource: ExternalSecret
   let object: KubernetesObject
   let attempt: Attempt
+  let resolver: StoreResolver
 
-  var origin: SecretOrigin { SecretOrigin(annotation: originAnnotation, attempt) }
+  var origin: SecretOrigin {
+    SecretOrigin(annotation: originAnnotation, of: object, attempt) { () throws(Interruption) in
+      try resolver.possibleReads(of: resource)
+    }
+  }
   private var originAnnotation: String { ExternalSecret.originAnnotation(of: resource.name.name) }
   var name: ObjectName { ObjectName(namespace: resource.name.namespace, name: resource.target.name) }
 

@@ -88,6 +88,27 @@ final class StoreResolver {
     return StoreAccess("VaultDynamicSecret \(name.name)", generator.provider, login)
   }
 
+  /// The reads at which a resource may find its stored values. Entries that cannot be resolved are left out.
+  func possibleReads(of resource: ExternalSecret) throws(Interruption) -> [ServerRequest] {
+    var entries: [(key: String, store: StoreReference?)] = resource.data.map { ($0.reference.key, $0.store) }
+    for source in resource.dataFrom {
+      switch source.source {
+      case .extract(let reference): entries.append((reference.key, source.store))
+      case .find(let search): entries.append((search.path ?? "*", source.store))
+      case .generator: break
+      }
+    }
+    var reads: [ServerRequest] = []
+    for (key, store) in entries {
+      guard let store = store ?? resource.store else { continue }
+      do throws(Interruption) {
+        let access = try access(store, for: resource.name.namespace)
+        reads += ((try? access.paths.secret(key)) ?? []).map { access.request("GET", $0.data) }
+      } catch { if case .suspended = error { throw error } }
+    }
+    return reads
+  }
+
   // MARK: Namespaces
 
   private func admits(_ conditions: [NamespaceCondition], _ namespace: String) throws(Interruption) -> Bool {
@@ -208,6 +229,10 @@ final class StoreResolver {
       let type = source.kind == .secret ? ResourceType.secret : .configMap
       let value = try entry(type, source.entry, namespace).value
       connection.authorities = try authority(value.bytes, "\(source.kind.rawValue) \(source.entry.name)")
+    } else if let own = selection.ownServer, own.isAt(provider.server) {
+      let value = try attempt.entry(.secret, own.authority, "ca.crt", isForLogin: true).value
+      connection.authorities = try authority(value.bytes, "the Secret \(own.authority)")
+      connection.hasOwnServersAuthority = true
     }
     if let certificate = provider.clientCertificate, let key = provider.clientKey {
       connection.clientCertificate = try self.certificate(certificate, key, namespace)

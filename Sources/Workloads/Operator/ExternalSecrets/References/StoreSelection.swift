@@ -7,6 +7,7 @@ package struct StoreSelection: Sendable {
   /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller.
   private let onlyNamed: @Sendable () -> Bool
   let identity: OwnIdentity
+  package var ownServer: OwnServer?
 
   package init(identity: OwnIdentity = OwnIdentity(), onlyNamed: @escaping @Sendable () -> Bool = { false }) {
     self.identity = identity

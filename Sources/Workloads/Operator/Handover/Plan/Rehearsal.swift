@@ -157,6 +157,8 @@ final class Rehearsal {
 
   /// Even a GET can create a lease, so only reads that are known to be repeatable are sent.
   private func send(_ request: ServerRequest) -> ActionResult {
+    // A plan must not report a Secret as held.
+    if request.path.hasPrefix("sys/held-secrets/") { return .response(ServerResponse(status: 204, json: [:])) }
     if request.isCheck || request.isOptional || request.path == "auth/token/lookup-self" {
       return world.perform(.request(request), object, type)
     }

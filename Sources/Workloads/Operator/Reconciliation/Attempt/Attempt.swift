@@ -114,6 +114,9 @@ package final class Attempt {
     return object
   }
 
+  /// Changes whenever one of the watched objects changes that the reconciler has used so far.
+  package var versionsOfUsedObjects: String { CompoundKey.of(uses.map { objects[$0]??.resourceVersion ?? "" }) }
+
   /// All watched objects of a type in a namespace. Changes of them don't start an attempt.
   package func objects(_ type: ResourceType, namespace: String) -> [KubernetesObject] {
     let key = CompoundKey.of([type.plural, namespace])

@@ -14,6 +14,11 @@ package struct SecretOrigin {
   /// data. Vault refuses and audits each such request.
   private static let pauseAfterRefusal: TimeSpan = .hours(6)
 
+  /// The reads with which the resource gets its stored values, including those that a failed sync has not reached.
+  package typealias Sources = () throws(Interruption) -> [ServerRequest]
+
+  private static let statePath: String = "sys/data-state"
+
   private struct HistoryResponse {
     var states: [String] = []
     var included: StringSet = []
@@ -21,10 +26,14 @@ package struct SecretOrigin {
 
   private let annotation: String
   private let attempt: Attempt
+  private let sources: Sources
+  private let report: HoldReport
 
-  package init(annotation: String, _ attempt: Attempt) {
+  package init(annotation: String, of resource: KubernetesObject, _ attempt: Attempt, sources: @escaping Sources) {
     self.annotation = annotation
     self.attempt = attempt
+    self.sources = sources
+    report = HoldReport(resource: resource.uid, attempt: attempt)
   }
 
   /// Returns the annotation that records which state of the server's data a Secret's newly read values come from, or
@@ -40,11 +49,13 @@ package struct SecretOrigin {
       guard losesValues, let live else { return }
       // Poll for the release of the frozen Secret, because the operator does not watch Secrets that others created.
       attempt.lookAgain(after: .seconds(15))
+      try report.send(live.name, reads: try sources() + attempt.triggers.storedReads)
       throw .failed(
         reason: Self.frozenReason,
         "the Secret \(live.name) is held: the server is another one or has gone back in time, so its values may exist "
           + "nowhere else. Keep them with `coffer kubernetes import-secrets`, or drop them with `release-secrets`")
     }
+    try report.withdraw()
     attempt.memory[annotation] = next ?? ""
     attempt.triggers.hasNotedOrigin = true
     return next
@@ -64,7 +75,7 @@ package struct SecretOrigin {
   package func mayDelete(_ live: KubernetesObject) throws(Interruption) -> Bool {
     guard let note = live.annotations[annotation], !attempt.triggers.storedReads.isEmpty else { return true }
     let states = Self.states(note)
-    let response = try ask(states)
+    let response = try ask(states, attempt.triggers.storedReads)
     return states.allSatisfy(response.included.contains)
   }
 
@@ -84,36 +95,83 @@ package struct SecretOrigin {
     _ = try attempt.replace(.secret, live)
   }
 
+  /// For a resource that reads at no interval: whether the server's history lacks the state in the Secret's annotation.
+  /// Then the resource must sync, which renews the annotation or freezes the Secret. Otherwise a restore that has lost
+  /// nothing would freeze it at its next change, however late that is.
+  ///
+  /// It also lets the next attempt begin whenever the server's event stream begins again, as it does after a restore.
+  package func isOutdated(_ name: ObjectName) throws(Interruption) -> Bool {
+    if attempt.memory[annotation] == nil {
+      attempt.memory[annotation] = try attempt.get(.secret, name)?.annotations[annotation] ?? ""
+    }
+    let states = Self.states(attempt.memory[annotation] ?? "")
+    if states.isEmpty { return false }
+    var reads: [ServerRequest] = []
+    for read in try sources() where !reads.contains(where: read.hasSameServer) { reads.append(read) }
+    for read in reads { attempt.triggers.follow(read, path: Self.statePath) }
+    do throws(Interruption) {
+      let included = try ask(states, reads).included
+      return !reads.isEmpty && !states.allSatisfy(included.contains)
+    } catch {
+      guard case .server = error else { throw error }
+      attempt.lookAgain(after: Attempt.defaultInterval)
+      return false
+    }
+  }
+
+  /// After a sync of a resource that reads at no interval. See `isOutdated`.
+  package func followRestores() {
+    guard attempt.memory[annotation]?.isEmpty == false else { return }
+    for read in attempt.triggers.storedReads { attempt.triggers.follow(read, path: Self.statePath) }
+  }
+
   private func next(
     after note: String?, isChanged: Bool, isLost: () throws(Interruption) -> Void
   ) throws(Interruption) -> String? {
     if attempt.triggers.storedReads.isEmpty { return note }
     let old = Self.states(note ?? "")
     let response: HistoryResponse
-    do throws(Interruption) { response = try ask(old) } catch {
+    do throws(Interruption) {
+      response = try ask(old, attempt.triggers.storedReads, skipsRefusers: !isChanged)
+      if !isChanged, !old.isEmpty, response.states.isEmpty { try requireWorkingLogins() }
+    } catch {
       guard case .server = error, !isChanged else { throw error }
       return note
     }
     let isIncluded = old.allSatisfy(response.included.contains)
     if !isIncluded { try isLost() }
-    if !isChanged, isIncluded && !old.isEmpty || response.states.isEmpty { return note }
+    if !isChanged, isIncluded, !old.isEmpty { return note }
     return response.states.isEmpty ? nil : response.states.joined(separator: ",")
+  }
+
+  /// A server without states, such as Vault, refuses the question in the same way as Coffer refuses a token that has
+  /// just ended. Only the first is a reason to drop the annotation.
+  private func requireWorkingLogins() throws(Interruption) {
+    for var read in attempt.triggers.storedReads {
+      read.isOptional = true
+      _ = try attempt.sendUnexplained(read)
+    }
   }
 
   private static func states(_ note: String) -> [String] { note.split(separator: ",").prefix(32).map(String.init) }
 
   /// Asks each server that this reconciliation has read from for the current state of its data, and which of the `old`
   /// states its history includes. A missing one means a rollback or another cluster.
-  private func ask(_ old: [String]) throws(Interruption) -> HistoryResponse {
+  /// - Parameter skipsRefusers: leaves out servers that have refused lately. One can have been migrated since, so new
+  ///   values are always worth the question.
+  private func ask(_ old: [String], _ reads: [ServerRequest], skipsRefusers: Bool = false) throws(Interruption)
+    -> HistoryResponse
+  {
     var response = HistoryResponse()
-    for read in attempt.triggers.storedReads {
+    for read in reads {
       let key = CompoundKey.of(["no data state", read.login.connection.address])
-      if old.isEmpty, let time = attempt.memory[key].flatMap({ Timestamp(rfc3339: $0) }), time <= attempt.now,
+      if old.isEmpty, skipsRefusers, let time = attempt.memory[key].flatMap({ Timestamp(rfc3339: $0) }),
+        time <= attempt.now,
         attempt.now - time < Self.pauseAfterRefusal
       {
         continue
       }
-      var question = ServerRequest(read.login, "GET", "sys/data-state").inNamespace(read.namespace)
+      var question = ServerRequest(read.login, "GET", Self.statePath).inNamespace(read.namespace)
       question.query = [("since", old.joined(separator: ","))]
       question.isOptional = true
       var data: JSONObject?
@@ -126,7 +184,8 @@ package struct SecretOrigin {
         }
       }
       let state = data?["state"]?.stringValue ?? ""
-      if state.isEmpty { attempt.memory[key] = attempt.now.rfc3339 } else { response.states.append(state) }
+      attempt.memory[key] = state.isEmpty ? attempt.now.rfc3339 : nil
+      if !state.isEmpty { response.states.append(state) }
       response.included.formUnion(data?["included"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     }
     return response
@@ -135,12 +194,20 @@ package struct SecretOrigin {
 
 extension Triggers {
   /// Records one read of a stored value for each server, so that the operator can ask that server whether its data has
-  /// gone back in time. Credentials and certificates that the server issues are left out, because it can make new ones.
+  /// gone back in time. Credentials and certificates that the server issues are left out, because it can make new ones,
+  /// and serves no password of a static role that it has not verified.
   mutating func noteStored(_ request: ServerRequest, _ response: ServerResponse?) {
+    // A KV secret can be in a folder with the name of the static roles' route.
+    let isStaticRole = CredentialPaths.isStaticRole(request.path) && response?.data?["last_vault_rotation"] != nil
     guard request.method == "GET", !request.isCheck, !request.isOptional, !request.path.hasPrefix("sys/"),
-      response?.endsWithToken != true, !CredentialPaths.isStaticRole(request.path),
-      !storedReads.contains(where: { $0.login.connection.address == request.login.connection.address })
+      response?.endsWithToken != true, !isStaticRole, !storedReads.contains(where: request.hasSameServer)
     else { return }
     storedReads.append(request)
+  }
+}
+
+extension ServerRequest {
+  fileprivate func hasSameServer(as other: ServerRequest) -> Bool {
+    login.connection.address == other.login.connection.address
   }
 }

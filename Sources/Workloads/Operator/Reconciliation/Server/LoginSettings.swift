@@ -20,6 +20,8 @@ package struct ServerConnection: Sendable, Equatable {
   package var timeout: TimeSpan?
   /// Only those who install the operator can change these settings.
   package var isOfInstallation = false
+  /// `authorities` are those of the operator's own server, so no tenant has chosen them.
+  package var hasOwnServersAuthority: Bool = false
 
   package init(address: String) {
     var address = address

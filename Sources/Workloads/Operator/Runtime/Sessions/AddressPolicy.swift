@@ -69,7 +69,8 @@ package struct AddressPolicy: Sendable {
         let namesHost = address == host || address.hasPrefix(host + ":") || address.hasPrefix(host + "/")
         if !connection.serverName.isEmpty && !namesHost { settings.append("tlsServerName") }
         if connection.skipsVerification { settings.append("skipTLSVerify") }
-        if isStrict && !(connection.authorities.isEmpty && connection.authorityFile.isEmpty) { settings.append("ca") }
+        let hasAuthority = !(connection.authorities.isEmpty && connection.authorityFile.isEmpty)
+        if isStrict && hasAuthority && !connection.hasOwnServersAuthority { settings.append("ca") }
       }
     }
     return settings

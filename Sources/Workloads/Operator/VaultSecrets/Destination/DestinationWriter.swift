@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// Writes the Secret of a resource. It changes a Secret only if that is necessary.
 struct DestinationWriter {
@@ -24,7 +25,11 @@ struct DestinationWriter {
   private var type: ResourceType { resource.type }
   private var owner: KubernetesObject { resource.object }
   private var attempt: Attempt { resource.attempt }
-  var origin: SecretOrigin { SecretOrigin(annotation: VaultResources.originAnnotation, attempt) }
+  var origin: SecretOrigin {
+    SecretOrigin(annotation: VaultResources.originAnnotation, of: owner, attempt) { () throws(Interruption) in
+      type == .vaultStaticSecret ? [StaticSecretReconciler.request(resource.spec, try resource.login())] : []
+    }
+  }
 
   init(_ resource: SyncedResource) {
     self.resource = resource

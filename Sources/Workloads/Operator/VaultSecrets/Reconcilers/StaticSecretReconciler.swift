@@ -32,13 +32,18 @@ package struct StaticSecretReconciler: Reconciler {
     if let interval { attempt.followReads(every: interval) }
     let login = try resource.login()
     let transformation = try resource.transformation()
+    let writer = DestinationWriter(resource)
+    let inputs = CompoundKey.of([
+      String(resource.object.generation), CompoundKey.of(map: resource.object.annotations),
+      CompoundKey.of(map: resource.object.labels), attempt.versionsOfUsedObjects,
+    ])
+    if interval == nil, try isSettled(resource, writer, inputs: inputs) { return Outcome(.never) }
     let data = try read(spec, login, attempt)
     let contents = try transformation.contents(
       fields: data.fields, raw: data.raw, metadata: data.metadata, of: resource.object, attempt)
 
     let digest = key.markedDigest(StableContents.of(contents))
     let known = resource.status.text("secretMAC")
-    let writer = DestinationWriter(resource)
     let restart = RolloutRestart(resource)
     var wasEdited = false
     let change = try writer.write(contents, digest: digest) { (live) throws(Interruption) in
@@ -61,7 +66,22 @@ package struct StaticSecretReconciler: Reconciler {
     try resource.succeed(
       ["secretMAC": keepsDigest ? .string(digest) : .null, "vaultClientMeta": ["cacheKey": .string(login.id)]],
       [hasChanged && keepsDigest ? try restart.announce() : nil])
-    return Outcome(interval.map { .refresh(attempt.within($0)) } ?? .never)
+    if let interval { return Outcome(.refresh(attempt.within(interval))) }
+    attempt.memory["inputs"] = inputs
+    attempt.memory["digest"] = digest
+    writer.origin.followRestores()
+    return Outcome(.never)
+  }
+
+  /// Whether a resource without an interval has no reason to read: each new event stream starts an attempt for it.
+  private func isSettled(_ resource: SyncedResource, _ writer: DestinationWriter, inputs: String) throws(Interruption)
+    -> Bool
+  {
+    let memory = resource.attempt.memory
+    guard memory["inputs"] == inputs, let digest = memory["digest"], resource.object.condition("Ready")?.status == .yes
+    else { return false }
+    let isIntact = try writer.isIntact(digest) { settings.digestKey.markedDigest(StableContents.of($0)) }
+    return isIntact ? try !writer.origin.isOutdated(writer.destination.name) : false
   }
 
   // MARK: Reading

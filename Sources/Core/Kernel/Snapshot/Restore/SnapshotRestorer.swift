@@ -69,6 +69,9 @@ package struct SnapshotRestorer: NodePart {
   private func replace(with contents: SnapshotContents, rootKey: SecretBytes?, leaving remaining: Int) throws {
     try lifecycle.exclusively { state in
       let current = try state.barrier.currentRootKey
+      // A cluster that was itself restored beside its original does not replace that one.
+      let isOwn = contents.clusterID.map { $0 == state.cluster.id } ?? contents.isSealed(by: current)
+      let isOnlyOne = (try? state.lastRestore.get()).map { $0.isOriginalGone || $0.isAccepted } ?? true
       lifecycle.close(state, leaving: remaining)
       do throws(StoreError) {
         _ = try composition.store.replaceAll(contents)
@@ -83,6 +86,7 @@ package struct SnapshotRestorer: NodePart {
         }
         throw error
       }
+      noteRestore(contents, isOriginalGone: isOwn && isOnlyOne)
       log.info("restored a snapshot", [("keys", "\(contents.count)")])
       do { try lifecycle.activate(rootKey: rootKey ?? current) } catch {
         log.warn("the node is sealed after restoring a snapshot: unseal it with the keys of the snapshot")
@@ -96,22 +100,33 @@ package struct SnapshotRestorer: NodePart {
     var contents = try SnapshotContents(file)
     contents.leavesReceipt = verifies
     let configuration = try Self.sealConfiguration(of: contents)
-    let rootKey = verifies && !configuration.seals.isEmpty ? try? sealStore.askSeals(configuration, old: true) : nil
+    var rootKey: SecretBytes?
+    if verifies, !configuration.seals.isEmpty {
+      do { rootKey = try sealStore.askSeals(configuration, old: true) } catch {
+        // Data that nobody can unseal would keep the next start from restoring the right snapshot.
+        if configuration.keySets.isEmpty {
+          throw WrongSnapshotKey(description: "the seal cannot open it: \(ProblemList.text(error))")
+        }
+      }
+    }
     if let rootKey {
       guard try contents.verify(rootKey: rootKey) else { throw DamagedSnapshot("its keyring cannot be decrypted") }
     } else {
       warnUnverified()
     }
     _ = try composition.store.replaceAll(contents)
+    noteRestore(contents, isOriginalGone: false)
     log.info("started from a snapshot", [("keys", "\(contents.count)")])
   }
 
   /// The same for a snapshot that was chosen by its checks. It also works while the empty node listens.
-  package func start(from snapshot: VerifiedSnapshot) throws {
+  /// - Parameter isOriginalGone: whether the marker of the snapshot's cluster has expired.
+  package func start(from snapshot: VerifiedSnapshot, isOriginalGone: Bool = false) throws {
     if snapshot.rootKey == nil { warnUnverified() }
     try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw EngineError.invalid("Vault is already initialized") }
       _ = try composition.store.replaceAll(snapshot.contents)
+      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone)
     }
     log.info("started from a snapshot", [("keys", "\(snapshot.values)"), ("taken", snapshot.time?.rfc3339 ?? "")])
   }
@@ -124,6 +139,10 @@ package struct SnapshotRestorer: NodePart {
     try lifecycle.open(rootKey: rootKey)
     guard let state = lifecycle.state else { throw Failures.sealed }
     return SecretBytes(copying: try state.tokens.issueRoot(id: nil, now: state.clock.now()).utf8)
+  }
+
+  private func noteRestore(_ contents: SnapshotContents, isOriginalGone: Bool) {
+    context.restore.withLock { $0 = RestoreCircumstances(snapshotTime: contents.time, isOriginalGone: isOriginalGone) }
   }
 
   private func warnUnverified() {

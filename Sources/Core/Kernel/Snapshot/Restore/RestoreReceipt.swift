@@ -18,6 +18,7 @@ struct RestoreReceipt {
     JSONText(JSONValue.strings([meta, sums, sealedSums, keyringDigest].map { Base64.encode($0) })).bytes
   }
   var index: Int64 { (try? JSONParser.parse(meta))?["Index"]?.int64Value ?? 0 }
+  var time: Timestamp? { (try? JSONParser.parse(meta))?["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
 
   func isSealed(by rootKey: SecretBytes) -> Bool {
     SnapshotSums.isSealed(sums, as: sealedSums, by: rootKey)

@@ -1,0 +1,96 @@
+internal import AccessPolicy
+internal import EngineAPI
+package import Primitives
+internal import ServerProblems
+package import Tokens
+
+/// The Kubernetes Secrets that the operator has frozen (users see `Held`), because this server may have lost their
+/// values.
+///
+/// The operator reports each one again and again with the login of its resource. So the server knows which paths that
+/// login may read, and `import-secrets` need not believe a resource that tenants can edit. Only the leader's memory has
+/// the reports.
+package final class FrozenSecrets: Sendable {
+  private struct Report {
+    var secret: String
+    /// When each path was last reported.
+    var paths: StringMap<Timestamp> = [:]
+  }
+
+  /// The operator repeats a report every 15 seconds.
+  private static let lifetime: TimeSpan = .minutes(1)
+  private static let maxPaths: Int = 20_000
+
+  private let since: Timestamp
+  /// By the UID of the resource.
+  private let reports: Locked<StringMap<Report>> = Locked([:])
+
+  init(since: Timestamp) { self.since = since }
+
+  /// - Parameter paths: those that the login of the resource may read, as the root namespace names them.
+  package func report(resource: String, secret: String, paths: [String], now: Timestamp) throws {
+    if paths.isEmpty { return }
+    let isStored = reports.withLock { reports in
+      var report = reports[resource] ?? Report(secret: secret)
+      let added = paths.count { report.paths[$0] == nil }
+      if added > 0, reports.values.reduce(added, { $0 + $1.paths.count }) > Self.maxPaths { return false }
+      report.secret = secret
+      for path in paths { report.paths[path] = now }
+      reports[resource] = report
+      return true
+    }
+    if !isStored { throw EngineError.busy("too many Secrets are held") }
+  }
+
+  package func release(resource: String) { reports.withLock { $0[resource] = nil } }
+
+  package func paths(ofResource resource: String, now: Timestamp) -> [String] {
+    reports.withLock { $0[resource]?.paths ?? [:] }.filter { Self.isCurrent($0.value, now) }.keys.sorted()
+  }
+
+  private static func isCurrent(_ time: Timestamp, _ now: Timestamp) -> Bool {
+    now - time < lifetime && !time.isAhead(of: now)
+  }
+
+  func finding(now: Timestamp) -> ProblemLedger.Finding {
+    let secrets = reports.withLock { reports in
+      for (resource, var report) in reports {
+        report.paths = report.paths.filter { Self.isCurrent($0.value, now) }
+        reports[resource] = report.paths.isEmpty ? nil : report
+      }
+      return StringSet(reports.values.map(\.secret)).sorted()
+    }
+    guard secrets.isEmpty else {
+      let cause = "these Kubernetes Secrets are held (\(secrets.count)): " + secrets.joined(separator: ", ")
+      return .complete([ServerProblem(.secretsFrozen, cause)])
+    }
+    // A new leader has not got the reports yet.
+    return Self.isCurrent(since, now) ? .partial([]) : .complete([])
+  }
+}
+
+/// What a path is to a token that may read it.
+package enum ReadablePath: Sendable, Equatable {
+  case kvSecret(isVersioned: Bool)
+  case other
+}
+
+extension ActiveState {
+  /// Nil unless the token may read the path without an approval.
+  /// - Parameter path: as the root namespace names it.
+  package func readablePath(_ path: String, for token: TokenEntry) throws -> ReadablePath? {
+    let (target, relative) = try namespaces.resolve(path, below: rootNamespace)
+    guard namespaces.isAvailable(target.id),
+      target.path.description.hasPrefix(try namespace(of: token).path.description),
+      try token.isRoot
+        || acl(for: token, in: target).grant(for: AccessRequest(.read, path: relative))?.needsApproval == false
+    else { return nil }
+    // Policies are written for the normal form of a path.
+    guard let found = target.mounts.resolve(relative), found.mount.entry.mountClass == .secret,
+      found.mount.entry.engineName == "kv",
+      (try? found.mount.engine.match(found.rest, isList: false))?.path == found.rest
+    else { return .other }
+    let isVersioned = found.mount.entry.options?["version"] == "2"
+    return isVersioned && !found.rest.hasPrefix("data/") ? .other : .kvSecret(isVersioned: isVersioned)
+  }
+}

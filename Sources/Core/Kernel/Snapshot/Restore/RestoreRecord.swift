@@ -1,0 +1,86 @@
+internal import Barrier
+package import EngineAPI
+package import Primitives
+internal import ServerProblems
+internal import StorageAPI
+
+/// What the node that writes a snapshot into its storage knows, until it is unsealed and can store that.
+struct RestoreCircumstances: Sendable {
+  let snapshotTime: Timestamp?
+  let isOriginalGone: Bool
+}
+
+/// The last restore of the data. The first leader after a restore writes it.
+package struct RestoreRecord: Record {
+  /// For how long after a restore generated values are reported, even if the owner has accepted the restore.
+  private static let timeOfGeneratedValues: TimeSpan = .hours(24)
+  private static let maxGeneratedValues: Int = 200
+
+  package private(set) var id: String = ""
+  private(set) var time: Timestamp = Timestamp(seconds: 0)
+  /// Nil for a snapshot of a release that did not record it.
+  private(set) var snapshotTime: Timestamp?
+  /// See `LastRestore.isOriginalGone`.
+  private(set) var isOriginalGone: Bool = false
+  private(set) var isAccepted: Bool = false
+  /// The values that configuration files have generated since, each as `PATH#FIELD`.
+  private var generated: [String] = []
+
+  package init() {}
+
+  init(id: String, time: Timestamp, _ circumstances: RestoreCircumstances) {
+    self.id = id
+    self.time = time
+    snapshotTime = circumstances.snapshotTime
+    isOriginalGone = circumstances.isOriginalGone
+  }
+
+  package static let schema: RecordSchema<RestoreRecord> = RecordSchema("the last restore") { restore in
+    restore.state(\.id, "id").essential()
+    restore.state(\.time, "time").essential()
+    restore.state(\.snapshotTime, "snapshot_time")
+    restore.state(\.isOriginalGone, "original_gone")
+    restore.state(\.isAccepted, "accepted")
+    restore.state(\.generated, "generated")
+  }
+
+  static func stored(in barrier: any LogicalStore) -> StoredRecord<RestoreRecord> {
+    StoredRecord(StorageView(barrier, prefix: ""), StoragePaths.lastRestore)
+  }
+
+  /// A notification has a problem's ID, but not its cause. So the ID says which snapshot it was.
+  var problems: [ServerProblem] {
+    let taken = snapshotTime.map { Timestamp(seconds: $0.seconds).rfc3339 }
+    let cause =
+      "the server was restored at \(Timestamp(seconds: time.seconds).rfc3339) from "
+      + (taken.map { "the snapshot of \($0)" } ?? "a snapshot") + ", and has lost all later changes"
+    let values = "these values were generated since the restore, and may replace lost ones: "
+    return (isAccepted ? [] : [ServerProblem(.restored, cause, of: taken ?? "")])
+      + (generated.isEmpty ? [] : [ServerProblem(.valuesGenerated, values + generated.joined(separator: ", "))])
+  }
+
+  /// Ends the problem with this ID, if it is one of the restore. Nothing else could end it.
+  package mutating func accept(problem id: String) {
+    guard let kind = problems.first(where: { $0.id == id })?.kind else { return }
+    if kind == .restored { isAccepted = true } else { generated = [] }
+  }
+
+  package func reportsGeneratedValues(at now: Timestamp) -> Bool {
+    !isAccepted || now - time < Self.timeOfGeneratedValues
+  }
+
+  package mutating func noteGenerated(_ values: [String]) {
+    let known = StringSet(generated)
+    generated = Array((generated + values.filter { !known.contains($0) }).prefix(Self.maxGeneratedValues))
+  }
+}
+
+extension ActiveState {
+  package var lastRestore: StoredRecord<RestoreRecord> { RestoreRecord.stored(in: barrier) }
+
+  /// Does nothing if the data has never been restored.
+  package func changeLastRestore(_ edit: (inout RestoreRecord) -> Void) throws {
+    guard try lastRestore.exists() else { return }
+    try lastRestore.change { record, _ in edit(&record) }
+  }
+}

@@ -1,0 +1,176 @@
+"""Schedules that follow changes."""
+
+import contextlib
+import os
+import statistics
+import time
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from harness.bucket import Bucket
+from harness.client import Client
+from harness.minio import running_minio
+from harness.ports import free_port
+from harness.waiting import eventually
+
+from .nodes import SNAPSHOT, ask, value
+from .schedules import FOLDER, Backup, problems, status
+
+pytestmark = pytest.mark.independent
+
+
+@pytest.fixture
+def bucket():
+    with contextlib.closing(Bucket()) as started:
+        yield started
+
+
+def files(bucket, folder=""):
+    start = "/backups/prod/" + folder
+    return sorted(key for key in bucket.objects if key.startswith(start + "coffer-snapshot"))
+
+
+def test_changes_are_saved_and_only_three_files_stay(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    nightly = files(bucket)
+    for number in range(4):
+        backup.root.write("kv/a", v=str(number))
+        backup.await_saved()
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "3"
+    eventually(lambda: len(files(bucket, "recent/")) == 3, "the oldest is deleted")
+    assert files(bucket) == nightly and len(nightly) == 1
+
+    # Logins wait, and the server's own notes cause no snapshot.
+    stored = files(bucket, "recent/")
+    token = backup.root.login("auth/token/create", policies=["default"]).token
+    eventually(lambda: backup.status()["oldest_unsaved_change_age"] >= 8, "the login waits", every=0.5)
+    assert files(bucket, "recent/") == stored
+    gauges = backup.root.request("GET", "sys/metrics")["Gauges"]
+    assert any(each["Name"].endswith("autosnapshots.unsaved.age") and each["Value"] > 0 for each in gauges)
+    backup.root.write("auth/token/revoke", token=token)
+    backup.await_saved()
+    assert backup.opened("token", "lookup", token).returncode == 2
+
+
+def test_a_leader_that_stops_saves_what_is_left(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    backup.await_saved()
+    token = backup.root.login("auth/token/create", policies=["default"]).token
+    assert backup.node.stop() == 0
+    assert backup.opened("token", "lookup", token).returncode == 0
+
+
+def test_writes_go_on_while_the_bucket_refuses_and_that_is_a_problem(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    bucket.refuses = lambda *_: True
+    backup.root.write("kv/a", v="unsaved")
+    cause = eventually(lambda: problems(backup.node).get("snapshot_failed"), "the owner is told", every=0.5)
+    assert "has not saved the changes since" in cause and "403" in cause
+    backup.root.write("sys/problems/check")
+    assert "cannot be listed" in problems(backup.node)["snapshot_folder"]
+    bucket.refuses = lambda *_: False
+    backup.await_saved()
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "unsaved"
+    eventually(lambda: "snapshot_failed" not in problems(backup.node), "the problem ends", every=0.5)
+
+
+def test_a_bucket_with_object_lock_gets_changes_only_if_asked(servers, bucket):
+    bucket.has_object_lock = True
+    backup = Backup(servers.start(), bucket.address)
+    backup.root.write("kv/a", v="second")
+    eventually(lambda: backup.status()["follows_changes"] is False, "it notices the lock")
+    assert backup.status()["object_lock"] == "enabled" and not files(bucket, "recent/")
+    backup.configure(follow_changes_if_locked=True)
+    eventually(lambda: files(bucket, "recent/"), "it follows")
+
+
+def test_one_command_saves_a_snapshot_now(servers, bucket):
+    backup = Backup(servers.start(), bucket.address, follow_changes=False)
+    backup.root.write("kv/a", v="second")
+    saved = backup.root.write("sys/storage/raft/snapshot-auto/save/nightly")
+    assert saved["url"] == backup.status()["last_snapshot_url"] and not files(bucket, "recent/")
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "second"
+    bucket.refuses = lambda *_: True
+    assert ask(backup.node, "POST", "sys/storage/raft/snapshot-auto/save/nightly").status == 500
+
+
+def test_a_restore_of_older_data_keeps_the_last_changes(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    older = ask(backup.node, "GET", SNAPSHOT).body
+    backup.root.write("kv/a", v="only in the bucket")
+    backup.await_saved()
+    (last,) = files(bucket, "recent/")
+    assert ask(backup.node, "POST", SNAPSHOT, older).status in (200, 204)
+    for number in range(3):
+        backup.root.write("kv/a", v=str(number))
+        backup.await_saved()
+    eventually(lambda: len(files(bucket, "recent/")) == 4, "three more are stored")
+    assert last in bucket.objects and backup.status()["passed_over"] == [last.removeprefix("/backups/prod/")]
+
+
+def test_a_second_loss_passes_nothing_over(servers, bucket):
+    backup = Backup(servers.start(), bucket.address, retain=5, follow_changes=False)
+    node = backup.node
+    for _ in range(2):
+        node.kill()
+        bucket.let_time_pass(90)
+        known = files(bucket)
+        # Names have whole seconds.
+        time.sleep(1)
+        node = backup.successor(servers)
+        node.start(flags=[f"-restore={FOLDER}"])
+        eventually(lambda node=node: status(node)["last_snapshot_url"], "it saves a snapshot")
+        assert len(files(bucket)) == len(known) + 1 and "passed_over" not in status(node)
+
+
+@pytest.fixture
+def minio(tmp_path):
+    with running_minio("127.0.0.1", tmp_path, free_port()) as address:
+        eventually(lambda: urllib.request.urlopen(address + "/minio/health/ready"), "it serves", tolerate=OSError)
+        yield address
+
+
+@pytest.mark.long
+def test_a_killed_server_loses_nothing_in_a_real_bucket(servers, minio):
+    backup = Backup(servers.start(), minio)
+    backup.root.write("kv/a", v="last")
+    backup.await_saved()
+    assert backup.status()["object_lock"] == "disabled" and "marker_error" not in backup.status()
+    backup.node.kill()
+    node = backup.successor(servers)
+    assert node.start(flags=[f"-restore={FOLDER}"], bound=150) > 55 and value(node) == "last"
+
+
+@pytest.mark.bench
+@pytest.mark.timeout(3000)
+@pytest.mark.parametrize("count", [1000, 100_000])
+def test_the_time_from_a_write_to_the_bucket(servers, minio, count):
+    node = servers.start()
+    Client(node, node.root).write("sys/mounts/secret", type="kv-v2")
+
+    def fill(numbers):
+        with contextlib.closing(node.connection(timeout=60)) as connection:
+            for number in numbers:
+                data = {"data": {"password": os.urandom(24).hex()}}
+                assert connection.request("POST", f"/v1/secret/data/app{number}", data).status == 200
+
+    with ThreadPoolExecutor(16) as pool:
+        list(pool.map(fill, (range(first, count, 16) for first in range(16))))
+    backup, times = Backup(node, minio), []
+    for number in range(3):
+        time.sleep(6)
+        start = time.monotonic()
+        backup.root.write("kv/a", v=str(number))
+        backup.await_saved()
+        times.append(time.monotonic() - start)
+    start = time.monotonic()
+    ask(node, "GET", SNAPSHOT)
+    download = time.monotonic() - start
+    size = backup.status()["recent_snapshot_size"] / 1e6
+    print(
+        f"{count} secrets: in the bucket after {statistics.median(times):.1f} s, at worst {max(times):.1f} s, "
+        f"{size:.2f} MB; saving a snapshot by hand takes {download:.1f} s"
+    )
+    assert max(times) < 10

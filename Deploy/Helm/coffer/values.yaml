@@ -40,6 +40,10 @@ preset:
     # As for cron, in UTC.
     schedule: "0 3 * * *"
     retain: 14
+    # Also saves each change within ten seconds.
+    followChanges: true
+    # Do that even if the bucket has Object Lock, which keeps each of these files until its lock ends.
+    followChangesIfLocked: false
 
 # Tells you of each new and each ended problem (docs/operate/problems.md).
 notifications:
@@ -144,6 +148,11 @@ server:
   restore:
     # s3://BUCKET/NAME, an https URL, or a file in the pod. In a folder, such as s3://BUCKET/FOLDER/, the newest.
     url: ""
+    # An empty server that has seen the earlier cluster alive shows a code. With it, it restores when that one has stopped.
+    confirm: ""
+    # true: rehearse in a second cluster. One pod serves a copy of the newest snapshot from memory. It calls no other
+    # system and writes nothing to the bucket. There is no operator and no injector, and no files are applied.
+    drill: false
     # By default, as in preset.snapshots.
     s3:
       region: ""
@@ -406,8 +415,8 @@ operator:
   namespaces: []
   # Restart workloads with agents after changes, and report refused logins and missing agents. "-": as preset.enabled says.
   injectedWorkloads: "-"
-  # Evict pods that started without their agent. Needs "injectedWorkloads".
-  replaceMissingAgents: false
+  # Evict pods that started without their agent. Needs "injectedWorkloads". "-": as preset.enabled says.
+  replaceMissingAgents: "-"
   # false: no Job removes the finalizers after the release is deleted. Run `coffer kubernetes remove-finalizers` then.
   uninstallHook: true
   resources:

@@ -6,6 +6,11 @@ snapshot_schedule "preset" {
   path_prefix   = {{ include "coffer.preset.snapshotFolder" $ | quote }}
   aws_s3_bucket = {{ quote .bucket }}
   aws_s3_region = {{ quote .region }}
+  {{- if ne (toString .followChanges) "false" }}
+
+  follow_changes           = true
+  follow_changes_if_locked = {{ .followChangesIfLocked | default false }}
+  {{- end }}
   {{- with .endpoint }}
 
   aws_s3_endpoint         = {{ quote . }}

@@ -20,8 +20,11 @@ would compete for the same pods and resources, so a second release leaves them t
 {{- if not (has $owner (list "/" (printf "%s/%s" .root.Release.Namespace .root.Release.Name))) }}{{ $owner }}{{ end }}
 {{- end }}
 
+{{/* A rehearsal: one pod serves a copy of a snapshot, and nothing is delivered or applied. */}}
+{{- define "coffer.isDrill" }}{{ if (.Values.server.restore).drill }}true{{ end }}{{ end }}
+
 {{- define "coffer.hasInjector" -}}
-{{- if include "coffer.isEnabled" (dict "root" . "value" .Values.injector.enabled) }}
+{{- if and (include "coffer.isEnabled" (dict "root" . "value" .Values.injector.enabled)) (not (include "coffer.isDrill" .)) }}
 {{- if or (ne (toString .Values.injector.enabled) "-") (not (include "coffer.otherOwner" (dict "root" . "name" "coffer-injector"))) }}true{{ end }}
 {{- end }}
 {{- end }}
@@ -32,7 +35,7 @@ would compete for the same pods and resources, so a second release leaves them t
 {{- end }}
 
 {{- define "coffer.hasOperator" -}}
-{{- if include "coffer.followsPreset" (dict "root" . "value" .Values.operator.enabled) }}
+{{- if and (include "coffer.followsPreset" (dict "root" . "value" .Values.operator.enabled)) (not (include "coffer.isDrill" .)) }}
 {{- if or (ne (toString .Values.operator.enabled) "-") (not (include "coffer.otherOwner" (dict "root" . "name" "coffer-operator-definitions"))) }}true{{ end }}
 {{- end }}
 {{- end }}
@@ -44,6 +47,11 @@ would compete for the same pods and resources, so a second release leaves them t
 
 {{- define "coffer.looksAfterAgents" }}{{ include "coffer.followsPreset" (dict "root" . "value" .Values.operator.injectedWorkloads) }}{{ end }}
 
+{{/* In a new cluster, applications can start before the injector. */}}
+{{- define "coffer.replacesMissingAgents" -}}
+{{- if include "coffer.looksAfterAgents" . }}{{ include "coffer.followsPreset" (dict "root" . "value" .Values.operator.replaceMissingAgents) }}{{ end }}
+{{- end }}
+
 {{- define "coffer.restartsOnChange" }}{{ include "coffer.followsPreset" (dict "root" . "value" .Values.server.includeConfigAnnotation) }}{{ end }}
 
 {{- define "coffer.updateStrategy" -}}
@@ -52,18 +60,18 @@ would compete for the same pods and resources, so a second release leaves them t
 {{- end }}
 
 {{- define "coffer.replicas" -}}
-{{- if .Values.server.dev.enabled }}1
+{{- if or .Values.server.dev.enabled (include "coffer.isDrill" .) }}1
 {{- else if .Values.server.ha.enabled }}{{ .Values.server.ha.replicas }}
 {{- else if include "coffer.hasPreset" . }}{{ .Values.preset.nodes }}{{ else }}1{{ end }}
 {{- end }}
 
 {{- define "coffer.isCluster" -}}
-{{- if and (not .Values.server.dev.enabled) (or .Values.server.ha.enabled (ne (include "coffer.replicas" .) "1")) }}true{{ end }}
+{{- if and (not .Values.server.dev.enabled) (not (include "coffer.isDrill" .)) (or .Values.server.ha.enabled (ne (include "coffer.replicas" .) "1")) }}true{{ end }}
 {{- end }}
 
 {{/* A single node labels itself, too, so that it can become one of several without a restart. */}}
 {{- define "coffer.labelsItself" -}}
-{{- if and (not .Values.server.dev.enabled) .Values.server.serviceAccount.serviceDiscovery.enabled }}true{{ end }}
+{{- if and (not .Values.server.dev.enabled) (not (include "coffer.isDrill" .)) .Values.server.serviceAccount.serviceDiscovery.enabled }}true{{ end }}
 {{- end }}
 
 {{/* A development server has no configuration, and so no listener for metrics. */}}
@@ -75,7 +83,7 @@ would compete for the same pods and resources, so a second release leaves them t
 {{- define "coffer.showsLeader" }}{{ if include "coffer.isCluster" . }}{{ include "coffer.labelsItself" . }}{{ end }}{{ end }}
 
 {{/* Whether the pods issue their own certificates. */}}
-{{- define "coffer.hasOwnCA" }}{{ if and (include "coffer.hasPreset" .) .Values.preset.tls }}true{{ end }}{{ end }}
+{{- define "coffer.hasOwnCA" }}{{ if and (include "coffer.hasPreset" .) .Values.preset.tls (not (include "coffer.isDrill" .)) }}true{{ end }}{{ end }}
 
 {{- define "coffer.hasTLS" }}{{ if or (not .Values.global.tlsDisable) (include "coffer.hasOwnCA" .) }}true{{ end }}{{ end }}
 

@@ -190,6 +190,30 @@ def test_the_configuration_is_valid(binary, api_server, helm, tmp_path, name):
     check_configuration(binary, api_server, helm.render(values(name)), tmp_path)
 
 
+def test_a_drill_is_one_pod_with_only_the_saved_secret(helm):
+    values = (
+        "--set=preset.tls=true,preset.snapshots.bucket=b,preset.snapshots.secretName=keys,server.restore.drill=true"
+    )
+    objects = helm.render_alone(PRESET, values)
+    (server,) = (each for (kind, _, _), each in objects.items() if kind in ("StatefulSet", "Deployment"))
+    container = container_of(server)
+    assert server["spec"]["replicas"] == 1 and container["args"][1:] == ["-restore=s3://b/coffer/coffer/", "-drill"]
+    assert {each["valueFrom"]["secretKeyRef"]["name"] for each in container["env"] if "_ACCESS_" in each["name"]} == {
+        "coffer-seal-key"
+    }
+    assert "MutatingWebhookConfiguration" not in {kind for kind, _, _ in objects}
+    assert "needs server.restore.url" in helm.error("template", "coffer", CHART, "--set=server.restore.drill=true")
+
+
+def test_the_preset_follows_changes_replaces_agents_and_keeps_its_record(helm):
+    objects = helm.render_alone(PRESET, "--set=preset.snapshots.bucket=b")
+    files = objects["ConfigMap", "coffer", "coffer-configuration"]["data"]
+    assert re.search(r"follow_changes += true", files["preset-snapshots.hcl"])
+    assert "-replace-missing-agents" in container_of(objects["Deployment", "coffer", "coffer-operator"])["args"]
+    (login,) = (each for (kind, _, _), each in objects.items() if kind == "Namespace")
+    assert login["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep"
+
+
 def test_a_restore_knows_all_pods_and_has_its_own_keys(helm):
     def container(*words):
         found = container_of(helm.render(*words)["StatefulSet", "coffer", "coffer"])

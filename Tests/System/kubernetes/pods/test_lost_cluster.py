@@ -1,8 +1,8 @@
-"""The preset on its bad days, in a cluster of its own for each test. With `-s`, the first two show their figures."""
+"""The preset on its bad days, in a cluster of its own for each test. With `-s`, the tests show their figures."""
 
+import contextlib
 import json
 import re
-import statistics
 import subprocess
 import time
 
@@ -38,6 +38,124 @@ def add_bucket(coffer):
     coffer.eventually(lambda: snapshots(coffer), "the bucket has a snapshot")
 
 
+@contextlib.contextmanager
+def surroundings(binary, folder, database):
+    """A new Kubernetes cluster, beside the bucket and the database of earlier ones. At the end, all are killed."""
+    with running_cluster() as cluster, running_minio(cluster.node, folder) as minio:
+        cluster.use_disposable_volumes(20)
+        installation = Installation(binary, cluster, cluster.load_image(binary), folder)
+        installation.bucket = {"bucket": "backups", "endpoint": minio, "secretName": "bucket"}
+        database.start()
+        database.admit_pods(cluster.node)
+        try:
+            yield installation
+        except BaseException:
+            print(cluster.describe("coffer"))
+            raise
+        finally:
+            database.kill()
+            database.addresses = Cluster.addresses
+
+
+def test_a_new_cluster_has_everything_until_fifteen_seconds_before_the_loss(binary, tmp_path, request):
+    database, names, times = Cluster(), [f"app{number}" for number in range(10)], []
+    request.addfinalizer(database.remove)
+    database.query("create role manager login superuser password 'first'; create role fixed login")
+    database.kill()
+
+    def change(coffer, round):
+        """Returns what only the last seconds have."""
+        names.append(f"late{round}")
+        coffer.declare(names[-1:], database)
+        coffer.apply()
+        key = coffer.eventually(lambda: coffer.output("kv", "get", "-field=key", f"secret/{names[-1]}/config"), "a key")
+        coffer.await_ready()
+        manifests = coffer.manifests(names)
+        coffer.output("kv", "put", "secret/last", f"round={round}")
+        coffer.output("write", "-f", "own/rotate-role/fixed")
+        coffer.output("write", "-f", "own/rotate-root/main")
+        password = coffer.output("read", "-field=password", "own/static-creds/fixed")
+        time.sleep(15)
+        return keys | {names[-1]: key}, password, manifests
+
+    with surroundings(binary, tmp_path, database) as coffer:
+        coffer.declare(names, database)
+        coffer.values["preset"]["snapshots"] = coffer.bucket
+        coffer.apply(secret("postgres", {"PASSWORD": "rootpw"}), secret("bucket", BUCKET_KEYS))
+        coffer.await_ready()
+        coffer.deploy(coffer.manifests(names))
+        keys, saved = coffer.eventually(coffer.keys, "all have their keys"), coffer.saved_secret()
+        url = f"postgresql://{{{{username}}}}:{{{{password}}}}@{coffer.cluster.node}:{database.port}/postgres"
+        coffer.output("secrets", "enable", "-path=own", "database")
+        account = ["username=manager", "password=first", "allowed_roles=*", f"connection_url={url}"]
+        coffer.output("write", "own/config/main", "plugin_name=postgresql-database-plugin", *account)
+        coffer.output("write", "own/static-roles/fixed", "db_name=main", "username=fixed", "rotation_period=24h")
+        keys, password, manifests = change(coffer, 0)
+        values = coffer.values
+
+    for round in range(3):
+        with surroundings(binary, tmp_path, database) as coffer:
+            coffer.values, coffer.applications, start = values, list(names), time.monotonic()
+            coffer.apply(saved)
+            coffer.await_ready()
+            coffer.deploy(manifests)
+
+            def all_work(coffer=coffer, keys=keys):
+                logins = [login for name, login in coffer.secrets().items() if name.endswith("-database")]
+                assert coffer.keys() == keys and len(logins) == len(names)
+                return all(database.query("select 1", user=one["username"], password=one["password"]) for one in logins)
+
+            coffer.eventually(all_work, "all applications work")
+            times.append(time.monotonic() - start)
+            print(f"a new cluster: {times[-1]:.0f} s", flush=True)
+            assert coffer.output("kv", "get", "-field=round", "secret/last") == str(round)
+            assert coffer.output("read", "-field=password", "own/static-creds/fixed") == password
+            assert database.query("select 1", user="fixed", password=password)
+            problems = json.loads(coffer.output("read", "-format=json", "sys/problems"))["data"]["problems"]
+            assert [each["kind"] for each in problems if each["kind"] not in ("keys", "node_unhealthy")] == ["restored"]
+            # This also needs the rotated root password.
+            keys, password, manifests = change(coffer, round + 1)
+    assert max(times) < 300
+
+
+def test_a_second_installation_beside_a_living_one_changes_nothing(coffer, request):
+    database = Cluster()
+    request.addfinalizer(database.remove)
+    database.admit_pods(coffer.cluster.node)
+    coffer.declare(["shop"], database)
+    coffer.values["preset"]["nodes"] = 1
+    coffer.apply(secret("postgres", {"PASSWORD": "rootpw"}))
+    coffer.await_ready()
+    coffer.deploy(coffer.manifests(["shop"]))
+    key = coffer.eventually(coffer.keys, "the shop has its key")["shop"]
+    add_bucket(coffer)
+    coffer.output("auth", "enable", "userpass")
+    coffer.output("write", "auth/userpass/users/admin", "password=a-long-password", "token_policies=coffer-admin")
+    coffer.output("write", "-f", "sys/storage/raft/snapshot-auto/save/preset")
+    users = "select rolname, rolpassword from pg_authid order by 1"
+    before, saved = (database.query(users), snapshots(coffer)), coffer.saved_secret()
+
+    def install(*flags):
+        """In another namespace, with the same folder."""
+        flags = [*flags, "--set=preset.snapshots.folder=coffer/coffer", f"--values={coffer.folder}/values.yaml"]
+        done = coffer.cluster.attempt("helm", "upgrade", "--install", "coffer", CHART, "-n", "second", *flags)
+        assert done.returncode == 0, done.stderr
+
+    def second(*words):
+        return coffer.cluster.attempt("kubectl", "-n", "second", "exec", "coffer-0", "--", "coffer", *words).stdout
+
+    coffer.cluster.kubectl("create", "namespace", "second")
+    saved["metadata"]["namespace"] = "second"
+    coffer.cluster.kubectl("apply", "-f", "-", input=json.dumps(saved))
+    install("--set=server.restore.drill=true", "--wait")
+    second("login", "-method=userpass", "username=admin", "password=a-long-password")
+    assert second("kv", "get", "-field=key", "secret/shop/config") == key
+    install("--set=operator.enabled=false,injector.enabled=false")
+    coffer.eventually(lambda: "was running while this node waited" in second("status"), "the second one refuses")
+    assert (database.query(users), snapshots(coffer)) == before
+    assert "second_cluster" not in coffer.output("read", "sys/problems")
+
+
 def test_one_saved_secret_brings_fifty_applications_back(coffer, request):
     database, names = Cluster(), [f"app{number}" for number in range(50)]
     request.addfinalizer(database.remove)
@@ -59,17 +177,14 @@ def test_one_saved_secret_brings_fifty_applications_back(coffer, request):
         assert all(database.query("select 1", user=each["username"], password=each["password"]) for each in logins)
         return coffer.run("kubernetes", "status").returncode == 0
 
-    times = []
-    for is_total in [False, True] * 5:
+    for is_total in [False, True]:
         coffer.lose(*(["coffer-login-coffer-coffer", *names] if is_total else []))
         start = time.monotonic()
         coffer.apply(saved)
         coffer.deploy(manifests)
         coffer.await_ready()
         coffer.eventually(all_work, "all applications work")
-        times.append(time.monotonic() - start)
-        print(f"{'all namespaces' if is_total else 'its namespace'}: {times[-1]:.0f} s", flush=True)
-    print(f"median {statistics.median(times):.0f} s, worst {max(times):.0f} s")
+        print(f"{'all namespaces' if is_total else 'its namespace'}: {time.monotonic() - start:.0f} s", flush=True)
 
 
 @pytest.mark.timeout(3500)
@@ -111,6 +226,7 @@ def test_nothing_is_founded_or_overwritten_without_a_decision(coffer):
     coffer.await_ready()
     coffer.deploy(coffer.manifests(["shop"]))
     coffer.eventually(coffer.keys, "the shop has its key")
+    coffer.bucket["followChanges"] = False
     add_bucket(coffer)
     coffer.declare(["wiki"])
     coffer.apply()
@@ -140,6 +256,7 @@ def test_nothing_is_founded_or_overwritten_without_a_decision(coffer):
     coffer.eventually(
         lambda: "Held" in coffer.run("kubernetes", "status", "-namespace=wiki").stdout, "the wiki is held"
     )
+    coffer.eventually(lambda: "secret/wiki/config#key" in coffer.output("read", "sys/problems"), "the new key is told")
     coffer.output("kubernetes", "import-secrets", "-force")
     assert coffer.keys() == keys and coffer.output("kv", "get", "-field=key", "secret/wiki/config") == keys["wiki"]
 

@@ -1,6 +1,6 @@
 {{/* The pod that keeps the server equal to the files in the values. */}}
 
-{{- define "coffer.hasFiles" }}{{ if or (include "coffer.hasPreset" .) (.Values.configuration).files }}true{{ end }}{{ end }}
+{{- define "coffer.hasFiles" }}{{ if and (or (include "coffer.hasPreset" .) (.Values.configuration).files) (not (include "coffer.isDrill" .)) }}true{{ end }}{{ end }}
 
 {{- define "coffer.configuration.name" }}{{ include "coffer.fullname" . | trunc 49 | trimSuffix "-" }}-configuration{{ end }}
 

@@ -73,7 +73,7 @@
   resources: [pods]
   verbs: [list]
 {{- end }}
-{{- if .Values.operator.replaceMissingAgents }}
+{{- if include "coffer.replacesMissingAgents" . }}
 # Tries in a dry run whether a new pod would get an agent. RBAC cannot limit this right to dry runs.
 - apiGroups: [""]
   resources: [pods]

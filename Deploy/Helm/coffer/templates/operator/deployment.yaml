@@ -53,7 +53,7 @@ spec:
             {{- if include "coffer.looksAfterAgents" . }}
             - -injected-workloads
             {{- end }}
-            {{- if $operator.replaceMissingAgents }}
+            {{- if include "coffer.replacesMissingAgents" . }}
             - -replace-missing-agents
             {{- end }}
             {{- if and (kindIs "slice" $operator.ownIdentityNamespaces) (not (has "*" $operator.ownIdentityNamespaces)) }}

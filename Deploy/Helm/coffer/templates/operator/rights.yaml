@@ -5,7 +5,7 @@
 {{- if and .Values.operator.namespaces (not .Values.operator.serve) }}
 {{- fail "operator.namespaces needs operator.serve: without rights in the cluster, the operator cannot see which others run" }}
 {{- end }}
-{{- if and .Values.operator.replaceMissingAgents (not (include "coffer.looksAfterAgents" .)) }}
+{{- if and (eq (toString .Values.operator.replaceMissingAgents) "true") (not (include "coffer.looksAfterAgents" .)) }}
 {{- fail "operator.replaceMissingAgents needs operator.injectedWorkloads" }}
 {{- end }}
 apiVersion: v1

@@ -70,7 +70,7 @@ initialize {
   {{- end }}
   permission "kubernetes" { config_map = "{{ include "coffer.preset.permission" . }}" }
 }
-{{- if $preset.tls }}
+{{- if include "coffer.hasOwnCA" . }}
 {{- $hosts := list }}
 {{- range $service := list "" "-active" "-standby" "-internal" "-ui" }}
 {{- $host := printf "%s%s.%s.svc" (include "coffer.fullname" $) $service (include "coffer.namespace" $) }}
@@ -103,6 +103,9 @@ disaster_recovery {
   record_namespace = {{ include "coffer.login" . | quote }}
   volume_claims    = "data-{{ include "coffer.fullname" . }}-"
   begin_anew       = {{ .Values.preset.beginAnew | default "" | quote }}
+  {{- with (.Values.server.restore).confirm }}
+  confirm_restore  = {{ quote . }}
+  {{- end }}
   {{- if $snapshots.bucket }}
   snapshots        = {{ printf "s3://%s/%s/" $snapshots.bucket (include "coffer.preset.snapshotFolder" .) | quote }}
   s3_region        = {{ quote $snapshots.region }}

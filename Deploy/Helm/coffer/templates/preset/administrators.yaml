@@ -12,6 +12,8 @@ metadata:
     {{- include "coffer.labels" . | nindent 4 }}
   annotations:
     coffer.dev/release: {{ $namespace }}/{{ .Release.Name }}
+    # It has the record that keeps an empty server from beginning anew, and Flux uninstalls a release that waits.
+    helm.sh/resource-policy: keep
 ---
 # `coffer kubernetes login` logs in as this account, and finds the server by its annotations.
 apiVersion: v1

@@ -28,7 +28,7 @@ data:
 {{- $hasKey := include "coffer.preset.hasKey" . }}
 {{- $secrets := list }}
 {{- if $hasKey }}{{ $secrets = append $secrets (include "coffer.preset.keySecret" .) }}{{ end }}
-{{- if .Values.preset.tls }}{{ $secrets = concat $secrets (list (include "coffer.tlsSecret" .) (print (include "coffer.tlsSecret" .) "-key")) }}{{ end }}
+{{- if include "coffer.hasOwnCA" . }}{{ $secrets = concat $secrets (list (include "coffer.tlsSecret" .) (print (include "coffer.tlsSecret" .) "-key")) }}{{ end }}
 {{- if $secrets }}
 # Creates the key of the seal, and the certificate authority.
 - apiGroups: [""]

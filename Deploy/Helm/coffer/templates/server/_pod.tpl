@@ -8,10 +8,25 @@
 {{- /* An upgrade with --reuse-values has only the values of the earlier chart. */}}
 {{- $restore := $server.restore | default dict }}
 {{- $bucket := $restore.s3 | default dict }}
-{{- if and $restore.url (include "coffer.hasPreset" .) .Values.preset.snapshots.bucket }}
-{{- $bucket = merge (dict) $bucket (pick .Values.preset.snapshots "region" "endpoint" "secretName") }}
+{{- $source := $restore.url }}
+{{- if and (or $source $restore.drill) (include "coffer.hasPreset" .) .Values.preset.snapshots.bucket }}
+{{- $defaults := pick .Values.preset.snapshots "region" "endpoint" "secretName" }}
+{{- /* A drill gets only what a restore would get: the saved Secret. */}}
+{{- if and $restore.drill $defaults.secretName (include "coffer.preset.hasKey" .) }}
+{{- $_ := set $defaults "secretName" (include "coffer.preset.keySecret" .) }}
 {{- end }}
-{{- if and $restore.url $isDevelopment }}{{ fail "server.restore needs a server with volumes: turn server.dev off" }}{{ end }}
+{{- $bucket = merge (dict) $bucket $defaults }}
+{{- $source = $source | default (printf "s3://%s/%s/" .Values.preset.snapshots.bucket (include "coffer.preset.snapshotFolder" .)) }}
+{{- end }}
+{{- if $restore.drill }}
+{{- if not $source }}{{ fail "server.restore.drill needs server.restore.url or preset.snapshots.bucket" }}{{ end }}
+{{- with lookup "apps/v1" "StatefulSet" (include "coffer.namespace" .) $name }}
+{{- if not (has "-drill" (index .spec.template.spec.containers 0).args) }}
+{{- fail "server.restore.drill is for a second installation: it would replace this server by a copy that forgets all changes" }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and $source $isDevelopment }}{{ fail "server.restore needs a server with volumes: turn server.dev off" }}{{ end }}
 metadata:
   labels:
     {{- include "coffer.selector" . | nindent 4 }}
@@ -66,8 +81,13 @@ spec:
         {{- if $isDevelopment }}
         - -dev
         {{- end }}
-        {{- with $restore.url }}
+        {{- with $source }}
         - {{ print "-restore=" . | quote }}
+        {{- if $restore.drill }}
+        - -drill
+        {{- else if $restore.confirm }}
+        - {{ print "-restore-confirm=" $restore.confirm | quote }}
+        {{- end }}
         {{- end }}
         {{- range splitList " " $server.extraArgs | compact }}
         - {{ quote . }}

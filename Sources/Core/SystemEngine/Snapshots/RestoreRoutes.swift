@@ -29,7 +29,8 @@ extension SystemEngine {
       [
         .read: { try frozenPaths($1) }, .update: { try reportFrozenSecret($1) },
         .delete: { _, call in
-          try call.active.state.frozenSecrets.release(resource: call.capture("resource"))
+          let (session, state) = try call.active
+          if let token = session.token { state.frozenSecrets.release(resource: call.capture("resource"), by: token) }
           return .none
         },
       ]),
@@ -59,7 +60,7 @@ extension SystemEngine {
     else { throw EngineError.invalid("this is not the name of a Secret and the UID of its resource") }
     guard let token = session.token else { return .none }
     let paths = try names(Fields.paths, call).filter { try state.readablePath($0, for: token) != nil }
-    try state.frozenSecrets.report(resource: resource, secret: secret, paths: paths, now: call.now)
+    try state.frozenSecrets.report(resource: resource, secret: secret, paths: paths, by: token, now: call.now)
     return .none
   }
 

@@ -16,6 +16,18 @@ from .installation import BUCKET_KEYS, CHART, Installation, secret
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(3000)]
 
+STORE_WITHOUT_CA = """
+apiVersion: external-secrets.io/v1
+kind: SecretStore
+metadata: {name: coffer, namespace: shop}
+spec:
+  provider:
+    vault:
+      server: https://coffer.coffer.svc:8200
+      path: secret
+      auth: {kubernetes: {mountPath: kubernetes, role: shop, serviceAccountRef: {name: shop, audiences: [vault]}}}
+"""
+
 
 @pytest.fixture
 def coffer(binary, tmp_path):
@@ -128,6 +140,8 @@ def test_a_second_installation_beside_a_living_one_changes_nothing(coffer, reque
     coffer.await_ready()
     coffer.deploy(coffer.manifests(["shop"]))
     key = coffer.eventually(coffer.keys, "the shop has its key")["shop"]
+    coffer.deploy(STORE_WITHOUT_CA)
+    coffer.kubectl("-n shop wait secretstore/coffer --for=condition=Ready --timeout=120s")
     add_bucket(coffer)
     coffer.output("auth", "enable", "userpass")
     coffer.output("write", "auth/userpass/users/admin", "password=a-long-password", "token_policies=coffer-admin")

@@ -13,7 +13,7 @@ from .walk import absent, outline
 
 READS = ("GET", "LIST")
 # Without a field, they are about the caller's token in every namespace.
-OWN_TOKEN = r"auth/token/(lookup|renew|revoke)(-self|-orphan)?|sys/data-state"
+OWN_TOKEN = r"auth/token/(lookup|renew|revoke)(-self|-orphan)?|sys/data-state|sys/held-secrets/.*"
 
 
 @pytest.fixture(scope="module")

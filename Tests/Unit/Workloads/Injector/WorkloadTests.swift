@@ -50,6 +50,11 @@ import Testing
     #expect(
       try warnings([
         "agent-inject": "true", "role": "a", "agent-inject-secret-db": "secret/data/db",
+        "agent-inject-default-template": "env",
+      ]) == [])
+    #expect(
+      try warnings([
+        "agent-inject": "true", "role": "a", "agent-inject-secret-db": "secret/data/db",
         "agent-inject-template-db": "text", "agent-inject-secret-creds": "database/creds/shop",
       ]) == [])
   }

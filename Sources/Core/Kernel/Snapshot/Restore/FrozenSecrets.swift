@@ -11,6 +11,13 @@ package import Tokens
 /// login may read, and `import-secrets` need not believe a resource that tenants can edit. Only the leader's memory has
 /// the reports.
 package final class FrozenSecrets: Sendable {
+  private struct Key: Hashable {
+    /// That of the reporting token, so that a tenant can change only its own reports.
+    let namespace: NamespaceID
+    /// The UID of the resource.
+    let resource: ByteKey
+  }
+
   private struct Report {
     var secret: String
     /// When each path was last reported.
@@ -19,33 +26,47 @@ package final class FrozenSecrets: Sendable {
 
   /// The operator repeats a report every 15 seconds.
   private static let lifetime: TimeSpan = .minutes(1)
+  /// For the root namespace, and for all tenants together.
   private static let maxPaths: Int = 20_000
+  private static let maxPathsOfTenant: Int = 2000
 
   private let since: Timestamp
-  /// By the UID of the resource.
-  private let reports: Locked<StringMap<Report>> = Locked([:])
+  private let reports: Locked<[Key: Report]> = Locked([:])
 
   init(since: Timestamp) { self.since = since }
 
   /// - Parameter paths: those that the login of the resource may read, as the root namespace names them.
-  package func report(resource: String, secret: String, paths: [String], now: Timestamp) throws {
+  package func report(resource: String, secret: String, paths: [String], by token: TokenEntry, now: Timestamp) throws {
     if paths.isEmpty { return }
+    let key = Key(namespace: token.namespaceID, resource: ByteKey(resource))
     let isStored = reports.withLock { reports in
-      var report = reports[resource] ?? Report(secret: secret)
+      var report = reports[key] ?? Report(secret: secret)
       let added = paths.count { report.paths[$0] == nil }
-      if added > 0, reports.values.reduce(added, { $0 + $1.paths.count }) > Self.maxPaths { return false }
+      if added > 0, !Self.hasRoom(for: added, of: key.namespace, in: reports) { return false }
       report.secret = secret
       for path in paths { report.paths[path] = now }
-      reports[resource] = report
+      reports[key] = report
       return true
     }
     if !isStored { throw EngineError.busy("too many Secrets are held") }
   }
 
-  package func release(resource: String) { reports.withLock { $0[resource] = nil } }
+  private static func hasRoom(for added: Int, of namespace: NamespaceID, in reports: [Key: Report]) -> Bool {
+    func count(_ isCounted: (NamespaceID) -> Bool) -> Int {
+      reports.reduce(added) { $0 + (isCounted($1.key.namespace) ? $1.value.paths.count : 0) }
+    }
+    return count { $0.isRoot == namespace.isRoot } <= maxPaths
+      && (namespace.isRoot || count { $0 == namespace } <= maxPathsOfTenant)
+  }
+
+  package func release(resource: String, by token: TokenEntry) {
+    reports.withLock { $0[Key(namespace: token.namespaceID, resource: ByteKey(resource))] = nil }
+  }
 
   package func paths(ofResource resource: String, now: Timestamp) -> [String] {
-    reports.withLock { $0[resource]?.paths ?? [:] }.filter { Self.isCurrent($0.value, now) }.keys.sorted()
+    let id = ByteKey(resource)
+    let found = reports.withLock { $0.filter { $0.key.resource == id }.values.map(\.paths) }
+    return StringSet(found.flatMap { $0.filter { Self.isCurrent($0.value, now) }.keys }).sorted()
   }
 
   private static func isCurrent(_ time: Timestamp, _ now: Timestamp) -> Bool {
@@ -54,11 +75,12 @@ package final class FrozenSecrets: Sendable {
 
   func finding(now: Timestamp) -> ProblemLedger.Finding {
     let secrets = reports.withLock { reports in
-      for (resource, var report) in reports {
+      for (key, var report) in reports {
         report.paths = report.paths.filter { Self.isCurrent($0.value, now) }
-        reports[resource] = report.paths.isEmpty ? nil : report
+        reports[key] = report.paths.isEmpty ? nil : report
       }
-      return StringSet(reports.values.map(\.secret)).sorted()
+      // Tenants are responsible for their own problems.
+      return StringSet(reports.filter(\.key.namespace.isRoot).values.map(\.secret)).sorted()
     }
     guard secrets.isEmpty else {
       let cause = "these Kubernetes Secrets are held (\(secrets.count)): " + secrets.joined(separator: ", ")

@@ -10,15 +10,15 @@ internal import StorageAPI
 package final class SnapshotScheduler: NodePart {
   let context: NodeContext
   private let barrier: Barrier
-  private let upload: SnapshotUpload
-  private let restore: RestoreRecord?
+  let upload: SnapshotUpload
+  let restore: RestoreRecord?
   private let mounts: MountTable
   private let events: EventPublisher
   let timer: SnapshotTimer
   let unsaved: UnsavedChanges
   let recent: RecentSnapshots
   let markers: LeaderMarkers
-  private let lastSave: BackgroundJob = BackgroundJob()
+  let lastSave: BackgroundJob = BackgroundJob()
   /// By URL, for files without a cluster in their name. Nil for those that are not snapshots.
   private let ownership: Locked<StringMap<Bool?>> = Locked([:])
   let looks: Locked<StringMap<Look>> = Locked([:])
@@ -184,7 +184,7 @@ package final class SnapshotScheduler: NodePart {
   }
 
   /// Settings without a valid storage are permitted, so that the attempt reports them.
-  private func isPermitted(_ name: String, _ schedule: SnapshotSchedule) throws -> Bool {
+  func isPermitted(_ name: String, _ schedule: SnapshotSchedule) throws -> Bool {
     try (try? storage(schedule)).map { try markers.permits(name, $0) } ?? true
   }
 
@@ -206,47 +206,6 @@ package final class SnapshotScheduler: NodePart {
       }
       return status.last
     }
-  }
-
-  /// Saves the changes that schedules follow, whatever their limits are.
-  func saveUnsavedChanges(atMost limit: TimeSpan) {
-    if unsaved.schedulesWithChanges.isEmpty { return }
-    lastSave.run(atMost: limit) { [self] in
-      timer.mutex.withLock { _ in
-        for name in unsaved.schedulesWithChanges where !timer.isStopping {
-          guard let schedule = try? schedule(name), var status = try? status(name),
-            (try? isPermitted(name, schedule)) == true
-          else { continue }
-          saveChanges(name, schedule, &status)
-        }
-      }
-    }
-  }
-
-  private func saveChanges(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
-    guard let storage = try? storage(schedule) else { return }
-    let before = status
-    notePassedOver(name, schedule, &status)
-    recent.take(name, schedule, in: storage, &status, mayDelete: !time.isAhead && status.restoreID == restore?.id ?? "")
-    if status != before { try? save(status, of: name) }
-  }
-
-  /// Records the snapshots that are newer than the restored one, once after each restore. That happens before the first
-  /// new snapshot, so that a server which is restored from that one keeps them, too.
-  private func notePassedOver(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
-    guard let restore, status.restoreID != restore.id, let storage = try? storage(schedule) else { return }
-    func newer(_ prefix: String) throws -> [String] {
-      let own = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
-        $0.prefix == prefix && $0.cluster == upload.tag
-      }
-      return own.filter { $0.time > restore.snapshotTime ?? restore.time && $0.time <= restore.time }.map(\.text)
-        .sorted()
-    }
-    guard let regular = try? newer(schedule.filePrefix), let recent = try? newer(schedule.recentPrefix) else { return }
-    status.passedOver = StringSet(status.passedOver + regular).sorted()
-    status.recentPassedOver = StringSet(status.recentPassedOver + recent.suffix(1)).sorted()
-    status.restoreID = restore.id
-    try? save(status, of: name)
   }
 
   /// A schedule that has never succeeded is late from its creation on.
@@ -301,7 +260,7 @@ package final class SnapshotScheduler: NodePart {
     return status
   }
 
-  private func save(_ status: SnapshotScheduleStatus, of name: String) throws {
+  func save(_ status: SnapshotScheduleStatus, of name: String) throws {
     let key = StoragePaths.snapshotSchedules + name
     // A schedule that was changed in the meantime keeps its status. A deleted one must not get it back.
     for _ in 0..<100 {

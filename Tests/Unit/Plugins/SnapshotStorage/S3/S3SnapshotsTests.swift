@@ -15,13 +15,13 @@ private func xml(_ text: String, status: Int = 200) -> OutboundResponse {
   OutboundResponse(status: status, headers: [("ETag", "\"tag\"")], body: Array(text.utf8))
 }
 
-private func storage(_ http: ScriptedHTTPClient) -> S3Snapshots {
+private func storage(_ http: ScriptedHTTPClient, isInPath: Bool? = true) -> S3Snapshots {
   let service = AWSService(
     "s3", region: "eu-central-1", endpoint: "http://s3.test",
     credentials: FixedCredentials(AWSKeys(accessKeyID: "A", secretKey: SecretBytes(copying: "s".utf8))), http: http,
     clock: WallClock { Timestamp(seconds: 0) })
   return S3Snapshots(
-    bucket: Bucket(name: "backups", service: service, isInPath: true, encryption: [("x-amz-test", "1")]),
+    bucket: Bucket(name: "backups", service: service, isInPath: isInPath, encryption: [("x-amz-test", "1")]),
     folder: "/team//coffer/")
 }
 
@@ -37,6 +37,19 @@ private let object = "http://s3.test/backups/team/coffer/a.snap"
     #expect(http.requests.first?.body == [1, 2])
     #expect(http.requests.first?.headers.contains { $0.name == "x-amz-test" } == true)
     #expect(http.unexpected.isEmpty)
+  }
+
+  @Test(arguments: [false, true]) func aHostThatMayNameTheBucketIsAskedOnce(namesBucket: Bool) throws {
+    let probe = namesBucket ? xml("<Error><Code>NoSuchKey</Code></Error>", status: 404) : xml("<ListBucketResult/>")
+    let url = namesBucket ? "http://s3.test/team/coffer/a.snap" : object
+    let http = ScriptedHTTPClient([
+      .init("GET", "http://s3.test/backups/?list-type=2&max-keys=0", probe), .init("PUT", url, xml("")),
+      .init("DELETE", url, xml("")),
+    ])
+    let snapshots = storage(http, isInPath: nil)
+    try snapshots.store("a.snap") { try $0([1]) }
+    try snapshots.delete("a.snap")
+    #expect(http.remaining == 0 && http.unexpected.isEmpty)
   }
 
   @Test func largeFilesAreUploadedInParts() throws {

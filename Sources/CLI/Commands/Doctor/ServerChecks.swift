@@ -220,7 +220,13 @@ struct ServerChecks {
     var last: Timestamp?
     for path in schedules.map({ "sys/storage/raft/snapshot-auto/status/" + $0 }) {
       do throws(APIError) {
-        guard let status = try client.read(path)?.data, status["last_snapshot_url"] != "",
+        let status = try client.read(path)?.data
+        if status?["object_lock"] == "enabled", status?["follows_changes"] == false {
+          return DoctorFinding(
+            .warning, "snapshots", "a schedule does not follow changes, because its bucket has Object Lock",
+            advice: "set follow_changes_if_locked, or turn follow_changes off")
+        }
+        guard let status, status["last_snapshot_url"] != "",
           let end = status["last_snapshot_end"]?.stringValue.flatMap({ Timestamp(rfc3339: $0) })
         else { continue }
         last = max(last ?? end, end)

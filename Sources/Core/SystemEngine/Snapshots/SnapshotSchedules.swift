@@ -11,7 +11,9 @@ private enum Fields {
   static let retain = Field.int("retain", "How many snapshots to keep. 1 by default.")
   static let numbers: [Field<Int64>] = [
     .int("follow_max_time_percent", "The share of the time that following changes may take. 5 by default."),
-    .int("follow_max_bytes_per_day", "How much following changes may upload. 1000000000 by default."),
+    .int(
+      "follow_max_bytes_per_day",
+      "The bytes that following changes may upload: at least 1000000, by default 1000000000."),
   ]
   static let resume: Field<Bool> = .bool("resume", "Go on after the schedule has stopped because of a second server.")
   static let texts = [

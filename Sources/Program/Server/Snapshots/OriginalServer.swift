@@ -9,14 +9,15 @@ final class OriginalServer: Sendable {
   enum Obstacle: Error, CustomStringConvertible {
     case mayLive
     /// - Parameter code: what a person sets to restore later.
-    case lives(code: String)
+    case lives(code: String, isOtherCodeSet: Bool)
 
     var description: String {
       switch self {
       case .mayLive:
         "this node restores when the earlier cluster's marker in the bucket is \(LeaderMarker.timeout.seconds) seconds old"
-      case .lives(let code):
-        "the cluster of these snapshots was running while this node waited, so it does not restore by itself. For a "
+      case .lives(let code, let isOtherCodeSet):
+        (isOtherCodeSet ? "the given code is not this node's: " : "")
+          + "the cluster of these snapshots was running while this node waited, so it does not restore by itself. For a "
           + "rehearsal, use -drill (in the chart: server.restore.drill). To replace that cluster, stop it, and set "
           + "-restore-confirm or confirm_restore (in the chart: server.restore.confirm) to \(code)"
       }
@@ -54,7 +55,7 @@ final class OriginalServer: Sendable {
       try sighting?.create(Claim(new))
       code = new
     }
-    if let code, code != confirmation { throw Obstacle.lives(code: code) }
+    if let code, code != confirmation { throw Obstacle.lives(code: code, isOtherCodeSet: !confirmation.isEmpty) }
     if isFresh { throw Obstacle.mayLive }
     return times
   }

@@ -15,6 +15,7 @@ from harness.minio import running_minio
 from harness.ports import free_port
 from harness.waiting import eventually
 
+from ..command_line import CommandLine
 from .nodes import SNAPSHOT, ask, value
 from .schedules import FOLDER, Backup, problems, status
 
@@ -82,6 +83,7 @@ def test_a_bucket_with_object_lock_gets_changes_only_if_asked(servers, bucket):
     backup.root.write("kv/a", v="second")
     eventually(lambda: backup.status()["follows_changes"] is False, "it notices the lock")
     assert backup.status()["object_lock"] == "enabled" and not files(bucket, "recent/")
+    assert "has Object Lock" in CommandLine(backup.node).run("doctor").stdout
     backup.configure(follow_changes_if_locked=True)
     eventually(lambda: files(bucket, "recent/"), "it follows")
 

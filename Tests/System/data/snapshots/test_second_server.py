@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import time
 
 import pytest
 
@@ -74,6 +75,8 @@ def test_a_drill_writes_nothing_and_does_not_wait(servers, bucket, backup):
     node = backup.successor(servers)
     node.start(flags=[f"-restore={FOLDER}", "-drill"])
     Client(node, node.root).write("kv/a", v="changed")
+    Client(node, node.root).write("sys/problems/check")
+    assert not problems(node)
     assert node.stop() == 0 and {method for method, _ in bucket.requests} == {"GET"}
 
 
@@ -93,6 +96,28 @@ def test_of_two_servers_the_restored_one_stops_until_a_person_decides(servers, b
     assert ask(node, "POST", save, {"resume": True}).status == 200
     assert backup.opened("read", "-field=v", "kv/a").stdout == "of the copy"
     eventually(lambda: "second_cluster" not in problems(node), "the failure ends", every=0.5)
+
+
+def test_an_original_that_returns_deletes_nothing_of_its_successor(servers, bucket, backup):
+    def write(node):
+        Client(node, node.root).write("kv/a", v=str(len(bucket.requests)))
+        eventually(lambda: status(node)["has_unsaved_changes"] is False, "it is saved", every=0.1)
+
+    backup.node.kill()
+    bucket.let_time_pass(90)
+    node, before = backup.successor(servers), snapshots(bucket)
+    node.start(flags=[f"-restore={FOLDER}"])
+    eventually(lambda: status(node)["last_snapshot_url"], "it saves its regular snapshot")
+    write(node)
+    node.kill()
+    later = snapshots(bucket).keys() - before.keys()
+    # Names have whole seconds.
+    time.sleep(1)
+    backup.node.start()
+    assert eventually(lambda: problems(backup.node).get("second_cluster"), "it is a failure", within=25, every=0.2)
+    for _ in range(4):
+        write(backup.node)
+    assert any("/recent/" in key for key in later) and later <= snapshots(bucket).keys()
 
 
 def test_snapshots_do_not_depend_on_the_marker(servers, bucket):

@@ -3,7 +3,8 @@ internal import Primitives
 /// Decides from the markers that a leader finds before each renewal whether a second server of its cluster is alive.
 ///
 /// A foreign marker proves nothing by itself: each restored server finds that of its predecessor, and one write of that
-/// server can still be on its way. Only a marker that is renewed again and again is that of a rival.
+/// server can still be on its way. Only a marker that is renewed again and again is that of a rival, or a fresh one of
+/// a later restore: that server has replaced this one while it was away.
 struct MarkerRule {
   private static let renewalsOfRival: Int = 2
   private static let quietLooksUntilAlone: Int = 2
@@ -40,7 +41,11 @@ struct MarkerRule {
       return !(isNew && found?.term ?? 0 > own.term)
     }
     if hasLooked { renewals += 1 }
-    if hasLooked || mayHaveOriginal && own.time - found.time < LeaderMarker.timeout { suspect = found }
+    let isSuccessor = found.restoreTime > own.restoreTime
+    if hasLooked || (mayHaveOriginal || isSuccessor) && own.time - found.time < LeaderMarker.timeout {
+      suspect = found
+      if isSuccessor { renewals = Self.renewalsOfRival }
+    }
     quietLooks = 0
     return true
   }

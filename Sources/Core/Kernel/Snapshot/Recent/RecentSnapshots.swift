@@ -19,6 +19,8 @@ final class RecentSnapshots: NodePart {
 
   /// A restore that is listing the folder must still find the newest file when it gets to read it.
   private static let retain: Int = 3
+  /// Limits the status while nothing can be deleted.
+  private static let maxKnownFiles: Int = 1000
   private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .seconds(30))
   /// How long a snapshot may take or fail before that is a problem.
   private static let maxDelay: TimeSpan = .minutes(1)
@@ -59,10 +61,10 @@ final class RecentSnapshots: NodePart {
   }
 
   /// Takes a snapshot of the unsaved changes, unless the bucket would lock it.
+  /// - Parameter save: stores the status.
   func take(
     _ name: String, _ schedule: SnapshotSchedule, in storage: any SnapshotStorage,
-    _ status: inout SnapshotScheduleStatus,
-    mayDelete: Bool
+    _ status: inout SnapshotScheduleStatus, save: (SnapshotScheduleStatus) -> Void
   ) {
     let known = progress(of: name)
     let file =
@@ -72,10 +74,16 @@ final class RecentSnapshots: NodePart {
       if unsaved.of(name) == nil { return }
       // The data of a replaced leader would get a later time than that of its successor.
       try composition.cluster?.confirmReads()
+      if status.recentFiles.last != file.text {
+        // Before the snapshot, so that a server which is restored from it knows the file.
+        status.recentFiles = status.recentFiles.suffix(Self.maxKnownFiles) + [file.text]
+        save(status)
+      }
       let success = try unsaved.saving(name) { try upload.store(file.text, in: storage) }
       status.pace.spend(on: success, schedule.limits)
       log.debug("stored and verified a snapshot of changes", [("schedule", name), ("url", success.url)])
-      let deletionError = mayDelete ? deleteExpired(newest: file, in: storage, &status) : ""
+      let deletionError = time.isAhead ? "" : deleteExpired(file.prefix, in: storage, &status)
+      save(status)
       progress.withLock { $0[name] = Progress(objectLock: $0[name]?.objectLock, deletionError: deletionError) }
     } catch {
       if upload.timer.isStopping { return }
@@ -113,15 +121,20 @@ final class RecentSnapshots: NodePart {
 
   /// - Returns: why files could not be deleted, or an empty text.
   private func deleteExpired(
-    newest: SnapshotName, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
+    _ prefix: String, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
   ) -> String {
-    var protected = SnapshotScheduleStatus()
-    protected.passedOver = status.recentPassedOver
     do {
-      let names = try storage.names(beginningWith: newest.prefix)
-      let retention = SnapshotRetention(names, newest: newest, retain: Self.retain, previous: protected) { _ in nil }
-      status.recentPassedOver = retention.passedOver
-      for name in retention.expired.prefix(Self.retain) { try storage.delete(name) }
+      let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
+        $0.prefix == prefix && $0.cluster == upload.tag
+      }
+      let (present, known) = (StringSet(files.map(\.text)), StringSet(status.recentFiles))
+      // A deleted schedule with the same folder has left those from before this one.
+      let created = Timestamp(seconds: status.created?.seconds ?? 0)
+      let unknown = files.filter { !known.contains($0.text) }
+      status.recentPassedOver = unknown.filter { $0.time >= created }.map(\.text).sorted()
+      status.recentFiles =
+        unknown.filter { $0.time < created }.map(\.text).sorted() + status.recentFiles.filter(present.contains)
+      for name in status.recentFiles.dropLast(Self.retain).prefix(Self.retain) { try storage.delete(name) }
       return ""
     } catch { return "old snapshots of changes could not be deleted: \(ProblemList.text(error))" }
   }

@@ -20,9 +20,7 @@ extension SnapshotScheduler {
 
   func saveChanges(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
     guard let storage = try? storage(schedule) else { return }
-    let before = status
     notePassedOver(name, schedule, &status)
-    recent.take(name, schedule, in: storage, &status, mayDelete: !time.isAhead && status.restoreID == restore?.id ?? "")
-    if status != before { try? save(status, of: name) }
+    recent.take(name, schedule, in: storage, &status) { try? save($0, of: name) }
   }
 }

@@ -11,7 +11,7 @@ extension SnapshotScheduler {
   static let pauseBetweenLooks: TimeSpan = .hours(1)
 
   func problems(now: Timestamp) throws -> [ServerProblem] {
-    try names().flatMap { name -> [ServerProblem] in
+    try (settings.isDrill ? [] : names()).flatMap { name -> [ServerProblem] in
       guard let schedule = try schedule(name) else { return [] }
       let status = try status(name)
       var problems = try folderTroubles(name, schedule, status).map {
@@ -69,7 +69,12 @@ extension SnapshotScheduler {
         "its folder has snapshots of other clusters (\(status.otherClusters.joined(separator: ", "))), so a restore "
           + "cannot choose by itself. Move them away; the next snapshot looks again")
     }
-    if let newest = status.recentPassedOver.last ?? status.passedOver.last {
+    if !status.recentPassedOver.isEmpty {
+      troubles.append(
+        "these snapshots have changes that the server lacks: \(status.recentPassedOver.joined(separator: ", ")). Open the "
+          + "last to save them, and move all away; the next snapshot of a change looks again")
+    }
+    if let newest = status.passedOver.last {
       troubles.append(
         "the server was restored from an older snapshot than \(newest). Open that to save what only it has, and move it "
           + "away; the next snapshot looks again")

@@ -54,7 +54,9 @@ package struct SnapshotScheduleStatus: Record, Equatable {
   package var otherClusters: [String] = []
   /// Snapshots of this cluster that are newer than the one that it was restored from. They are never deleted.
   package var passedOver: [String] = []
-  /// The same for snapshots of changes.
+  /// The snapshots of changes that this server has begun, oldest first. It deletes no others.
+  var recentFiles: [String] = []
+  /// Those of another server of this cluster, or from after the snapshot that this one was restored from.
   package var recentPassedOver: [String] = []
   /// The last restore whose newer snapshots are recorded.
   var restoreID: String = ""
@@ -93,6 +95,7 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     status.state(\.begun, "begun")
     status.state(\.uncheckedPause, "unchecked_pause")
     status.state(\.last, "last")
+    status.state(\.recentFiles, "recent_files").stored(.unlessDefault)
     status.state(\.recentPassedOver, "recent_passed_over").stored(.unlessDefault)
     status.state(\.restoreID, "restore_id").stored(.unlessDefault)
     status.state(\.pace, "pace").stored(.unlessDefault)

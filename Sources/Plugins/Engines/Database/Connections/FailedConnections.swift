@@ -38,7 +38,7 @@ extension DatabaseMount {
         if try connection(name) != nil { try database(name).verify() }
         if failed.contains(name) { try storage.delete(Folder.failures + name) }
       } catch let error as DatabaseError {
-        if failed.contains(name) { continue }
+        if try storage.get(Folder.failures + name)?.bytes == Array(error.message.utf8) { continue }
         var batch = WriteBatch()
         batch.put(Folder.failures + name, Array(error.message.utf8))
         _ = try storage.commit(batch)

@@ -36,6 +36,14 @@ import Testing
     #expect(original.rule.rival == nil)
   }
 
+  @Test(arguments: [10, 1000] as [Int64]) func anOriginalThatReturnsSeesALivingSuccessorAtOnce(silence: Int64) {
+    var (original, copy) = (Server(), Server(restoredAt: 1000))
+    var stored: LeaderMarker?
+    copy.renew(&stored, at: 2000)
+    original.renew(&stored, at: 2000 + silence)
+    #expect((original.rule.rival != nil) == (silence < 90) && !original.yields)
+  }
+
   @Test func aDeadPredecessorAndItsLastWriteAreNoRival() {
     var (original, copy) = (Server(), Server(restoredAt: 1000, mayHaveOriginal: true))
     var stored: LeaderMarker?

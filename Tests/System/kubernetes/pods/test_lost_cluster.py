@@ -167,7 +167,7 @@ def test_a_second_installation_beside_a_living_one_changes_nothing(coffer, reque
     install("--set=operator.enabled=false,injector.enabled=false")
     coffer.eventually(lambda: "was running while this node waited" in second("status"), "the second one refuses")
     assert (database.query(users), snapshots(coffer)) == before
-    assert "second_cluster" not in coffer.output("read", "sys/problems")
+    assert "second_cluster" not in coffer.kubectl("logs coffer-0")
 
 
 def test_one_saved_secret_brings_fifty_applications_back(coffer, request):

@@ -127,7 +127,8 @@ final class RecentSnapshots: NodePart {
       let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
         $0.prefix == prefix && $0.cluster == upload.tag
       }
-      let (present, known) = (StringSet(files.map(\.text)), StringSet(status.recentFiles))
+      let present = StringSet(files.map(\.text))
+      let known = StringSet(status.recentFiles)
       // A deleted schedule with the same folder has left those from before this one.
       let created = Timestamp(seconds: status.created?.seconds ?? 0)
       let unknown = files.filter { !known.contains($0.text) }

@@ -82,10 +82,11 @@ package final class WatchStream: MessageStream {
   private func report(_ events: [Event]) throws -> MessageStep {
     if subscriber.isOverdue { return subscriber.close(.timeout) }
     guard let token = try subscriber.currentToken() else { return subscriber.close(.tokenInvalid) }
+    let places = try paths.map { try place($0, for: token) }
+    // After the places, or a denial that comes between the two would be reported as a change of them.
     if try EventAccess(token, in: subscriber.namespace, subscriber.state).denies(path) {
       return subscriber.close(.notAllowed)
     }
-    let places = try paths.map { try place($0, for: token) }
     let last = progress.withLock { $0 }
     let leases = ownsLeases ? events.compactMap { $0.lease?.id } : []
     let written = StringSet(events.filter { $0.lease == nil || !ownsLeases }.flatMap(\.changedPaths))

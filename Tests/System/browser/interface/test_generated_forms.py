@@ -99,6 +99,7 @@ NO_KINDS = {
     "auth/token/inherited-entities sys/emergency-access/* sys/verify-seal/key-copy": "actions",
     "sys/internal/counters/* sys/plugins/* sys/config/group-policy-application": "only for Vault's clients",
     "sys/config/owners/*": "a report of config apply",
+    "sys/held-secrets/*": "a report of the operator",
     "cubbyhole/* kv/* secret/data/* secret/*delete/* secret/destroy/*": "secrets",
     "auth/approle/role/{}/* sys/mounts/auth/* sys/policy/* identity/entity/id/* identity/group/id/*": "other paths",
 }

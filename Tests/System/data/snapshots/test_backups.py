@@ -201,6 +201,8 @@ def test_an_endpoint_may_end_with_its_bucket(servers, node):
         assert [key for key in bucket.objects if key.endswith(".snap")] == [url.removeprefix("s3:/")]
         variables = {"ENDPOINT": bucket.address, "ACCESS_KEY_ID": "a", "SECRET_ACCESS_KEY": "b"}
         environment = {f"COFFER_RESTORE_S3_{name}": text for name, text in variables.items()}
+        node.kill()
+        bucket.let_time_pass(90)
         assert value(successor(servers, node, "s3://backups/lab", environment=environment)) == "newer"
 
 

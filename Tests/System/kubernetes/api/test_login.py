@@ -270,7 +270,8 @@ def test_kubectl_ends_when_the_command_is_killed(terminal):
 
 def test_the_login_waits_for_a_pod(terminal):
     (terminal.folder / "failure").write_text("pod is not running")
-    assert terminal.run("-wait=0s").stderr == "Error logging in: kubectl port-forward: pod is not running\n"
+    error, advice = terminal.run("-wait=0s").stderr.splitlines()
+    assert error == "Error logging in: kubectl port-forward: pod is not running" and "coffer status" in advice
     with terminal.start("--", "echo", "in") as login:
         assert login.stderr.readline() == "Waiting for the server: kubectl port-forward: pod is not running\n"
         (terminal.folder / "failure").unlink()

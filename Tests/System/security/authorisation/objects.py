@@ -19,6 +19,7 @@ WITHOUT_OBJECT = {
     r"database/reload/.*|sys/(config/reload|events|pprof|plugins|internal/inspect)/.*": "names a part of the program",
     r"sys/(loggers|well-known)/.*": "names a part of the program",
     r"sys/config/watchers/.*": "a report, which cannot be read back by its name",
+    r"sys/held-secrets/.*": "a report, of which a token gets only the paths that it may read",
     r"cubbyhole/.*": "each token has its own, so root cannot put an object there",
     r"ldap/library/manage/\{name\}": "stands for the route with /check-in",
     r"pki/.*/acme/new-eab": "notes the path in a new key, and looks up neither role nor issuer",
@@ -321,7 +322,7 @@ KINDS = [
         "sys/storage/raft/snapshot-auto/config/NAME",
         {"interval": "24h", "storage_type": "local", "path_prefix": "FOLDER", "file_prefix": "LABEL"},
         {"retain": 7},
-        "sys/storage/raft/snapshot-auto/status/NAME",
+        "sys/storage/raft/snapshot-auto/(status|save)/NAME",
     ),
     plain(
         "sys/mounts/NAME",

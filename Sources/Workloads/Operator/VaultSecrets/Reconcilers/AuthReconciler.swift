@@ -25,11 +25,13 @@ package struct AuthReconciler: Reconciler {
       _ = try resolver.connection(auth.connectionReference, of: object)
     } catch {
       if case .suspended = error { throw error }
-      try attempt.report(ObjectEvent(isWarning: true, reason: "InvalidResourceRef", message: error.description))
+      if object.status.text("error") != error.description {
+        try attempt.report(ObjectEvent(isWarning: true, reason: "InvalidResourceRef", message: error.description))
+      }
       try attempt.updateStatus(type, object, status(object, error.description, attempt))
       if case .kubernetes = error { return Outcome(.retry(error.description)) }
-      // A change of what is missing starts the next attempt.
-      return Outcome(.never)
+      // The Secret with the connection's CA certificate is not watched, so nothing reports that it has appeared.
+      return Outcome(.after(.seconds(20)))
     }
     if object.status["valid"] != true {
       try attempt.report(

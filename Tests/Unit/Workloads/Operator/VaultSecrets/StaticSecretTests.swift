@@ -32,6 +32,19 @@ import VaultSecrets
     #expect(team.status(.vaultAuth, "shop")?.condition("Ready")?.message.contains("other-ca") == true)
   }
 
+  @Test func aLoginBecomesReadyWhenTheCACertificateAppears() throws {
+    let team = try SimulatedTeam(defaultAddress: "https://vault")
+    let connection: JSONObject = ["address": "https://vault", "caCertSecretRef": "ca"]
+    try team.create(.vaultConnection, "default", connection, namespace: "operator")
+    team.simulation.run(.seconds(2))
+    #expect(team.status(.vaultAuth, "shop")?.status["valid"] == false)
+    var secret = KubernetesObject(.secret, ObjectName(namespace: "operator", name: "ca"))
+    secret["data"] = ["ca.crt": "Y2E="]
+    _ = try team.cluster.create(.secret, secret)
+    team.simulation.run(.seconds(25))
+    #expect(team.status(.vaultAuth, "shop")?.status["valid"] == true)
+  }
+
   @Test func aPathWithDataTwiceIsExplained() throws {
     let team = try SimulatedTeam()
     try team.createStaticSecret("web", spec: ["path": "data/shop/web"])

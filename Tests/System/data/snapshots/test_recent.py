@@ -167,12 +167,15 @@ def test_the_time_from_a_write_to_the_bucket(servers, minio, count):
         backup.root.write("kv/a", v=str(number))
         backup.await_saved()
         times.append(time.monotonic() - start)
+        # The default limit pays for 100 MB in a row. A further snapshot would measure how fast that refills.
+        if (len(times) + 1) * backup.status()["recent_snapshot_size"] > 100e6:
+            break
     start = time.monotonic()
     ask(node, "GET", SNAPSHOT)
     download = time.monotonic() - start
     size = backup.status()["recent_snapshot_size"] / 1e6
     print(
         f"{count} secrets: in the bucket after {statistics.median(times):.1f} s, at worst {max(times):.1f} s, "
-        f"{size:.2f} MB; saving a snapshot by hand takes {download:.1f} s"
+        f"{len(times)} times {size:.2f} MB; saving a snapshot by hand takes {download:.1f} s"
     )
     assert max(times) < 10

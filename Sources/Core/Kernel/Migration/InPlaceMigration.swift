@@ -148,7 +148,8 @@ package final class InPlaceMigration: NodePart {
   /// For the status of this node.
   var warnings: [String] {
     guard let source = composition.migrationSource, source.exists else { return [] }
-    if isRunning.withLock({ $0 }) { return ["The data of \(source.program) is being converted."] }
+    // The node serves requests before the conversion's thread has ended.
+    if lifecycle.isSealed, isRunning.withLock({ $0 }) { return ["The data of \(source.program) is being converted."] }
     guard let record = try? record else {
       guard (try? sealStore.configuration()) == nil else { return [] }
       // Everybody can read the status, and the reason names roles and keys.

@@ -343,7 +343,7 @@ let workloads = Folder(
       at: "Operator/ExternalSecrets",
       imports: [
         "Cryptography", "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
-        "Schedules", "TemplateFunctions", "YAML",
+        "Schedules", "TemplateFunctions", "WorkloadAccess", "YAML",
       ]),
     Module(
       "Handover",
@@ -384,7 +384,7 @@ let workloads = Folder(
         "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
         "TemplateFunctions", "WorkloadAccess",
       ]),
-    Module("WorkloadAccess"),
+    Module("WorkloadAccess", imports: ["Cryptography", "X509"]),
     Module(
       "WorkloadStatus",
       at: "Operator/Status",

@@ -1,7 +1,9 @@
+internal import Agent
 internal import CommandFramework
 internal import Glibc
 internal import Primitives
 
+_ = InheritedSignals.atStart
 let program = CommandLine.arguments.first ?? "coffer"
 let calledName = program.split(separator: "/").last.map(String.init) ?? program
 var environment = CommandEnvironment.system(version: Version.number, programName: calledName)

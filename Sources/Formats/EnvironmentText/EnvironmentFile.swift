@@ -52,19 +52,38 @@ package struct EnvironmentFile {
     }
   }
 
+  /// A line whose variables are not inserted yet.
+  package struct Assignment: Equatable {
+    package enum Piece: Equatable {
+      case text(String)
+      /// `${NAME}`, or `${NAME:-default}`, whose default counts if the variable is unset or empty.
+      case variable(String, default: [Piece]?)
+    }
+
+    package let name: String
+    package let line: Int
+    package let pieces: [Piece]
+  }
+
   package let values: JSONObject
   package let notes: [Note]
   /// Where each variable gets its value.
   package let lines: StringMap<Int>
 
   package init(_ text: String) throws(Malformed) {
-    let bytes = Array(InputText.withLineFeeds(InputText.withoutByteOrderMark(text)).utf8)
-    var reader = Reader(
-      bytes: Array(bytes.split(separator: [13, 10], omittingEmptySubsequences: false).joined(separator: [10])))
+    var reader = Reader(text)
     try reader.read()
     values = JSONObject(reader.names.map { ($0, .string(reader.values[$0] ?? "")) })
     notes = reader.notes
     lines = reader.lines
+  }
+
+  /// For a caller that knows more variables than the file, and inserts them itself.
+  package static func assignments(in text: String) throws(Malformed) -> (assignments: [Assignment], notes: [Note]) {
+    var reader = Reader(text)
+    reader.assignments = []
+    try reader.read()
+    return (reader.assignments ?? [], reader.notes)
   }
 
   package static func isName(_ byte: UInt8) -> Bool {
@@ -90,6 +109,11 @@ package struct EnvironmentFile {
     var values: StringMap<String> = [:]
     var notes: [Note] = []
     var lines: StringMap<Int> = [:]
+    /// Nil if variables are inserted at once.
+    var assignments: [Assignment]?
+    /// Those of the value that is being read. Its text after them begins at `pieceStart`.
+    private var pieces: [Assignment.Piece] = []
+    private var pieceStart: Int = 0
     private var position = 0
     private var line = 1
     /// Each line can double a value, so insertions have a limit.
@@ -100,7 +124,10 @@ package struct EnvironmentFile {
     /// The last value without quotes, which its next line could continue.
     private var lastUnquoted: (nextLine: Int, value: [UInt8]) = (-1, [])
 
-    init(bytes: [UInt8]) { self.bytes = bytes }
+    init(_ text: String) {
+      let bytes = Array(InputText.withLineFeeds(InputText.withoutByteOrderMark(text)).utf8)
+      self.bytes = Array(bytes.split(separator: [13, 10], omittingEmptySubsequences: false).joined(separator: [10]))
+    }
 
     private var byte: UInt8? { position < bytes.count ? bytes[position] : nil }
     private var isAtLineEnd: Bool { byte == nil || byte == 10 }
@@ -154,6 +181,8 @@ package struct EnvironmentFile {
       take(while: Self.isBlank)
       guard !name.isEmpty, take("=") else { throw failure(.noAssignment) }
       value = []
+      pieces = []
+      pieceStart = 0
       ambiguities = []
       lines[name] = line
       let isSpaced = !take(while: Self.isBlank).isEmpty
@@ -170,6 +199,9 @@ package struct EnvironmentFile {
         }
         lastUnquoted = (position + 1, value)
       }
+      endTextPiece()
+      let assignment = Assignment(name: name, line: lines[name] ?? line, pieces: pieces)
+      assignments?.append(assignment)
       let text = String(decoding: value, as: UTF8.self)
       // As in a shell, the last value counts.
       if let earlier = values.updateValue(text, forKey: name) {
@@ -267,6 +299,7 @@ package struct EnvironmentFile {
         return noteAmbiguity(.doubledDollar)
       }
       if sees("$(") { throw failure(.substitution) }
+      if assignments != nil, sees("${") { return keepVariable(try bracedVariable(depth: 0)) }
       position += 1
       let hasBraces = take("{")
       let name = take(while: isShellName)
@@ -278,10 +311,44 @@ package struct EnvironmentFile {
         if !name.isEmpty { noteAmbiguity(.asWritten) }
         return
       }
+      if assignments != nil { return keepVariable(.variable(String(decoding: name, as: UTF8.self), default: nil)) }
       insertableBytes -= known.utf8.count
       guard insertableBytes >= 0 else { throw failure(.tooLarge) }
       value += known.utf8
       noteAmbiguity(.expanded)
+    }
+
+    private mutating func endTextPiece() {
+      if pieceStart < value.count { pieces.append(.text(String(decoding: value[pieceStart...], as: UTF8.self))) }
+    }
+
+    private mutating func keepVariable(_ variable: Assignment.Piece) {
+      endTextPiece()
+      pieces.append(variable)
+      // It stands for the variable, so that the value does not look empty.
+      value += "\(variable)".utf8
+      pieceStart = value.count
+    }
+
+    /// Reads `${NAME}` or `${NAME:-default}`.
+    private mutating func bracedVariable(depth: Int) throws(Malformed) -> Assignment.Piece {
+      position += 2
+      let name = String(decoding: take(while: isShellName), as: UTF8.self)
+      guard !name.isEmpty, depth < 8 else { throw failure(.substitution) }
+      if take("}") { return .variable(name, default: nil) }
+      guard take(":-") else { throw failure(.substitution) }
+      var pieces: [Assignment.Piece] = []
+      while !take("}") {
+        if sees("${") {
+          pieces.append(try bracedVariable(depth: depth + 1))
+          continue
+        }
+        // Programs disagree about quotes, escapes and other uses of `$` in a default.
+        let text = take { $0 >= 32 && !"}$\"'\\`".utf8.contains($0) }
+        if text.isEmpty { throw failure(.substitution) }
+        pieces.append(.text(String(decoding: text, as: UTF8.self)))
+      }
+      return .variable(name, default: pieces)
     }
   }
 }

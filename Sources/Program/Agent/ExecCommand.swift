@@ -39,6 +39,9 @@ struct ExecCommand: Command, ForwardsFlags {
 
     -env wins over -env-file, and that over -from. Among flags of one kind, the last one wins.
 
+    A file can use ${NAME} and ${NAME:-default}. NAME is a variable of an earlier line, of -env or of the environment,
+    so URL=postgres://shop:${PASSWORD}@db can contain a secret.
+
     -redact replaces the secrets in the output, for build logs and for assistants that read them. It also finds their
     base64, URL and JSON forms. It guards against accidents, not against a program that wants to reveal a secret. Values
     of fewer than four characters are not replaced.
@@ -59,15 +62,20 @@ struct ExecCommand: Command, ForwardsFlags {
   private func settings(_ call: Invocation) throws(ExecError) -> ExecSession.Settings {
     var variables = ProgramVariables()
     for path in call[Self.secrets] { try variables.add(secret: path) }
+    let fields = try call[Self.variables].map { (text) throws(ExecError) in try VariableSource(text) }
+    var files = FileVariables(environment: call.environment.inheritedVariables, fields: fields)
     for path in call[Self.files] {
       let text: String
       do throws(FileError) { text = try TextFile.text(try call.environment.files.read(path).get()) } catch {
         throw ExecError(error.description)
       }
-      for warning in try variables.add(file: path, text: text) { call.warn(warning) }
+      for warning in try files.add(file: path, text: text) { call.warn(warning) }
     }
-    for text in call[Self.variables] { variables.add(field: try VariableSource(text)) }
+    variables.add(files)
+    for field in fields { variables.add(field: field) }
     var settings = ExecSession.Settings(variables: variables, command: call.arguments, login: try login(call))
+    settings.signals = .atStart
+    settings.warn = Self.warn
     settings.masksOutput = call[Self.redact]
     settings.mountPath = call[Self.mount].isEmpty ? nil : call[Self.mount]
     return settings
@@ -76,26 +84,30 @@ struct ExecCommand: Command, ForwardsFlags {
   private func run(
     _ settings: ExecSession.Settings, _ client: ClientConfiguration, _ variables: StringMap<String>
   ) throws(ExecError) -> Int32 {
-    let signals = ProcessSignals()
+    let signals = ProcessSignals(ProcessSignals.forwarded)
     ProcessMemory.forbidDumps()
-    let server = ServerAccess(
-      client, http: CurlHTTPClient(variables: variables),
-      warn: { text in
-        let line = Array("WARNING! \(text)\n".utf8)
-        _ = Glibc.write(STDERR_FILENO, line, line.count)
-      })
+    let server = ServerAccess(client, http: CurlHTTPClient(variables: variables), warn: Self.warn)
     let session = ExecSession(
       settings, AgentEnvironment(server: server, variables: variables, log: LogSink(level: .error)))
+    let isInterrupted = Locked(false)
     BackgroundThread {
       while true {
         let signal = signals.next()
+        if signal.number == SIGINT, signal.isForGroup { isInterrupted.withLock { $0 = true } }
+        let hasProgram = session.signal(signal.number, hasReachedProgram: signal.isForGroup)
         // Nobody should have to wait for a server that does not respond.
-        if !session.hasProgram { exit(128 + signal.number) }
-        // The terminal has already signalled the program.
-        if !signal.isFromTerminal { session.signal(signal.number) }
+        if !hasProgram, InheritedSignals.atStart.ends(signal.number) { exit(128 + signal.number) }
       }
     }?.detach()
-    return try session.run()
+    let status = try session.run()
+    // After Ctrl-C, a shell ends its script or loop only if the command has died of the signal.
+    if status == 128 + SIGINT, isInterrupted.withLock({ $0 }) { ProcessSignals.raise(SIGINT) }
+    return status
+  }
+
+  @Sendable private static func warn(_ text: String) {
+    let line = Array("WARNING! \(text)\n".utf8)
+    _ = Glibc.write(STDERR_FILENO, line, line.count)
   }
 
   // MARK: Login

@@ -15,9 +15,10 @@ final class RunningProxy: Sendable {
     log sink: LogSink
   ) throws {
     log = sink.logger("\(program.name).listener")
-    let environment = ProxyEnvironment(
+    var environment = ProxyEnvironment(
       server: access, token: { agent.token }, tokenRefused: { agent.tokenRefused() }, quit: { agent.stop() },
-      metrics: MetricsRegistry(), log: log, clock: .steady)
+      metrics: agent.metrics, log: log, clock: .steady)
+    environment.mayCheck = { agent.mayCheck }
     let cache = configuration.cachesLeases ? LeaseCache(environment) : nil
     renewer = cache.map { LeaseRenewer($0, environment) }
     let handler = ProxyHandler(program, configuration, cache: cache, environment: environment)

@@ -127,6 +127,8 @@ enum MetricCatalog {
   ]
 
   private static let proxy: StringMap<String> = [
+    "vault.agent.watch.down":
+      "Gauge: 1 while the agent's watch does not start, so that it reads secrets once a minute.",
     "vault.proxy.request": "Summary: requests to the listeners.",
     "vault.proxy.error": "Counter: requests that could not be forwarded to the server.",
     "vault.proxy.cache.hit": "Counter: requests that the cache answered.",
@@ -154,6 +156,7 @@ enum MetricCatalog {
     """,
     "vault.operator.drift.repaired": "Counter: Secrets that somebody else changed or deleted, and that were restored.",
     "vault.operator.servers.unavailable": "Gauge: servers that are sealed or unreachable.",
+    "vault.operator.watches.down": "Gauge: watches that do not start, so that their secrets are read once a minute.",
     "vault.operator.other_operator_running": "Gauge: 1 while an original `operator` runs: `vso` or `eso`.",
     "vault.operator.pods_without_agent": "Gauge: with `-injected-workloads`, the pods that lack their agent.",
     "vault_agent_injector_request_queue_length": "Gauge: pods that the injector is reviewing.",

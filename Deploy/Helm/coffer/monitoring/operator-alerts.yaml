@@ -18,6 +18,14 @@ groups:
           summary: "A server with secrets is sealed or does not respond"
           description: "The operator's log names its address. The resources of this server are in sync again seconds after it returns."
           runbook: "docs/operate/runbooks.md#a-server-that-the-operator-cannot-reach"
+      - alert: SecretWatchDown
+        expr: vault_operator_watches_down > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The operator polls, because a watch on Coffer does not start"
+          description: "Changes take up to a minute. Look for a proxy that buffers streams, or a policy that denies them."
+          runbook: "docs/operate/runbooks.md#a-watch-that-is-down"
       - alert: SecretDrift
         expr: increase(vault_operator_drift_repaired[1h]) > 3
         labels: {severity: warning}

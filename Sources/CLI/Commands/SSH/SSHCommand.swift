@@ -11,10 +11,11 @@ struct SSHCommand: Command, ForwardsFlags {
     Gets a certificate or a one-time password from the SSH engine and runs ssh with it. With
     -mode=ca, the engine signs your public key, and the certificate is used once. With -mode=otp,
     sshpass enters the password, if it is installed; otherwise the command prints the password.
-    Arguments after the destination are passed to ssh.
+    Other arguments are passed to ssh. Put -- before options that precede the destination.
 
         $ coffer ssh -mode=ca -role=admin mona@web1.example.com
         $ coffer ssh -mode=ca -role=admin mona@web1.example.com -p 2222 uptime
+        $ coffer ssh -mode=ca -role=admin -- -p 2222 -l mona web1.example.com
         $ coffer ssh -mode=otp -role=otp mona@192.0.2.7
     """
   let arity = Arity.custom(1...Int.max, few: "Not enough arguments, (expected 1-n, got %)", many: "")

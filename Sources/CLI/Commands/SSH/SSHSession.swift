@@ -9,32 +9,27 @@ struct SSHSession {
   let command: SSHCommand
   let user: String
   let host: String
-  /// Arguments after the destination.
-  let sshArguments: [String]
+  let arguments: SSHArguments
   let program: String
 
   init(_ call: Invocation, _ command: SSHCommand) throws(CommandFailure) {
     self.call = call
     self.command = command
-    let destination = call.argument(0)
-    if let at = destination.lastIndex(of: "@") {
-      user = String(destination[..<at])
-      host = String(destination[destination.utf8.index(after: at)...])
-    } else {
-      user = call.environment.variables["USER"] ?? call.environment.variables["LOGNAME"] ?? ""
-      host = destination
-    }
+    arguments = SSHArguments(call.arguments)
+    user = arguments.user ?? call.environment.variables["USER"] ?? call.environment.variables["LOGNAME"] ?? ""
+    host = arguments.host
     // ssh would parse a leading dash as an option.
     guard !user.isEmpty, !host.isEmpty, !user.hasPrefix("-"), !host.hasPrefix("-") else {
       throw .local("The destination must be USER@HOST.")
     }
-    sshArguments = Array(call.arguments.dropFirst())
     program = call.environment.expanded(call[command.executable])
     // sshpass would parse a leading dash as an option.
     guard !program.isEmpty, !program.hasPrefix("-") else {
       throw .local("-ssh-executable must be the name or path of a program.")
     }
   }
+
+  private var sshArguments: [String] { arguments.beforeDestination + ["\(user)@\(host)"] + arguments.afterDestination }
 
   var mount: String { Invocation.trimmed(call[command.mountPoint]) }
 
@@ -135,13 +130,14 @@ struct SSHSession {
     if call[command.noExec] { return try call.output().secret(secret) }
 
     var options = hostOptions(checking: call[command.hostKeyChecking])
-    if let port = secret.data?["port"]?.int64Value, port != 22, !hasPort {
+    // ssh uses the first port that it is given.
+    if let port = secret.data?["port"]?.int64Value, port != 22, !arguments.hasPort {
       options += ["-p", "\(port)"]
     }
     var variables = call.environment.variables
     // The password is passed in the environment, because other users can see the arguments of a process.
     variables["SSHPASS"] = password
-    let ssh = options + ["\(user)@\(host)"] + sshArguments
+    let ssh = options + sshArguments
     switch call.environment.runInteractively("sshpass", ["-e", program] + ssh, variables) {
     case .success(let status): try end(status)
     case .failure(let error):
@@ -149,13 +145,6 @@ struct SSHSession {
       call.environment.writeError("OTP for the session is: \(password)")
       call.environment.writeError("[Note: install \"sshpass\" to have it typed]")
       try connect(options)
-    }
-  }
-
-  /// Whether the arguments already contain a port. ssh would ignore it, because it uses the first one.
-  private var hasPort: Bool {
-    sshArguments.contains {
-      $0.hasPrefix("-p") || $0.lowercased().hasPrefix("port=") || $0.lowercased().hasPrefix("-oport")
     }
   }
 
@@ -170,7 +159,7 @@ struct SSHSession {
   }
 
   private func connect(_ options: [String]) throws(CommandFailure) {
-    let arguments = options + ["\(user)@\(host)"] + sshArguments
+    let arguments = options + sshArguments
     switch call.environment.runInteractively(program, arguments, call.environment.variables) {
     case .success(let status): try end(status)
     case .failure(let error): throw .local("failed to run ssh: \(error)")

@@ -17,7 +17,7 @@ struct KubernetesStatusCommand: Command {
   let details = """
     Lists the resources of the operator and the pods with an agent: their state, their age, their
     paths on the server, and the workloads that get these. Below the table is the cause for each one
-    that is not ready, and the exit status is then 2.
+    that is not ready, and the exit status is then 2. It also names those whose watch is down.
 
     With a path, it lists the workloads that get this secret. A folder ends with a slash.
 

@@ -6,8 +6,9 @@ internal import Primitives
 enum AddressFunctions {
   private typealias Addresses = [InterfaceAddress]
 
-  static func define(in table: inout FunctionTable) {
+  static func define(in table: inout FunctionTable, called: @escaping @Sendable () -> Void = {}) {
     table.define("sockaddr", rest: .string) { call throws(TemplateError) in
+      called()
       try call.execution.spend(steps: 20_000)
       let action = call.arguments.indices.map { call.text($0) }.joined(separator: " ")
       return .string(try evaluate(action, try InterfaceAddress.all()))

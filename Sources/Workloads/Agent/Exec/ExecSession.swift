@@ -14,6 +14,9 @@ package final class ExecSession: Sendable {
     /// How to log in. For a token that exists already, `.token`.
     package var login: LoginMaterial
     package var mountPath: String?
+    /// Nil to start the program with all signals at their defaults.
+    package var signals: InheritedSignals?
+    package var warn: @Sendable (String) -> Void = { _ in }
 
     package init(variables: ProgramVariables, command: [String], login: LoginMaterial) {
       self.variables = variables
@@ -34,11 +37,13 @@ package final class ExecSession: Sendable {
     self.environment = environment
   }
 
-  /// Whether the program was started.
-  package var hasProgram: Bool { child.withLock { $0 } != nil }
-
-  /// Passes a signal on to the program.
-  package func signal(_ number: Int32) { child.withLock { $0 }?.signal(number) }
+  /// Passes a signal on to the program. Returns false if that was not started yet.
+  /// - Parameter hasReachedProgram: true if the terminal has signalled it, too.
+  package func signal(_ number: Int32, hasReachedProgram: Bool) -> Bool {
+    guard let program = child.withLock({ $0 }) else { return false }
+    if !hasReachedProgram { program.signal(number) }
+    return true
+  }
 
   /// - Returns: the exit status of the program.
   package func run() throws(ExecError) -> Int32 {
@@ -116,10 +121,22 @@ package final class ExecSession: Sendable {
   }
 
   private func finish(_ leases: LeaseKeeper) {
-    leases.end()
+    var (revoked, left) = leases.end()
     // Revoking the token also revokes its leases.
-    guard case .credentials = settings.login, let current = try? currentToken() else { return }
-    _ = try? environment.server.client(token: current).put("auth/token/revoke-self", [:])
+    if case .credentials = settings.login, let current = try? currentToken() {
+      do throws(APIError) {
+        _ = try environment.server.client(token: current).put("auth/token/revoke-self", [:])
+        revoked += left
+        left = []
+      } catch {}
+    }
+    if !left.isEmpty {
+      settings.warn("These leases were not revoked, and end by themselves: " + left.joined(separator: ", "))
+    }
+    guard !revoked.isEmpty, child.withLock({ $0 }) != nil else { return }
+    settings.warn(
+      "The program has ended, so its leases are revoked: \(revoked.joined(separator: ", ")). Anything that it has left "
+        + "running, as with \"docker compose up -d\", can no longer use them.")
   }
 
   // MARK: Program
@@ -131,22 +148,36 @@ package final class ExecSession: Sendable {
     command.words = settings.command
     // The program shares the terminal with its caller.
     command.hasOwnGroup = false
+    command.signals = settings.signals
     do throws(ChildProcessError) {
-      guard settings.masksOutput else {
-        let program = try ChildProcess(command)
-        child.withLock { $0 = program }
-        return program.wait()
-      }
+      guard settings.masksOutput else { return try start(command).wait() }
       let output = try MaskedOutput(secrets.map { SecretBytes($0) })
       command.standardOutput = output.standardOutput
       command.standardError = output.standardError
       let program: ChildProcess
       do {
         defer { output.closeInputs() }
-        program = try ChildProcess(command)
+        program = try start(command)
       }
-      child.withLock { $0 = program }
-      return output.copy(until: program)
+      let (status, failure) = output.copy(until: program)
+      return failure.map { self.status(status, afterWriteError: $0) } ?? status
     } catch { throw ExecError(error.description) }
+  }
+
+  /// With the lock held, so that a signal finds either no program or one that it can reach.
+  private func start(_ command: ChildProcess.Command) throws(ChildProcessError) -> ChildProcess {
+    try child.withLock { child in
+      let result = Result { () throws(ChildProcessError) in try ChildProcess(command) }
+      child = try? result.get()
+      return result
+    }.get()
+  }
+
+  /// The status that the program would have had if its own write had failed. It has seen a closed pipe at most.
+  private func status(_ status: Int32, afterWriteError code: Int32) -> Int32 {
+    let closedPipe = 128 + SIGPIPE
+    if code != EPIPE { settings.warn("The program's output was not written: \(SystemError.goText(code))") }
+    guard status == 0 || status == closedPipe else { return status }
+    return code == EPIPE && settings.signals?.ends(SIGPIPE) != false ? closedPipe : 1
   }
 }

@@ -3,6 +3,7 @@ internal import Client
 internal import Primitives
 internal import SecretMemory
 internal import ServerLogging
+internal import WorkloadAccess
 
 /// Renews leases until a program has ended, and then revokes them. The variables of a running program cannot change, so
 /// the end of a lease leads to a warning.
@@ -13,6 +14,8 @@ final class LeaseKeeper: Sendable {
     let path: String
     var schedule: RenewalSchedule
     var plan: RenewalSchedule.Plan
+    /// Whether the last renewal has failed.
+    var hasFailed: Bool = false
   }
 
   private struct State {
@@ -51,13 +54,18 @@ final class LeaseKeeper: Sendable {
   }
 
   /// Revokes the leases. Without the permission for that, they end with their token or by themselves.
-  func end() {
+  /// - Returns: the paths of those that are revoked, and of those that are left.
+  func end() -> (revoked: [String], left: [String]) {
     let leases = state.update { state in
       state.isEnding = true
       return state.leases
     }
-    let reader = SecretReader(environment.server)
-    for lease in leases { _ = try? reader.revoke(lease: lease.id, token: token()) }
+    var result: (revoked: [String], left: [String]) = ([], [])
+    for lease in leases {
+      let isRevoked = (try? CredentialCheck(environment.server, token: token()).revoke(lease: lease.id)) != nil
+      if isRevoked { result.revoked.append(lease.path) } else { result.left.append(lease.path) }
+    }
+    return result
   }
 
   /// The token cannot be renewed any longer, and its leases end with it.
@@ -90,15 +98,23 @@ final class LeaseKeeper: Sendable {
   private func renewed(_ old: Lease, at now: Timestamp) -> Lease {
     var lease = old
     if case .renew = lease.plan {
-      do throws(APIError) {
-        let (ttl, isRenewable) = try SecretReader(environment.server).renew(lease: lease.id, token: token())
+      switch CredentialCheck(environment.server, token: token()).renew(lease: lease.id) {
+      case .renewed(let ttl, let isRenewable):
         lease.plan = lease.schedule.plan(ttl: ttl, isRenewable: isRenewable, isNew: false, at: now)
+        lease.hasFailed = false
         if case .renew = lease.plan { return lease }
-      } catch {
-        if !error.isRefusal, lease.schedule.expiry.map({ now + .seconds(5) < $0 }) == true {
-          lease.plan = .renew(at: now + .seconds(5))
-          return lease
+      case .failed(let error, let hasEnded):
+        let now = environment.clock.now()
+        guard !hasEnded, let retry = RenewalRetry.next(expiry: lease.schedule.expiry ?? now, ttl: .zero, at: now)
+        else { break }
+        if !lease.hasFailed {
+          environment.log.logger("exec").error(
+            "a lease of the program was not renewed; will retry until it expires",
+            [("path", lease.path), ("error", error.line)])
         }
+        lease.hasFailed = true
+        lease.plan = .renew(at: retry)
+        return lease
       }
     }
     warn(lease, "cannot be renewed", at: lease.schedule.expiry)

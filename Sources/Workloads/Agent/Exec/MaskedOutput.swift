@@ -1,4 +1,3 @@
-internal import Files
 internal import Glibc
 internal import Primitives
 internal import SecretMemory
@@ -10,6 +9,36 @@ struct MaskedOutput {
     let target: Int32
     var mask: OutputMask
     var isOpen = true
+    var failure: Int32?
+
+    /// After a failed write, the program's next write fails, too.
+    mutating func copy(_ bytes: ArraySlice<UInt8>) {
+      write(mask.mask(bytes))
+      if failure != nil { finish() }
+    }
+
+    mutating func finish() {
+      guard isOpen else { return }
+      if failure == nil { write(mask.finish()) }
+      isOpen = false
+      close(source)
+    }
+
+    private mutating func write(_ bytes: [UInt8]) {
+      var rest = bytes[...]
+      while !rest.isEmpty, failure == nil {
+        let count = rest.withUnsafeBytes { Glibc.write(target, $0.baseAddress, $0.count) }
+        if count > 0 {
+          rest = rest.dropFirst(count)
+        } else if count < 0, errno == EAGAIN {
+          // Another program has made the shared descriptor non-blocking.
+          var wanted = pollfd(fd: target, events: Int16(POLLOUT), revents: 0)
+          _ = poll(&wanted, 1, MaskedOutput.pollInterval)
+        } else if count == 0 || errno != EINTR {
+          failure = count == 0 ? EIO : errno
+        }
+      }
+    }
   }
 
   /// In milliseconds.
@@ -44,8 +73,8 @@ struct MaskedOutput {
 
   /// Copies until the program has ended and there is no more output. Programs that it left in the background can keep
   /// the output open, and nobody waits for them.
-  /// - Returns: the exit status.
-  func copy(until program: ChildProcess) -> Int32 {
+  /// - Returns: the exit status, and the `errno` of the first write that has failed.
+  func copy(until program: ChildProcess) -> (status: Int32, failure: Int32?) {
     var status: Int32?
     let mask = OutputMask(secrets)
     var streams = [
@@ -63,22 +92,10 @@ struct MaskedOutput {
       for index in streams.indices where polls[index].revents != 0 {
         let count = read(streams[index].source, &buffer, buffer.count)
         if count < 0 && errno == EINTR { continue }
-        if count > 0 {
-          Self.write(streams[index].mask.mask(buffer.prefix(count)), to: streams[index].target)
-        } else {
-          Self.write(streams[index].mask.finish(), to: streams[index].target)
-          streams[index].isOpen = false
-        }
+        if count > 0 { streams[index].copy(buffer.prefix(count)) } else { streams[index].finish() }
       }
     }
-    for index in streams.indices {
-      if streams[index].isOpen { Self.write(streams[index].mask.finish(), to: streams[index].target) }
-      close(streams[index].source)
-    }
-    return status ?? program.wait()
-  }
-
-  private static func write(_ bytes: [UInt8], to descriptor: Int32) {
-    try? OpenFile(borrowing: descriptor).write(bytes)
+    for index in streams.indices { streams[index].finish() }
+    return (status ?? program.wait(), streams.lazy.compactMap(\.failure).first)
   }
 }

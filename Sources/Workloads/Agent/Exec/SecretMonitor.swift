@@ -11,6 +11,7 @@ final class SecretMonitor: Sendable {
     /// The monitored secrets. A secret is removed once its change has been logged.
     var secrets: [(query: SecretQuery, fetched: FetchedSecret)] = []
     var watch: OpenWatch?
+    var fallback: WatchFallback = WatchFallback()
     var isEnding: Bool = false
   }
 
@@ -29,6 +30,7 @@ final class SecretMonitor: Sendable {
   func start(token: @escaping @Sendable () -> AgentToken?, keeper: TokenKeeper) {
     if state.withLock({ $0.secrets.isEmpty }) { return }
     _ = environment.background.startStream { [self] in run(token, keeper) }
+    _ = environment.background.startStream { [self] in poll(token) }
   }
 
   func end() {
@@ -46,13 +48,31 @@ final class SecretMonitor: Sendable {
       guard let token = currentToken(), !token.hasLimitedUses else { return }
       let paths = state.withLock { StringSet($0.secrets.compactMap(\.fetched.changingPath)) }.sorted(by: <)
       let request = WatchRequest(paths: Array(paths.prefix(OpenWatch.maxPaths)), environment)
-      state.withLock { $0.watch = request.watch }
+      state.withLock {
+        $0.watch = request.watch
+        $0.fallback.down(at: environment.clock.now())
+      }
       let end = request.run(token: token.token) { [self] notice in
-        if notice == .started { retry.started(at: environment.clock.now()) }
+        if notice == .started {
+          retry.started(at: environment.clock.now())
+          state.withLock { $0.fallback.started() }
+        }
         handle(notice, token.token)
       }
+      state.withLock { $0.fallback.down(after: end, at: environment.clock.now()) }
       if retry.shouldVerifyToken(after: end, mayLookUp: token.mayLookUp) { keeper.accessLost() }
       pause = retry.pause(after: end, at: environment.clock.now(), random: environment.random)
+    }
+  }
+
+  /// Reads the secrets while the watch is down. It has a thread of its own, because a watch can hang.
+  private func poll(_ currentToken: @Sendable () -> AgentToken?) {
+    while state.wait(atMost: Self.delay, until: { $0.isEnding || $0.secrets.isEmpty ? true : nil }) == nil {
+      guard state.withLock({ $0.fallback.beginCheck(at: environment.clock.now()) }) else { continue }
+      let server = environment.server.identify()
+      let action = state.withLock { $0.fallback.checked(server, at: environment.clock.now()) }
+      if action == .warnAndPoll { environment.log.logger("exec").error(WatchFallback.warning) }
+      if action != .wait { handle(.poll, currentToken()?.token) }
     }
   }
 
@@ -62,7 +82,7 @@ final class SecretMonitor: Sendable {
       case .leaseEnded(let lease): guard lease == fetched.secret.leaseID else { continue }
       case .changed(let paths):
         guard paths.contains(fetched.changingPath ?? ""), isOutdated(fetched, query, token) else { continue }
-      case .started: guard isOutdated(fetched, query, token) else { continue }
+      case .started, .poll: guard isOutdated(fetched, query, token) else { continue }
       case .confirmed: continue
       }
       let isEnding = state.withLock { state in
@@ -77,11 +97,10 @@ final class SecretMonitor: Sendable {
   }
 
   private func isOutdated(_ old: FetchedSecret, _ query: SecretQuery, _ token: SecretBytes?) -> Bool {
-    let reader = SecretReader(environment.server)
     guard old.secret.leaseID.isEmpty else {
-      return (try? reader.hasEnded(IssuedCredential(lease: old.secret.leaseID), token: token)) == true
+      return (try? CredentialCheck(environment.server, token: token).hasEnded(old.credential)) == true
     }
-    guard let new = try? reader.fetch(query, token: token) else { return false }
+    guard let new = try? SecretReader(environment.server).fetch(query, token: token) else { return false }
     return new.data.map { SecretValue.of($0).sorted } != old.secret.data.map { SecretValue.of($0).sorted }
   }
 }

@@ -3,6 +3,7 @@ internal import Client
 internal import HTTPServer
 internal import JSONText
 internal import Primitives
+internal import WorkloadAccess
 
 /// The lease or the token that a response has created.
 struct Creation {
@@ -11,6 +12,8 @@ struct Creation {
   var accessor = ""
   var ttl = TimeSpan.zero
   var isRenewable = false
+  /// Whether the token may look up itself and its leases, without spending a use.
+  var mayCheck: Bool = false
 
   /// Nil if the response created nothing, or something without an end.
   init?(_ body: [UInt8]) {
@@ -24,6 +27,8 @@ struct Creation {
       accessor = auth["accessor"]?.stringValue ?? ""
       ttl = .seconds(auth["lease_duration"]?.int64Value ?? 0)
       isRenewable = auth["renewable"]?.boolValue ?? false
+      let policies = auth["policies"]?.arrayValue ?? []
+      mayCheck = (policies.contains("default") || policies.contains("root")) && auth["num_uses"]?.int64Value ?? 0 == 0
     }
     if ttl <= .zero { return nil }
   }
@@ -89,21 +94,23 @@ enum Revocation {
 struct RenewalState: Sendable {
   private var schedule: RenewalSchedule
   private(set) var plan: RenewalSchedule.Plan
+  private var ttl: TimeSpan
 
   init(ttl: TimeSpan, isRenewable: Bool, random: RandomSource, at now: Timestamp) {
     schedule = RenewalSchedule(random: random)
+    self.ttl = ttl
     plan = schedule.plan(ttl: ttl, isRenewable: isRenewable, isNew: true, at: now)
   }
 
   mutating func renewed(ttl: TimeSpan, isRenewable: Bool, at now: Timestamp) {
+    self.ttl = ttl
     plan = schedule.plan(ttl: ttl, isRenewable: isRenewable, isNew: false, at: now)
   }
 
   /// Nil if there is no time for another attempt.
   func retried(at now: Timestamp) -> RenewalState? {
     var copy = self
-    let next = now + .seconds(5)
-    guard let expiry = schedule.expiry, next < expiry else { return nil }
+    guard let next = RenewalRetry.next(expiry: schedule.expiry ?? now, ttl: ttl, at: now) else { return nil }
     copy.plan = .renew(at: next)
     return copy
   }

@@ -20,6 +20,10 @@ package final class LeaseCache: Sendable {
     let accessor: String
     /// The token that the request had.
     let parent: String
+    /// Whether a lookup can tell that the lease or token has ended.
+    let mayCheck: Bool
+    /// Until then, the response is served without a lookup.
+    var checkDue: Timestamp
     var renewal: RenewalState
   }
 
@@ -30,6 +34,11 @@ package final class LeaseCache: Sendable {
 
   /// The oldest entries are dropped beyond this number. Their leases end by themselves.
   private static let maxEntries = 10_000
+  /// A revocation that does not pass the proxy is noticed after this time, at the next request for the response.
+  private static let checkInterval: TimeSpan = .seconds(2)
+  /// While the server does not respond, the cache must not make each request wait for it.
+  private static let checkTimeout: TimeSpan = .seconds(2)
+  private static let pauseAfterFailedCheck: TimeSpan = .seconds(10)
 
   private let state = Locked(State())
   private let environment: ProxyEnvironment
@@ -38,12 +47,45 @@ package final class LeaseCache: Sendable {
 
   /// The kept response. Nil if there is none.
   func response(_ key: CacheKey) -> HTTPResponse? {
-    guard let entry = state.withLock({ $0.entries[key] }) else { return nil }
+    guard let entry = state.withLock({ $0.entries[key] }), !dropIfEnded(entry, key) else { return nil }
     environment.metrics.counter("vault.proxy.cache.hit").increment()
     var response = entry.response
     response.headers.append(("Age", String(max(0, (environment.clock.now() - entry.created).seconds))))
     response.headers.append(("X-Cache", "HIT"))
     return response
+  }
+
+  private func dropIfEnded(_ entry: Entry, _ key: CacheKey) -> Bool {
+    guard entry.mayCheck, entry.checkDue <= environment.clock.now() else { return false }
+    let hasEnded = self.hasEnded(entry)
+    if hasEnded == true {
+      update(key, nil)
+      return true
+    }
+    let due = environment.clock.now() + (hasEnded == nil ? Self.pauseAfterFailedCheck : Self.checkInterval)
+    state.withLock { $0.entries[key]?.checkDue = due }
+    return false
+  }
+
+  /// Nil if the server does not tell.
+  private func hasEnded(_ entry: Entry) -> Bool? {
+    let server = environment.server.with {
+      $0.namespace = entry.namespace
+      $0.timeout = Self.checkTimeout
+    }
+    let token = SecretBytes(entry.token.isEmpty ? entry.parent : entry.token)
+    if !entry.lease.isEmpty {
+      do throws(APIError) {
+        return try CredentialCheck(server, token: token).hasEnded(IssuedCredential(lease: entry.lease))
+      } catch {
+        // Otherwise either a policy denies the lookup, or the lease has ended with its token.
+        guard error.isRefusal, error.status == 403 else { return nil }
+      }
+    }
+    do throws(APIError) { _ = try server.client(token: token).read("auth/token/lookup-self") } catch {
+      return error.isRefusal && error.status == 403 ? true : nil
+    }
+    return false
   }
 
   /// Equal requests wait for the first one, so that they do not create a lease each.
@@ -85,6 +127,7 @@ package final class LeaseCache: Sendable {
     let entry = Entry(
       response: response, created: now, path: request.path, namespace: namespace, lease: created.lease,
       token: created.token, accessor: created.accessor, parent: token,
+      mayCheck: created.lease.isEmpty ? created.mayCheck : mayCheck(token), checkDue: now + Self.checkInterval,
       renewal: RenewalState(ttl: created.ttl, isRenewable: created.isRenewable, random: environment.random, at: now))
     state.withLock { state in
       state.entries[key] = entry
@@ -116,6 +159,12 @@ package final class LeaseCache: Sendable {
     if token.isEmpty { return true }
     if let own = environment.token(), constantTimeEqual(own.text, token) { return true }
     return state.withLock { state in state.entries.values.contains { $0.token == token } }
+  }
+
+  /// - Parameter token: one that `isKnown`.
+  private func mayCheck(_ token: String) -> Bool {
+    if let own = environment.token(), constantTimeEqual(own.text, token) { return environment.mayCheck() }
+    return state.withLock { state in state.entries.values.contains { $0.token == token && $0.mayCheck } }
   }
 
   /// Removes entries, and all that was created with their tokens.

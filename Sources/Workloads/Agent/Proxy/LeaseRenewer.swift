@@ -33,26 +33,29 @@ package final class LeaseRenewer: Sendable {
         cache.update(key, nil)
         continue
       }
-      do throws(APIError) {
-        let (ttl, isRenewable) = try renew(entry)
+      switch renew(entry) {
+      case .renewed(let ttl, let isRenewable):
         var renewal = entry.renewal
         renewal.renewed(ttl: ttl, isRenewable: isRenewable, at: environment.clock.now())
         cache.update(key, renewal)
-      } catch {
+      case .failed(let error, let hasEnded):
         environment.log.warn("a lease could not be renewed", [("path", entry.path), ("error", error.line)])
-        cache.update(key, error.isRefusal ? nil : entry.renewal.retried(at: environment.clock.now()))
+        // A lease ends with the token that has made it.
+        let isDenied = error.isRefusal && error.status == 403
+        cache.update(key, hasEnded || isDenied ? nil : entry.renewal.retried(at: environment.clock.now()))
       }
     }
   }
 
-  private func renew(_ entry: LeaseCache.Entry) throws(APIError) -> (ttl: TimeSpan, isRenewable: Bool) {
+  private func renew(_ entry: LeaseCache.Entry) -> CredentialCheck.Renewal {
     let server = environment.server.with { $0.namespace = entry.namespace }
     if entry.token.isEmpty {
-      return try SecretReader(server).renew(lease: entry.lease, token: SecretBytes(entry.parent))
+      return CredentialCheck(server, token: SecretBytes(entry.parent)).renew(lease: entry.lease)
     }
-    guard let auth = try server.client(token: SecretBytes(entry.token)).put("auth/token/renew-self", [:])?.auth else {
-      throw .malformed("the response to the renewal contains no token")
-    }
-    return (.seconds(auth.leaseDuration), auth.renewable)
+    do throws(APIError) {
+      guard let auth = try server.client(token: SecretBytes(entry.token)).put("auth/token/renew-self", [:])?.auth
+      else { throw .malformed("the response to the renewal contains no token") }
+      return .renewed(ttl: .seconds(auth.leaseDuration), isRenewable: auth.renewable)
+    } catch { return .failed(error, hasEnded: error.isRefusal) }
   }
 }

@@ -10,6 +10,8 @@ package struct ProxyEnvironment: Sendable {
   package var token: @Sendable () -> SecretBytes?
   /// The server refused a request with that token.
   package var tokenRefused: @Sendable () -> Void
+  /// Whether that token may look up its leases, without spending a use.
+  package var mayCheck: @Sendable () -> Bool = { false }
   package var quit: @Sendable () -> Void
   package var metrics: MetricsRegistry
   package var log: Logger

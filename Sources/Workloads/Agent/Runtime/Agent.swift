@@ -1,5 +1,6 @@
 internal import Primitives
 package import SecretMemory
+package import ServerMetrics
 
 /// Logs in, writes tokens to sinks, renders templates, and runs the program that gets secrets as variables.
 package final class Agent: Sendable {
@@ -7,7 +8,7 @@ package final class Agent: Sendable {
   private let environment: AgentEnvironment
   private let events = EventQueue()
   let keeper: TokenKeeper?
-  private let currentToken: Locked<SecretBytes?>
+  private let currentToken: Locked<AgentToken?>
 
   package init(_ configuration: AgentConfiguration, _ environment: AgentEnvironment) {
     self.configuration = configuration
@@ -17,13 +18,13 @@ package final class Agent: Sendable {
       environment.server = environment.server.with { $0.namespace = namespace }
     }
     self.environment = environment
-    let currentToken = Locked<SecretBytes?>(nil)
+    let currentToken = Locked<AgentToken?>(nil)
     self.currentToken = currentToken
     let events = events
     keeper = configuration.autoAuth.map { autoAuth in
       var observer = TokenKeeper.Observer(
         changed: { token in
-          currentToken.withLock { $0 = token.token }
+          currentToken.withLock { $0 = token }
           events.post(.loggedIn(token))
         }, gaveUp: { events.post(.gaveUp($0)) })
       observer.failed = { events.post(.loginFailed($0)) }
@@ -34,7 +35,12 @@ package final class Agent: Sendable {
   }
 
   /// The token of the last login. Nil before it, and for wrapped tokens.
-  package var token: SecretBytes? { currentToken.withLock { $0 } }
+  package var token: SecretBytes? { currentToken.withLock { $0?.token } }
+
+  /// Whether the token may look up itself and its leases, without spending a use.
+  package var mayCheck: Bool { currentToken.withLock { $0.map { $0.mayLookUp && !$0.hasLimitedUses } ?? false } }
+
+  package var metrics: MetricsRegistry { environment.metrics }
   /// The server refused a request with the token.
   package func tokenRefused() { keeper?.requestRefused() }
   package func stop() { events.post(.stop) }

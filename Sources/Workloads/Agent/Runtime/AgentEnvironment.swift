@@ -1,5 +1,6 @@
 package import Primitives
 package import ServerLogging
+package import ServerMetrics
 internal import WorkloadAccess
 
 /// The outside world, as the agent uses it. Tests replace it.
@@ -11,6 +12,8 @@ package struct AgentEnvironment: Sendable {
   package var random: RandomSource
   /// Never jumps, unlike the time of day.
   package var clock: WallClock
+  /// The listeners serve them.
+  package let metrics: MetricsRegistry = MetricsRegistry()
   /// The time of day, for certificates.
   var calendar: WallClock = .system
   var background: BackgroundWork = .threads

@@ -12,7 +12,7 @@ enum AgentEvent: Sendable {
   case changes(ChangeSubscription.Report)
   /// The destination of a template has a certificate that is still good.
   case foundCertificate(SecretQuery, FetchedSecret)
-  case renewed(SecretQuery, Result<(ttl: TimeSpan, isRenewable: Bool), APIError>)
+  case renewed(SecretQuery, CredentialCheck.Renewal)
   /// Whether the credential has ended.
   case checked(SecretQuery, Result<Bool, APIError>)
   case rendered(Int, TemplateRenderer.Result, hasChanged: Bool)

@@ -1,4 +1,6 @@
 internal import Primitives
+internal import ServerLogging
+internal import ServerMetrics
 internal import WorkloadAccess
 
 /// Carries out the actions of the subscription to changes.
@@ -6,11 +8,13 @@ extension AgentLoop {
   /// Does what is due. Returns when to call this again.
   func performSubscription() -> Timestamp? {
     if isEnding || hasLimitedUses || configuration.exitsAfterAuth && configuration.exec == nil { return nil }
-    switch subscription.next(at: now) {
-    case .open(let stream, let paths):
-      open(stream, paths)
-      return nil
-    case .wait(let time): return time
+    while true {
+      switch subscription.next(at: now) {
+      case .open(let stream, let paths): open(stream, paths)
+      case .identifyServer:
+        requests.run { [events, environment] in events.post(.changes(.identified(environment.server.identify()))) }
+      case .wait(let time): return time
+      }
     }
   }
 
@@ -34,7 +38,9 @@ extension AgentLoop {
       case .outdated(let query): runner.outdated(query, at: now)
       case .leaseEnded(let lease): runner.leaseEnded(lease, at: now)
       case .checkToken: keeper?.accessLost()
+      case .warnOfPolling: log.warn(WatchFallback.warning)
       }
     }
+    environment.metrics.gauge("vault.agent.watch.down").set(subscription.isPolling ? 1 : 0)
   }
 }

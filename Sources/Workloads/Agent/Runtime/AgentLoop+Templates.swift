@@ -53,7 +53,7 @@ extension AgentLoop {
     let token = token
     let login = login
     let findsCause = !hasLimitedUses
-    let reader = SecretReader(environment.server)
+    let server = environment.server
     let calendar = environment.calendar
     let searches =
       query.kind == .certificate && !query.destination.isEmpty && searchedCertificates.insert(query).inserted
@@ -61,14 +61,13 @@ extension AgentLoop {
       if searches, let kept = CertificateFile.secret(in: query.destination, for: query, at: calendar.now()) {
         let found = FetchedSecret(kept, path: query.path)
         // Without a response the certificate stays, and the server's first report leads to another check.
-        let credential = IssuedCredential(certificatePath: found.certificatePath)
-        if !findsCause || (try? reader.hasEnded(credential, token: token)) != true {
+        if !findsCause || (try? CredentialCheck(server, token: token).hasEnded(found.credential)) != true {
           return events.post(.foundCertificate(query, found))
         }
       }
       let result: Result<FetchedSecret, SecretError>
       do throws(SecretError) {
-        result = .success(try reader.fetchWithPath(query, token: token, findsCause: findsCause))
+        result = .success(try SecretReader(server).fetchWithPath(query, token: token, findsCause: findsCause))
       } catch {
         result = .failure(error)
       }
@@ -107,8 +106,8 @@ extension AgentLoop {
   func store(_ fetched: FetchedSecret, for query: SecretQuery, isFromFile: Bool) {
     guard runner.needs(query) else { return }
     secrets[query] = StoredSecret(fetched.secret, isFromFile: isFromFile)
-    let validity = SecretValidity(fetched.secret, at: environment.calendar.now())
-    runner.fetched(query, validity, certificatePath: fetched.certificatePath, at: now)
+    let validity = SecretValidity(fetched.secret, isNew: query.kind != .read, at: environment.calendar.now())
+    runner.fetched(query, validity, fetched.credential, at: now)
     subscription.follow(query, at: fetched.changingPath)
   }
 
@@ -116,9 +115,10 @@ extension AgentLoop {
     if hasLimitedUses { return runner.checked(query, hasEnded: false, at: now) }
     let events = events
     let token = token
-    let reader = SecretReader(environment.server)
+    let server = environment.server
     requests.run {
-      events.post(.checked(query, Result { () throws(APIError) in try reader.hasEnded(credential, token: token) }))
+      let check = CredentialCheck(server, token: token)
+      events.post(.checked(query, Result { () throws(APIError) in try check.hasEnded(credential) }))
     }
   }
 
@@ -137,23 +137,17 @@ extension AgentLoop {
   private func renew(_ query: SecretQuery, lease: String) {
     let events = events
     let token = token
-    let reader = SecretReader(environment.server)
-    requests.run {
-      let result: Result<(ttl: TimeSpan, isRenewable: Bool), APIError>
-      do throws(APIError) { result = .success(try reader.renew(lease: lease, token: token)) } catch {
-        result = .failure(error)
-      }
-      events.post(.renewed(query, result))
-    }
+    let server = environment.server
+    requests.run { events.post(.renewed(query, CredentialCheck(server, token: token).renew(lease: lease))) }
   }
 
-  func renewed(_ query: SecretQuery, _ result: Result<(ttl: TimeSpan, isRenewable: Bool), APIError>) {
+  func renewed(_ query: SecretQuery, _ result: CredentialCheck.Renewal) {
     switch result {
-    case .success(let (ttl, isRenewable)): runner.renewed(query, ttl: ttl, isRenewable: isRenewable, at: now)
-    case .failure(let error):
+    case .renewed(let ttl, let isRenewable): runner.renewed(query, ttl: ttl, isRenewable: isRenewable, at: now)
+    case .failed(let error, let hasEnded):
       log.warn("a lease cannot be renewed", [("secret", query.name), ("error", error.line)])
       if error.status == 403, mayLookUp { keeper?.requestRefused() }
-      runner.renewalFailed(query, isRefused: error.isRefusal, at: now)
+      runner.renewalFailed(query, hasEnded: hasEnded, at: now)
     }
   }
 
@@ -168,8 +162,9 @@ extension AgentLoop {
     let random = environment.random
     let problems = problems
     let log = log
+    let last = lastRenderings[index]
     rendering.run {
-      var result = renderer.render(secrets)
+      var result = renderer.render(secrets, after: last)
       if template == nil, case .complete(let content) = result.outcome,
         String(validating: content, as: UTF8.self) == nil
       {
@@ -197,6 +192,7 @@ extension AgentLoop {
     watchedFiles[index] = result.requests.files.isEmpty ? nil : result.requests.files
     switch result.outcome {
     case .complete(let output):
+      lastRenderings[index] = result
       if hasChanged { log.info("wrote a file", [("path", configuration.templates[index].destination)]) }
       if index >= configuration.templates.count { values[index] = String(decoding: output, as: UTF8.self) }
       runner.rendered(index, queries, hasChanged: hasChanged, at: now)

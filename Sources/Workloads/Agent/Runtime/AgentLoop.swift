@@ -29,6 +29,8 @@ final class AgentLoop {
   /// Counts the logins, so that responses to requests with an old token are recognised.
   var login = 0
   var previousEnd: Timestamp?
+  /// The last complete result of each template. It stays the same until an input changes.
+  var lastRenderings: [Int: TemplateRenderer.Result] = [:]
   /// The files that each template reads.
   var watchedFiles: [Int: StringMap<FileVersion?>] = [:]
   /// The values of the program's variables, by the index of their template.

@@ -9,18 +9,22 @@ struct ChangeSubscription: Sendable {
   enum Action: Sendable, Equatable {
     /// Ends the last stream, and opens another one with this number.
     case open(stream: Int, paths: [String])
+    /// The watch is down, so ask the server what it is. Report `identified`.
+    case identifyServer
     case wait(until: Timestamp?)
   }
 
   enum Report: Sendable {
     case notice(stream: Int, OpenWatch.Notice)
     case ended(stream: Int, WatchRetry.End)
+    case identified(WatchFallback.Server)
   }
 
   enum Effect: Sendable, Equatable {
     case outdated(SecretQuery)
     case leaseEnded(String)
     case checkToken
+    case warnOfPolling
   }
 
   /// The secrets of a template arrive one after the other, and get one stream.
@@ -34,6 +38,10 @@ struct ChangeSubscription: Sendable {
   private var covered: StringSet = []
   private var due: Timestamp?
   private var retry: WatchRetry = WatchRetry()
+  private var fallback: WatchFallback = WatchFallback()
+
+  /// Whether the secrets are read once a minute, because the watch is down.
+  var isPolling: Bool { fallback.isPolling }
 
   init(random: RandomSource) { self.random = random }
 
@@ -62,14 +70,17 @@ struct ChangeSubscription: Sendable {
 
   mutating func next(at now: Timestamp) -> Action {
     let wanted = Array(StringSet(paths.values).sorted().prefix(OpenWatch.maxPaths))
-    if wanted.allSatisfy(covered.contains) { return .wait(until: nil) }
+    if wanted.isEmpty { fallback.stop() }
+    if fallback.beginCheck(at: now) { return .identifyServer }
+    if wanted.allSatisfy(covered.contains) { return .wait(until: fallback.due) }
     let time = due ?? now + Self.collectionTime
     guard time <= now else {
       due = time
-      return .wait(until: time)
+      return .wait(until: min(time, fallback.due ?? time))
     }
     due = nil
     stream += 1
+    fallback.down(at: now)
     covered = StringSet(wanted)
     return .open(stream: stream, paths: wanted)
   }
@@ -81,13 +92,18 @@ struct ChangeSubscription: Sendable {
     case .notice(_, .leaseEnded(let lease)): return [.leaseEnded(lease)]
     case .notice(stream, .started):
       retry.started(at: now)
+      fallback.started()
       // They can have changed before the stream began.
       return outdated(covered.contains)
     case .ended(stream, let end) where !covered.isEmpty:
       covered = []
+      fallback.down(after: end, at: now)
       let shouldVerify = retry.shouldVerifyToken(after: end, mayLookUp: mayLookUp)
       due = now + retry.pause(after: end, at: now, random: random)
       return shouldVerify ? [.checkToken] : []
+    case .identified(let server):
+      let action = fallback.checked(server, at: now)
+      return action == .wait ? [] : outdated { _ in true } + (action == .warnAndPoll ? [.warnOfPolling] : [])
     case .notice, .ended: return []
     }
   }

@@ -1,6 +1,6 @@
 package import Client
 internal import JSONText
-package import Primitives
+internal import Primitives
 package import SecretMemory
 internal import WorkloadAccess
 
@@ -24,24 +24,21 @@ struct FetchedSecret: Sendable {
   let secret: Secret
   /// The path that a watch names when the secret changes or ends; nil if there is none.
   let changingPath: String?
-  /// Where the server says whether the certificate is revoked.
-  let certificatePath: String?
+  let credential: IssuedCredential
 
   /// - Parameters:
   ///   - path: of the request.
   ///   - isRepeatable: the same request returns the same secret, until somebody changes it.
   init(_ secret: Secret, path: String, isRepeatable: Bool = false) {
     self.secret = secret
-    certificatePath = CredentialPaths.certificate(
-      serial: secret.data?["serial_number"]?.stringValue ?? "", issuedAt: path)
+    let serial = secret.data?["serial_number"]?.stringValue ?? ""
+    let certificatePath = CredentialPaths.certificate(serial: serial, issuedAt: path)
+    let text = certificatePath == nil ? "" : secret.data?["certificate"]?.stringValue ?? ""
+    credential = IssuedCredential(
+      lease: secret.leaseID.isEmpty ? nil : secret.leaseID, certificatePath: certificatePath,
+      certificate: IssuedLeaf(in: text, serial: serial))
     changingPath = certificatePath ?? (isRepeatable || !secret.leaseID.isEmpty ? path : nil)
   }
-}
-
-/// A secret that a request has made, and that the server can revoke.
-package struct IssuedCredential: Sendable, Equatable {
-  var lease: String?
-  var certificatePath: String?
 }
 
 /// Asks the server for secrets.
@@ -85,37 +82,6 @@ package struct SecretReader: Sendable {
       if findsCause { failure.cause = Self.cause(of: error, query.kind, place.text, client) }
       throw failure
     }
-  }
-
-  /// The remaining time of the lease.
-  package func renew(lease: String, token: SecretBytes?) throws(APIError) -> (ttl: TimeSpan, isRenewable: Bool) {
-    let secret = try server.client(token: token).put("sys/leases/renew", ["lease_id": .string(lease)])
-    guard let secret, !secret.leaseID.isEmpty else { throw .malformed("the response contains no lease") }
-    return (.seconds(secret.leaseDuration), secret.renewable)
-  }
-
-  /// Only Coffer lets every token end its own leases.
-  package func revoke(lease: String, token: SecretBytes?) throws(APIError) {
-    let client = server.client(token: token)
-    let body: JSONObject = ["lease_id": .string(lease)]
-    do throws(APIError) { _ = try client.put("sys/leases/revoke-self", body) } catch {
-      guard error.isRefusal else { throw error }
-      _ = try client.put("sys/leases/revoke", body)
-    }
-  }
-
-  /// Whether the server has revoked a credential. It keeps no record of some certificates.
-  func hasEnded(_ credential: IssuedCredential, token: SecretBytes?) throws(APIError) -> Bool {
-    let client = server.client(token: token)
-    if let path = credential.certificatePath, try client.read(path)?.data?["revocation_time"]?.int64Value ?? 0 > 0 {
-      return true
-    }
-    guard let lease = credential.lease else { return false }
-    do throws(APIError) { _ = try client.put("sys/leases/lookup", ["lease_id": .string(lease)]) } catch {
-      guard error.isFromServer, error.status == 400 else { throw error }
-      return true
-    }
-    return false
   }
 
   // MARK: Requests

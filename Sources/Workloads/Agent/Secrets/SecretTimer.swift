@@ -1,5 +1,6 @@
 internal import AutoAuth
 package import Primitives
+internal import WorkloadAccess
 
 /// Decides when one secret is read, when its lease is renewed or checked, and when it is read again.
 ///
@@ -33,6 +34,8 @@ package struct SecretTimer: Sendable {
   private var schedule: RenewalSchedule
   private var plan: RenewalSchedule.Plan
   private var credential: IssuedCredential = IssuedCredential()
+  /// The time that the server has last granted.
+  private var leaseTTL: TimeSpan = .zero
   /// Nil for secrets that a read returns again.
   private var checkDue: Timestamp?
   /// Whether the secret ends with the token that read it.
@@ -73,15 +76,17 @@ package struct SecretTimer: Sendable {
 
   // MARK: Outcomes
 
-  /// - Parameter certificatePath: see `FetchedSecret`.
-  package mutating func fetched(_ validity: SecretValidity, certificatePath: String? = nil, at now: Timestamp) {
+  mutating func fetched(_ validity: SecretValidity, _ issued: IssuedCredential = IssuedCredential(), at now: Timestamp)
+  {
     backoff.reset()
-    credential = IssuedCredential(certificatePath: certificatePath)
+    credential = issued
+    credential.lease = nil
     endsWithToken = false
     tokenEnd = nil
     switch validity {
     case .lease(let id, let ttl, let isRenewable):
       credential.lease = id
+      leaseTTL = ttl
       endsWithToken = id != nil
       plan = schedule.plan(ttl: ttl, isRenewable: isRenewable && id != nil, isNew: true, at: now)
     case .token(let ttl):
@@ -124,19 +129,18 @@ package struct SecretTimer: Sendable {
 
   package mutating func renewed(ttl: TimeSpan, isRenewable: Bool, at now: Timestamp) {
     backoff.reset()
+    leaseTTL = ttl
     plan = schedule.plan(ttl: ttl, isRenewable: isRenewable, isNew: false, at: now)
     checkDue = now + staticInterval
     finish(at: now)
     followToken(at: now)
   }
 
-  /// - Parameter isRefused: whether the server refused, for example because the lease was revoked.
-  package mutating func renewalFailed(isRefused: Bool, at now: Timestamp) {
-    let retry = now + backoff.next(random: random)
-    let isOver = schedule.expiry.map { retry >= $0 } ?? true
-    plan = isRefused || isOver ? .replace(at: now) : .renew(at: retry)
+  package mutating func renewalFailed(hasEnded: Bool, at now: Timestamp) {
+    let retry = hasEnded ? nil : RenewalRetry.next(expiry: schedule.expiry ?? now, ttl: leaseTTL, at: now)
+    plan = retry.map { .renew(at: $0) } ?? .replace(at: now)
     finish(at: now)
-    if !isRefused { followToken(at: now) }
+    if !hasEnded { followToken(at: now) }
   }
 
   /// The token can be replaced while a renewal runs.

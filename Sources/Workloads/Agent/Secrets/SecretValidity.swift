@@ -2,6 +2,7 @@ package import Client
 internal import Cryptography
 internal import JSONText
 package import Primitives
+internal import WorkloadAccess
 internal import X509
 
 /// How long the response to a query can be used.
@@ -15,16 +16,19 @@ package enum SecretValidity: Sendable, Equatable {
   /// It has no end, but somebody can change it.
   case unlimited
 
-  /// - Parameter now: the time of day, for certificates.
-  package init(_ secret: Secret, at now: Timestamp) {
+  /// - Parameters:
+  ///   - isNew: whether a write has made the secret. A stored one can have the fields of a certificate, too, but
+  ///     somebody can change it at any time.
+  ///   - now: the time of day, for certificates.
+  package init(_ secret: Secret, isNew: Bool, at now: Timestamp) {
     if !secret.leaseID.isEmpty, secret.leaseDuration > 0 {
       self = .lease(id: secret.leaseID, ttl: .seconds(secret.leaseDuration), isRenewable: secret.renewable)
     } else if let auth = secret.auth, auth.leaseDuration > 0 {
       self = .token(ttl: .seconds(auth.leaseDuration))
-    } else if let end = Self.certificateEnd(secret, at: now) {
+    } else if isNew, let end = Self.certificateEnd(secret, at: now) {
       self = .lease(id: nil, ttl: max(.seconds(1), end - now), isRenewable: false)
-    } else if let ttl = secret.data?["secret_id_ttl"]?.int64Value, ttl > 0 {
-      self = .lease(id: nil, ttl: .seconds(ttl), isRenewable: false)
+    } else if isNew, let ttl = secret.data.flatMap(SecretValue.lifetime(ofNew:)) {
+      self = .lease(id: nil, ttl: ttl, isRenewable: false)
     } else if secret.data?["rotation_period"] != nil || secret.data?["rotation_schedule"] != nil,
       let ttl = secret.data?["ttl"]?.int64Value
     {

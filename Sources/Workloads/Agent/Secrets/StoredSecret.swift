@@ -1,8 +1,10 @@
 internal import Client
+internal import Cryptography
 internal import GoTemplate
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
+internal import WorkloadAccess
 
 /// The response to a query, kept for later renderings.
 struct StoredSecret: Sendable, Equatable {
@@ -21,6 +23,14 @@ struct StoredSecret: Sendable, Equatable {
   }
 
   var secret: Secret { (try? Secret(body: json.withBytes { Array($0) })) ?? Secret() }
+
+  /// A digest of what templates depend on. It leaves out a static role's counter.
+  /// - Parameter withMetadata: false to leave out the version of a KV secret and the times of a rotation, too.
+  func digest(withMetadata: Bool) -> [UInt8] {
+    var secret = secret
+    secret.data = secret.data.map(withMetadata ? SecretValue.steady : SecretValue.of)
+    return HashFunction.sha256.digest(of: JSONText(sorting: secret.json).bytes)
+  }
 
   /// What the template functions return.
   func value(for kind: SecretQuery.Kind) -> TemplateValue {

@@ -26,7 +26,6 @@ struct WatchRequest: Sendable {
   func run(token: SecretBytes?, report: @escaping (OpenWatch.Notice) -> Void) -> WatchRetry.End {
     var request = APIRequest("GET", OpenWatch.path, query: watch.query)
     request.isObsolete = { [watch] in watch.isOver }
-    request.warnOfSilentStart = { [log] in log.warn("secrets are read only at their interval", [("cause", $0)]) }
     do throws(APIError) {
       _ = try server.client(token: token).raw(request) { [watch] bytes in
         for notice in watch.receive(bytes) { report(notice) }
@@ -34,8 +33,20 @@ struct WatchRequest: Sendable {
       }
       return .interrupted
     } catch {
-      log.debug("the server reports no changes, so secrets are read at their interval", [("error", error.line)])
+      log.debug("the server reports no changes", [("error", error.line)])
       return WatchRetry.End(refusal: error.isFromServer ? error.status : nil)
+    }
+  }
+}
+
+extension ServerAccess {
+  /// What is at the server's address, for `WatchFallback`.
+  func identify() -> WatchFallback.Server {
+    let client = with { $0.namespace = "" }.client(token: nil)
+    do throws(APIError) {
+      return WatchFallback.Server(status: try client.object(APIRequest("GET", WatchFallback.statusPath)))
+    } catch {
+      return (400..<500).contains(error.status ?? 0) ? .unnamed : .unavailable
     }
   }
 }

@@ -13,6 +13,8 @@ package final class ChildProcess: Sendable {
     /// A group of its own gets signals together with all programs that it starts, and none from the terminal.
     package var hasOwnGroup = true
     package var hasInput = true
+    /// Nil to start the program with all signals at their defaults.
+    package var signals: InheritedSignals?
 
     /// - Parameter words: one word with spaces or special characters is a script for the shell.
     package init(_ words: [String], variables: StringMap<String>) {
@@ -38,7 +40,9 @@ package final class ChildProcess: Sendable {
     if !command.hasInput { launch.redirections.append(.file(0, path: "/dev/null", flags: O_RDONLY)) }
     if let output = command.standardOutput { launch.redirections.append(.copy(1, of: output)) }
     if let output = command.standardError { launch.redirections.append(.copy(2, of: output)) }
-    do throws(ProgramLaunch.Failure) { id = try launch.start() } catch {
+    do throws(ProgramLaunch.Failure) {
+      id = if let signals = command.signals { try signals.start(launch) } else { try launch.start() }
+    } catch {
       throw ChildProcessError("\(program): \(SystemError.goText(error.code))", isMissing: error.code == ENOENT)
     }
     hasOwnGroup = command.hasOwnGroup

@@ -5,20 +5,36 @@ internal import Primitives
 package struct ProcessSignals: Sendable {
   package struct Received: Sendable, Equatable {
     package let number: Int32
-    /// Whether it came from a key such as Ctrl-C. The terminal then also signals all other programs of the group.
-    package let isFromTerminal: Bool
+    /// Whether the terminal has sent it to all programs of the group, as for Ctrl-C. Its hangup reaches only the leader
+    /// of the session.
+    package let isForGroup: Bool
   }
+
+  /// Those that a wrapper passes on: all that another process sends to end or tell a program. Ctrl-Z stops both.
+  package static let forwarded: [Int32] =
+    [SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH, SIGALRM, SIGVTALRM, SIGPROF, SIGIO, SIGPWR, SIGURG]
+    + Array(35...64)
 
   private let set: sigset_t
 
   /// Blocks the signals for this thread and all threads that it starts.
-  package init() {
+  package init(_ numbers: [Int32] = [SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH]) {
     var set = sigset_t()
     sigemptyset(&set)
-    for number in [SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH] { sigaddset(&set, number) }
+    for number in numbers { sigaddset(&set, number) }
     pthread_sigmask(SIG_BLOCK, &set, nil)
     signal(SIGPIPE, SIG_IGN)
     self.set = set
+  }
+
+  /// Ends this process by a signal. Returns if that has no effect, as for the first process of a container.
+  package static func raise(_ number: Int32) {
+    var set = sigset_t()
+    sigemptyset(&set)
+    sigaddset(&set, number)
+    signal(number, SIG_DFL)
+    pthread_sigmask(SIG_UNBLOCK, &set, nil)
+    Glibc.raise(number)
   }
 
   /// Waits for the next signal.
@@ -27,7 +43,9 @@ package struct ProcessSignals: Sendable {
     var info = siginfo_t()
     while true {
       let number = sigwaitinfo(&set, &info)
-      if number > 0 { return Received(number: number, isFromTerminal: info.si_code > 0) }
+      guard number > 0 else { continue }
+      let isOfTerminal = [SIGINT, SIGQUIT, SIGWINCH].contains(number) || (number == SIGHUP && getsid(0) != getpid())
+      return Received(number: number, isForGroup: info.si_code > 0 && isOfTerminal)
     }
   }
 }

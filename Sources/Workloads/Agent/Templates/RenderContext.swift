@@ -12,6 +12,8 @@ final class RenderContext: Sendable {
     var files: StringMap<FileVersion?> = [:]
     /// Whether the template has seen anything that can be secret.
     var readsData = false
+    /// Whether it has run a program or read the machine's addresses. Only another rendering shows whether these differ.
+    var asksSystem: Bool = false
     /// Files that the template writes. They are written only if the rendering is complete.
     var writes: [FileWrite] = []
     /// The certificates that came from the destination.
@@ -62,6 +64,8 @@ final class RenderContext: Sendable {
       state.files[path] = .some(LocalFile.version(path))
     }
   }
+
+  func asksSystem() { state.withLock { $0.asksSystem = true } }
 
   func writes(_ write: FileWrite) { state.withLock { $0.writes.append(write) } }
 }

@@ -23,6 +23,28 @@ struct TemplateRenderer: Sendable {
     let requests: RenderContext.Requests
     /// Where the output has `<no value>`, and what to change.
     var warning: String?
+    /// Set if the outcome is complete.
+    fileprivate var inputs: Inputs?
+
+    init(outcome: Outcome, requests: RenderContext.Requests, warning: String? = nil) {
+      self.outcome = outcome
+      self.requests = requests
+      self.warning = warning
+    }
+  }
+
+  /// What a rendering has read, apart from files.
+  fileprivate struct Inputs: Sendable, Equatable {
+    let source: String
+    /// A digest for each query.
+    let secrets: [[UInt8]?]
+    let withMetadata: Bool
+
+    init(_ source: String, _ queries: [SecretQuery], _ secrets: [SecretQuery: StoredSecret], withMetadata: Bool) {
+      self.source = source
+      self.secrets = queries.map { secrets[$0]?.digest(withMetadata: withMetadata) }
+      self.withMetadata = withMetadata
+    }
   }
 
   private static let commonFunctions = FunctionTable.consulTemplate()
@@ -44,11 +66,42 @@ struct TemplateRenderer: Sendable {
   let destination: String
   let variables: StringMap<String>
 
-  func render(_ secrets: [SecretQuery: StoredSecret]) -> Result {
+  /// - Parameter last: the last complete result. It is returned again if its inputs are unchanged, because a salt, the
+  ///   time or a static role's `ttl` would change the file and run its command at each read.
+  func render(_ secrets: [SecretQuery: StoredSecret], after last: Result? = nil) -> Result {
+    let source: String
+    switch text.source {
+    case .contents(let contents): source = contents
+    case .file(let path):
+      do throws(LocalFileError) { source = String(decoding: try LocalFile.read(path), as: UTF8.self) } catch {
+        return Result(outcome: .failed(error.description), requests: RenderContext.Requests())
+      }
+    }
+    if let last, let inputs = last.inputs, !last.requests.asksSystem,
+      last.requests.files.allSatisfy({ LocalFile.version($0.key) == $0.value }),
+      inputs == Inputs(source, last.requests.queries, secrets, withMetadata: inputs.withMetadata)
+    {
+      return last
+    }
+    var result = render(source, secrets)
+    guard case .complete = result.outcome else { return result }
+    result.inputs = Inputs(source, result.requests.queries, secrets, withMetadata: mayShowMetadata(source, result))
+    return result
+  }
+
+  /// Whether the template seems to use what a new version with equal values changes. Its values always count.
+  private func mayShowMetadata(_ source: String, _ result: Result) -> Bool {
+    guard case .complete(let output) = result.outcome else { return false }
+    let texts =
+      [source] + ([output] + result.requests.writes.map(\.content)).map { String(decoding: $0, as: UTF8.self) }
+    return texts.contains { text in text.contains("metadata") || text.contains("rotation") }
+  }
+
+  private func render(_ source: String, _ secrets: [SecretQuery: StoredSecret]) -> Result {
     let context = RenderContext(
       secrets: secrets, variables: variables, sandbox: text.sandbox, destination: destination)
     var missing: [String] = []
-    let outcome = outcome(context, &missing)
+    let outcome = outcome(source, context, &missing)
     let requests = context.requests
     // Without all secrets, the output has no meaning, and neither has an error.
     if requests.isIncomplete { return Result(outcome: .incomplete, requests: requests) }
@@ -82,15 +135,7 @@ struct TemplateRenderer: Sendable {
     return requests.kept.filter { !$0.value.wasSufficient(writesOtherFiles: !requests.writes.isEmpty) }.map(\.key)
   }
 
-  private func outcome(_ context: RenderContext, _ missing: inout [String]) -> Result.Outcome {
-    let source: String
-    switch text.source {
-    case .contents(let contents): source = contents
-    case .file(let path):
-      do throws(LocalFileError) { source = String(decoding: try LocalFile.read(path), as: UTF8.self) } catch {
-        return .failed(error.description)
-      }
-    }
+  private func outcome(_ source: String, _ context: RenderContext, _ missing: inout [String]) -> Result.Outcome {
     var functions = Self.functions(context)
     AgentFunctions.deny(text.deniedFunctions, in: &functions)
     var options = TemplateSet.Options()

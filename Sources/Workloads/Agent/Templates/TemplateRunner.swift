@@ -143,10 +143,10 @@ struct TemplateRunner: Sendable {
   // MARK: Secrets
 
   mutating func fetched(
-    _ query: SecretQuery, _ validity: SecretValidity, certificatePath: String? = nil, at now: Timestamp
+    _ query: SecretQuery, _ validity: SecretValidity, _ issued: IssuedCredential = IssuedCredential(), at now: Timestamp
   ) {
     guard sources[query] != nil else { return }
-    sources[query]?.timer.fetched(validity, certificatePath: certificatePath, at: now)
+    sources[query]?.timer.fetched(validity, issued, at: now)
     sources[query]?.hasResponse = true
     for index in templates.indices where templates[index].queries.contains(query) { change(index, at: now) }
   }
@@ -185,8 +185,8 @@ struct TemplateRunner: Sendable {
     sources[query]?.timer.renewed(ttl: ttl, isRenewable: isRenewable, at: now)
   }
 
-  mutating func renewalFailed(_ query: SecretQuery, isRefused: Bool, at now: Timestamp) {
-    sources[query]?.timer.renewalFailed(isRefused: isRefused, at: now)
+  mutating func renewalFailed(_ query: SecretQuery, hasEnded: Bool, at now: Timestamp) {
+    sources[query]?.timer.renewalFailed(hasEnded: hasEnded, at: now)
   }
 
   private mutating func change(_ index: Int, at now: Timestamp) {

@@ -12,7 +12,7 @@ package enum ExternalSecretsResources {
   {
     var reconcilers: [any Reconciler] = [
       StoreReconciler(isCluster: false, selection), ExternalSecretReconciler(selection, key: key),
-      PushSecretReconciler(selection),
+      PushSecretReconciler(selection, key: key),
     ]
     if isClusterWide {
       reconcilers += [

@@ -82,10 +82,9 @@ package struct WorkloadReconciler: Reconciler {
   private func report(_ message: String, _ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) {
     let event = ObjectEvent(isWarning: true, reason: "VaultLoginRefused", message: message)
     try attempt.report(event)
-    let labels = object.spec["selector"]?["matchLabels"]?.objectValue?.members ?? []
-    let selector = labels.compactMap { label in label.value.stringValue.map { "\(label.name)=\($0)" } }
+    let selector = object.podSelector
     if selector.isEmpty { return }
-    let pods = try attempt.list(.pod, namespace: object.name.namespace, selector: selector.joined(separator: ","))
+    let pods = try attempt.list(.pod, namespace: object.name.namespace, selector: selector)
     for pod in pods.filter({ $0.status["phase"] == "Pending" }).prefix(Self.maxPods) {
       var pod = pod
       // Objects of a list leave these out.

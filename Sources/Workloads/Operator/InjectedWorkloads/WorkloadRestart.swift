@@ -11,6 +11,8 @@ internal import WorkloadAccess
 /// there is one restart for each change, also if the operator stops in between.
 struct WorkloadRestart {
   private static let digests = "coffer.dev/secret-digests"
+  /// Identifies the key of the digests. Those of another key say nothing about a change.
+  private static let keyMark: String = "coffer.dev/secret-digests-key"
   private static let restart = "coffer.dev/restarted-at"
   /// Several secrets often change together.
   private static let delay = TimeSpan.seconds(2)
@@ -24,7 +26,9 @@ struct WorkloadRestart {
   let key: ContentDigestKey
 
   func run(_ calls: [TemplateCall]) throws(Interruption) -> Outcome {
-    let stored = object.annotations[Self.digests].flatMap { try? JSONParser.parse($0) }?.objectValue ?? [:]
+    let mark = object.annotations[Self.keyMark]
+    let text = (mark ?? key.mark) == key.mark ? object.annotations[Self.digests] : nil
+    let stored = text.flatMap { try? JSONParser.parse($0) }?.objectValue ?? [:]
     var current = JSONObject()
     attempt.followReads(every: Attempt.defaultInterval)
     // A numbered version never changes.
@@ -40,7 +44,7 @@ struct WorkloadRestart {
       return Outcome(.after(Self.delay))
     }
     attempt.memory["change"] = nil
-    if current.sorted != stored.sorted { try store(current.sorted, restarts: isChanged) }
+    if current.sorted != stored.sorted || mark != key.mark { try store(current.sorted, restarts: isChanged) }
     return Outcome(.refresh(attempt.within(Attempt.defaultInterval)))
   }
 
@@ -48,7 +52,7 @@ struct WorkloadRestart {
     var patch: JSONObject = [
       "metadata": [
         "uid": .string(object.uid), "resourceVersion": .string(object.resourceVersion),
-        "annotations": [Self.digests: .string(JSONText(digests).string)],
+        "annotations": [Self.digests: .string(JSONText(digests).string), Self.keyMark: .string(key.mark)],
       ]
     ]
     if restarts {

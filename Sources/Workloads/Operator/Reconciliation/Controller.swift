@@ -13,10 +13,13 @@ package struct Controller: Sendable {
     package let object: KubernetesObject
     package let memory: StringMap<String>
     package let endedLeases: StringSet
+    package let isWatchDown: Bool
   }
 
   /// An attempt that misses more reports is repeated in any case.
   private static let maxMissedReports: Int = 500
+  /// An object that keeps failing can be edited again and again.
+  private static let maxLoginsPerObject: Int = 64
 
   package private(set) var cache = ObjectCache()
   package private(set) var outOfSync = OutOfSync()
@@ -35,6 +38,8 @@ package struct Controller: Sendable {
   /// Objects whose leases end with the token of a login, by its id, and the reverse.
   private var followers: StringMap<Set<ObjectKey>> = [:]
   private var followed: [ObjectKey: [String]] = [:]
+  /// The ids of the logins with which each object has last sent requests.
+  private var logins: [ObjectKey: [String]] = [:]
   /// Objects that wait for a server, by its address.
   private var waiting: StringMap<Set<ObjectKey>> = [:]
 
@@ -67,7 +72,7 @@ package struct Controller: Sendable {
   /// Stores the result of a write, so that the next attempt sees it before the watch reports it.
   package mutating func store(_ type: ResourceType, _ object: KubernetesObject) {
     if object.isBeingDeleted && object.finalizers.isEmpty {
-      cache.remove(type, object.name, uid: object.uid)
+      forget(type, object.name, uid: object.uid, now: Timestamp(nanoseconds: 0))
     } else if scopes.contains(where: { $0.type == type && $0.contains(object) }) {
       let key = ObjectKey(type, object.name)
       let old = cache[key]
@@ -82,7 +87,7 @@ package struct Controller: Sendable {
   /// The operator deleted an object.
   package mutating func delete(_ type: ResourceType, _ name: ObjectName, uid: String) {
     guard let object = cache[ObjectKey(type, name)], object.finalizers.isEmpty else { return }
-    cache.remove(type, name, uid: uid)
+    forget(type, name, uid: uid, now: Timestamp(nanoseconds: 0))
   }
 
   private mutating func observe(_ type: ResourceType, _ object: KubernetesObject, now: Timestamp) {
@@ -104,6 +109,7 @@ package struct Controller: Sendable {
     guard reconciled.contains(type.plural) else { return }
     queue.remove(key)
     memories[key] = nil
+    logins[key] = nil
     record(key, uses: [])
     subscriptions.follow([], for: key, refresh: nil, keeping: nil)
     forgetServers(of: key)
@@ -148,7 +154,8 @@ package struct Controller: Sendable {
       if let object = cache[key] {
         missed[key] = []
         return Work(
-          key: key, object: object, memory: memories[key] ?? [:], endedLeases: subscriptions.endedLeases(of: key))
+          key: key, object: object, memory: memories[key] ?? [:], endedLeases: subscriptions.endedLeases(of: key),
+          isWatchDown: subscriptions.isPolled(key))
       }
       queue.finish(key, next: nil, now: now)
     }
@@ -176,22 +183,23 @@ package struct Controller: Sendable {
     record(key, uses: attempt.uses)
     let triggers = attempt.triggers
     let deadline = triggers.deadline.map { now + $0 }
+    // A failed attempt may not have reached the logins that its leases depend on.
+    let earlierLogins = outcome.hasFailed || !outcome.isComplete ? logins[key] ?? [] : []
+    let ids = (triggers.usedLogins.map(\.id) + earlierLogins).withoutDuplicates()
+    logins[key] = ids.isEmpty ? nil : Array(ids.prefix(Self.maxLoginsPerObject))
     forgetServers(of: key)
     for login in triggers.followedLogins.map(\.id) {
       followers[login, default: []].insert(key)
       followed[key, default: []].append(login)
     }
     var refresh: Subscriptions.Refresh?
-    var hasFailed = false
     switch outcome.next {
     case .never: queue.finish(key, next: nil, now: now)
     case .after(let span): queue.finish(key, next: now + span, now: now)
     case .retry:
-      hasFailed = true
       queue.fail(key, now: now, random: random)
       if let interval = triggers.readInterval { queue.add(key, at: now + interval) }
     case .whenAvailable(let address):
-      hasFailed = true
       waiting[address, default: []].insert(key)
       queue.wait(key, now: now)
     case .refresh(let interval):
@@ -202,7 +210,7 @@ package struct Controller: Sendable {
     if let deadline { queue.add(key, at: deadline) }
     subscriptions.follow(
       triggers.topics, for: key, refresh: triggers.isComplete ? refresh : nil,
-      keeping: hasFailed ? triggers.usedLogins : nil)
+      keeping: outcome.hasFailed ? triggers.usedLogins : nil)
     let affected = reports.flatMap { subscriptions.handle($0, only: key) }
     if !affected.isEmpty || reports.count >= Self.maxMissedReports { queue.add(key, at: now) }
   }
@@ -232,6 +240,9 @@ package struct Controller: Sendable {
 
   /// The logins that objects need.
   package var usedLogins: StringSet { StringSet(followers.keys).union(subscriptions.logins) }
+
+  /// The logins with which the existing objects have last sent requests.
+  package var recentLogins: StringSet { StringSet(logins.values.joined()) }
 
   /// Whether another object has leases of the login.
   package func isFollowed(_ login: String, byOthersThan key: ObjectKey) -> Bool {

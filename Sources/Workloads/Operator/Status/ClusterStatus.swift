@@ -107,6 +107,7 @@ package struct ClusterStatus {
     var entry = StatusEntry(type, object, ready?.status == .yes ? .ready : ready?.status == .no ? .notReady : .unknown)
     if ready?.reason == SecretOrigin.frozenReason { entry.state = .frozen }
     if entry.state != .ready { entry.cause = ready?.message ?? "no operator has looked at it: check that one runs" }
+    if entry.state == .ready, entry.isWatchDown { entry.cause = "its watch is down: " + PollingReporter.message }
     if Self.delivering.contains(type) {
       entry.secrets.places = [[VaultResources.secretPath(of: object, find: find)]]
       entry.target = object.spec["destination"]?["name"]?.stringValue

@@ -9,7 +9,7 @@ extension StatusEntry {
       "state": .string(state.rawValue), "cause": .string(cause),
       "created": created.map { .string($0.rfc3339) } ?? .null, "paths": .strings(secrets.paths),
       "paths_are_complete": .bool(secrets.isComplete), "secret": .string(target ?? ""),
-      "workloads": .strings(workloads),
+      "workloads": .strings(workloads), "watch_is_down": .bool(isWatchDown),
     ]
   }
 }

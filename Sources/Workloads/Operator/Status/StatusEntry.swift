@@ -1,5 +1,6 @@
 package import KubernetesClient
 package import Primitives
+internal import Reconciliation
 
 /// A resource of the operator, or a pod with an agent.
 package struct StatusEntry: Sendable {
@@ -19,7 +20,9 @@ package struct StatusEntry: Sendable {
   package let created: Timestamp?
   let uid: String
   package internal(set) var state: State
-  /// Why it is not ready.
+  /// Its secrets are polled, because their watch is down.
+  package let isWatchDown: Bool
+  /// Why it is not ready, or what to do about its watch.
   package internal(set) var cause = ""
   package internal(set) var secrets = UsedSecrets()
   /// The Secret that it writes.
@@ -33,6 +36,7 @@ package struct StatusEntry: Sendable {
     created = object.creationTime
     uid = object.uid
     self.state = state
+    isWatchDown = object.annotations[PollingReporter.annotation] != nil
   }
 }
 

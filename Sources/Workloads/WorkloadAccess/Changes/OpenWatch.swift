@@ -10,6 +10,8 @@ package final class OpenWatch: Sendable {
     /// The stream of change events is open, so no later change is missed. Secrets that were read before may be
     /// outdated.
     case started
+    /// The stream is down, and it is time to read the secrets instead. See `WatchFallback`.
+    case poll
     /// The server has reported a change: reading the secrets at these paths may now give a different result.
     case changed(paths: [String])
     case leaseEnded(String)

@@ -7,11 +7,16 @@ package enum CredentialPaths {
     path.split(separator: "/").dropFirst().dropLast().contains { $0 == "static-creds" || $0 == "static-cred" }
   }
 
+  package static func issuesCertificates(_ path: String) -> Bool {
+    let action = path.split(separator: "/").dropLast().last
+    return action == "issue" || action == "sign"
+  }
+
   /// Returns the PKI path at which anyone can read whether a certificate is revoked, or nil if `path` is not one that
   /// issues certificates.
   package static func certificate(serial: String, issuedAt path: String) -> String? {
-    var segments: [Substring] = path.split(separator: "/").dropLast()
-    guard !serial.isEmpty, let action = segments.popLast(), action == "issue" || action == "sign" else { return nil }
+    guard !serial.isEmpty, issuesCertificates(path) else { return nil }
+    var segments: [Substring] = path.split(separator: "/").dropLast(2)
     if segments.count > 2, segments[segments.count - 2] == "issuer" { segments.removeLast(2) }
     return segments.joined(separator: "/") + "/cert/" + serial
   }

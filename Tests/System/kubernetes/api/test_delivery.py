@@ -180,6 +180,15 @@ class Shop:
         self.root.write("sys/remount", **{"from": "next", "to": "secret"})
         return ["config"]
 
+    def replace_authority(self):
+        """Later certificates have no lease, so only their issuer tells when they are dead."""
+        self.root.write("sys/mounts/next-pki", type="pki")
+        self.root.write("next-pki/root/generate/internal", common_name="ca", key_type="ec", ttl="700h")
+        self.root.write("next-pki/roles/app", allow_any_name=True, key_type="ec", ttl="24h")
+        self.root.request("DELETE", "sys/mounts/pki")
+        self.root.write("sys/remount", **{"from": "next-pki", "to": "pki"})
+        return ["tls"]
+
     def restore(self):
         def config():
             return json.loads(self.kubectl("get", "secret", "config", "-o=json"))
@@ -199,6 +208,7 @@ class Shop:
         self.root.write("secret/data/app", data=self.root.read("secret/data/app")["data"])
         self.kubectl("label", "secret", "approle", "--overwrite", f"helm.sh/chart={mark}")
         self.kubectl("patch", "secret", "once", "-p", '{"data": {"extra": "eA=="}}')
+        self.kubectl("patch", "vconn/server", "--type=merge", "-p", '{"spec": {"timeout": "30s"}}')
         labels = json.dumps({"spec": {"destination": {"labels": {"team": mark}}}})
         self.kubectl("patch", "vds/login", "vps/tls", "--type=merge", "-p", labels)
         eventually(lambda: len(self.kubectl("get", "secrets", "-l", f"team={mark}", "-o=name").split()) == 2, "labels")
@@ -232,7 +242,7 @@ def shop(binary, api_server, servers, postgresql, tmp_path):
 @pytest.mark.parametrize("limit", [None, pytest.param(5, marks=pytest.mark.bench)])
 def test_the_invariants_hold(shop, limit):
     password, restarts = shop.secrets()["once"]["password"], dict.fromkeys(RESOURCES, 0)
-    for fault in random.Random(1).sample(FAULTS, len(FAULTS)):
+    for fault in [*random.Random(1).sample(FAULTS, len(FAULTS)), *[Shop.replace_authority] * 2]:
         for name in fault(shop):
             restarts[name] += 1
         start = time.monotonic()

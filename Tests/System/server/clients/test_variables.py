@@ -65,7 +65,7 @@ def test_mistakes_start_nothing(user):
         user.write("secret/data/bad", data={"A": "1", name: "x"})
         user.run("exec -from=secret/bad -- touch ran", status=2, says=[name])
         assert user.run("kv get -format=env secret/bad", status=2, says=[name]).stdout == ""
-    for line in ("vault:secret/shop#no", "vault:secret/no#a", "vault:secret/shop", "db://u:${A}@host"):
+    for line in ("vault:secret/shop#no", "vault:secret/no#a", "vault:secret/shop", "db://u:${UNSET}@host"):
         user.save("a.env", f"A=vault:secret/shop#V0\n\nB={line}\n")
         user.run("exec -env-file=a.env -- touch ran", status=2, says=["a.env, line 3"])
     user.run("kv delete secret/shop")
@@ -82,3 +82,11 @@ def test_two_references_make_one_lease(user, postgresql):
     user.save("a.env", "U=vault:db/creds/a#username\nP=vault:db/creds/a#password\n")
     done = user.run(f"exec -env-file=a.env -- {user.server.binary} list -format=json sys/leases/lookup/db/creds/a")
     assert len(json.loads(done.stdout)) == 1
+    assert "its leases are revoked: db/creds/a" in done.stderr
+
+
+def test_a_url_can_contain_a_password(user):
+    user.save("a.env", "P=vault:secret/shop#V3\nURL=pg://${WHO:-ada}:${P}@${PLACE}\nTYPO=secret/shop#V3\n")
+    done = user.run("exec -env-file=a.env -- printenv URL", variables={"PLACE": "db"})
+    assert done.stdout == f"pg://ada:{VALUES['V3']}@db\n"
+    assert "a.env, line 3: TYPO is passed as text" in done.stderr

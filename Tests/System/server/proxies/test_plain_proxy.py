@@ -3,6 +3,8 @@
 import base64
 import contextlib
 import json
+import subprocess
+import urllib.request
 
 import pytest
 
@@ -16,6 +18,7 @@ from .nodes import CommandLine, output, start_cluster
 from .programs import nginx
 
 WARNING = "the stream has not begun"
+POLLING = "secrets are read once a minute"
 # A client reads its secret again when its stream begins. Only an event can bring the changes after that.
 PASSWORDS = ["first", "second", "third", "fourth"]
 
@@ -97,8 +100,10 @@ def test_the_agent_receives_changes(plain, root, tmp_path):
             )
 
 
-@pytest.mark.usefixtures("root")
-def test_clients_warn_only_if_a_proxy_holds_their_stream_back(plain, buffering, tmp_path):
+def test_clients_warn_and_poll_only_if_a_proxy_holds_their_stream_back(plain, buffering, root, tmp_path):
+    def password():
+        return (tmp_path / "buffering/password").read_text()
+
     subscription = ["events", "subscribe", "kv*"]
     with (
         agent(plain, tmp_path / "plain") as content_agent,
@@ -106,25 +111,50 @@ def test_clients_warn_only_if_a_proxy_holds_their_stream_back(plain, buffering, 
         agent(buffering, tmp_path / "buffering") as waiting_agent,
         buffering.start(*subscription) as waiting_command,
     ):
-        for client in waiting_agent, waiting_command:
-            eventually(lambda client=client: WARNING in output(client), "the client warns")
-        for client in content_agent, content_command:
-            assert client.process.poll() is None and WARNING not in output(client)
+        eventually(password, "the agent has read the secret", tolerate=FileNotFoundError)
+        root.write("secret/data/web", data={"password": "polled"})
+        eventually(lambda: password() == "polled", "the agent polls", within=120)
+        for client, content, warning in (
+            (waiting_agent, content_agent, POLLING),
+            (waiting_command, content_command, WARNING),
+        ):
+            eventually(lambda client=client, warning=warning: warning in output(client), "the client warns")
+            assert output(client).count(warning) == 1
+            assert content.process.poll() is None and warning not in output(content)
 
 
 @pytest.mark.long
-def test_the_operator_receives_changes_and_warns_if_a_proxy_holds_them_back(binary, api_server, plain, buffering, root):
-    def delivered():
-        query = ["-n", "shop", "get", "secret", "web", "--ignore-not-found", "-o=jsonpath={.data.password}"]
+def test_the_operator_receives_changes_and_polls_if_a_proxy_holds_them_back(binary, api_server, plain, buffering, root):
+    def delivered(namespace="shop"):
+        query = ["-n", namespace, "get", "secret", "web", "--ignore-not-found", "-o=jsonpath={.data.password}"]
         return base64.b64decode(api_server.kubectl(*query)).decode()
 
-    command = [binary, "kubernetes", "operator", "-install-crds", "-serve=eso"]
+    def polled():
+        status = subprocess.run(
+            [binary, "kubernetes", "status", "-format=json"], env=api_server.environment, capture_output=True
+        )
+        return [entry["namespace"] for entry in json.loads(status.stdout) if entry["watch_is_down"]]
+
+    def down_watches():
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as response:
+            return [line.split()[1] for line in response if line.startswith(b"vault_operator_watches_down ")]
+
+    port = free_port()
+    command = [binary, "kubernetes", "operator", "-install-crds", "-serve=eso", f"-metrics-address=127.0.0.1:{port}"]
     with Background(command, {**api_server.environment, "OPERATOR_NAMESPACE": "operator"}) as operator:
         await_operator(api_server, "operator")
         deliver(plain, api_server, "shop")
         for password in PASSWORDS:
             root.write("secret/data/web", data={"password": password})
             eventually(lambda password=password: delivered() == password, f"the {password} password arrives", every=0.3)
-        assert WARNING not in output(operator)
+        assert POLLING not in output(operator)
         deliver(buffering, api_server, "blog")
-        eventually(lambda: WARNING in output(operator), "the operator warns")
+        eventually(lambda: polled() == ["blog"], "the status names the resource", every=1)
+        root.write("secret/data/web", data={"password": "polled"})
+        eventually(lambda: delivered("blog") == "polled", "the operator polls", within=120, every=1)
+        assert output(operator).count(POLLING) == 1 and down_watches() == [b"1"]
+        assert "WatchDown" in api_server.kubectl("-n", "blog", "get", "events")
+
+        provider = {"spec": {"provider": {"vault": {"server": plain.environment["VAULT_ADDR"]}}}}
+        api_server.kubectl("-n", "blog", "patch", "secretstore", "vault", "--type=merge", "-p", json.dumps(provider))
+        eventually(lambda: polled() == [] and down_watches() == [b"0"], "the watch works", every=1)

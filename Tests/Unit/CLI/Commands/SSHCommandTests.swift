@@ -30,6 +30,23 @@ import Testing
     #expect(fixture.body(0).contains(#""valid_principals":"mona""#) && fixture.body(0).contains("permit-pty"))
   }
 
+  @Test(arguments: [
+    ("-p 22 bo@web", "-p 22 bo@web"), ("-vl bo web ls -l x", "-vl bo bo@web ls -l x"), ("web -lbo", "bo@web -lbo"),
+    ("-o User=bo ann@web", "-o User=bo bo@web"), ("bo@web -l ann", "bo@web -l ann"),
+  ])
+  func readsOptionsAsSSHDoes(given: String, passed: String) {
+    let fixture = fixture().on("PUT /v1/ssh/sign/admin", 200, signed)
+    var called: [String] = []
+    fixture.interactivePrograms["ssh"] = { arguments, _ in
+      called = arguments
+      return 0
+    }
+    #expect(
+      fixture.runAll(["ssh", "-mode=ca", "-role=admin", "--"] + given.split(separator: " ").map(String.init)) == 0)
+    #expect(called.dropFirst(4).joined(separator: " ") == passed)
+    #expect(fixture.body(0).contains(#""valid_principals":"bo""#))
+  }
+
   @Test func fallsBackToTheExtensionsOfTheRole() {
     let fixture = fixture().on(
       "PUT /v1/ssh/sign/admin", 400, refusal("extensions [permit-pty] are not on allowed list")

@@ -25,6 +25,20 @@ import Testing
       new issuer -CA root.pem -CAkey root.key -addext basicConstraints=CA:true
       new a -CA issuer.pem -CAkey issuer.key -addext basicConstraints=CA:false -addext subjectAltName=DNS:a,IP:10.0.0.1
       """)
+    try serveAuthority("issuer.pem")
+  }
+
+  private func serveAuthority(_ file: String) throws {
+    let body = JSONText(["data": ["certificate": .string(try folder.text(file))]] as JSONObject).string
+    server["GET /v1/pki/cert/ca"] = { _ in .json(body) }
+  }
+
+  @Test func aCertificateOfADeletedAuthorityIsReplaced() throws {
+    for _ in 0..<2 { _ = try start("{{ .Cert }}{{ .Key }}") }
+    #expect(issued == 1)
+    try serveAuthority("root.pem")
+    _ = try start("{{ .Cert }}{{ .Key }}")
+    #expect(issued == 2)
   }
 
   private func respond(hasRoot: Bool = true, isBundle: Bool = false) throws -> JSONObject {
@@ -103,6 +117,8 @@ import Testing
     #expect(try start("{{ .Cert }}", bundle).first == folder.text("a.pem"))
     var secret = Secret()
     secret.data = bundle
-    #expect(SecretValidity(secret, at: WallClock.system.now()) != .unlimited)
+    #expect(SecretValidity(secret, isNew: true, at: WallClock.system.now()) != .unlimited)
+    // In a KV engine, somebody can replace it at any time.
+    #expect(SecretValidity(secret, isNew: false, at: WallClock.system.now()) == .unlimited)
   }
 }

@@ -33,6 +33,7 @@ import WorkloadAccess
     _ = subscription.next(at: start)
     let second = subscription.next(at: start + .seconds(1))
     #expect(second == .open(stream: 2, paths: ["kv/data/a", "kv/data/b"]))
+    _ = subscription.handle(.notice(stream: 2, .started), at: start + .seconds(2))
     _ = subscription.handle(.ended(stream: 1, .interrupted), at: start + .seconds(2))
     let rest = subscription.next(at: start + .minutes(5))
     #expect(rest == .wait(until: nil))

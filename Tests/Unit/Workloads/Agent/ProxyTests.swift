@@ -154,9 +154,43 @@ import Testing
     #expect(ask(handler, "GET", "/v1/database/creds/shop").cache == "HIT")
     // The lease was revoked.
     server["PUT /v1/sys/leases/renew"] = { _ in .json(#"{"errors":["lease not found"]}"#, status: 400) }
+    server["PUT /v1/sys/leases/lookup"] = server["PUT /v1/sys/leases/renew"]
     now.withLock { $0 = $0 + .minutes(45) }
     renewer.renewDue()
     #expect(ask(handler, "GET", "/v1/database/creds/shop").cache == "MISS")
+  }
+
+  @Test func aLeaseIsKeptUntilALookupTellsItsEnd() throws {
+    var environment = try environment()
+    environment.mayCheck = { true }
+    let cache = LeaseCache(environment)
+    let handler = try handler(cache: cache)
+    func result(after span: TimeSpan) -> String? {
+      now.withLock { $0 = $0 + span }
+      LeaseRenewer(cache, environment).renewDue()
+      return ask(handler, "GET", "/v1/database/creds/shop").cache
+    }
+    #expect(result(after: .zero) == "MISS")
+    server["PUT /v1/sys/leases/renew"] = { _ in .json(#"{"errors":["the database is away"]}"#, status: 400) }
+    server["PUT /v1/sys/leases/lookup"] = { _ in .json(#"{"lease_id":"","data":{"ttl":900}}"#) }
+    #expect(result(after: .minutes(45)) == "HIT")
+    server["PUT /v1/sys/leases/lookup"] = { _ in .json("", status: 502) }
+    #expect(result(after: .seconds(3)) == "HIT")
+    server["PUT /v1/sys/leases/lookup"] = { _ in .json(#"{"errors":["invalid lease"]}"#, status: 400) }
+    #expect(result(after: .seconds(11)) == "MISS")
+  }
+
+  @Test func aRevokedLoginIsNotServed() throws {
+    let login = #"{"lease_id":"","auth":{"client_token":"t","policies":["default"],"lease_duration":3600}}"#
+    server["PUT /v1/auth/approle/login"] = { _ in .json(login) }
+    let handler = try handler(.unused, cache: LeaseCache(try environment()))
+    func result() -> String? {
+      now.withLock { $0 = $0 + .seconds(3) }
+      return ask(handler, "PUT", "/v1/auth/approle/login").cache
+    }
+    #expect([result(), result()] == ["MISS", "HIT"])
+    server["GET /v1/auth/token/lookup-self"] = { _ in .json(#"{"errors":["permission denied"]}"#, status: 403) }
+    #expect(result() == "MISS")
   }
 
   @Test(arguments: ["/../x", "/v1/%2e%2E/../x", "/v1/a%2F..%2F..%2Fx", "@other/x", "/v1/x#y"])

@@ -44,7 +44,7 @@ import Testing
     timer.fetched(.lease(id: "l", ttl: .seconds(100), isRenewable: true), at: start)
     let now = start + (try due(&timer, start))
     _ = timer.next(at: now)
-    timer.renewalFailed(isRefused: true, at: now)
+    timer.renewalFailed(hasEnded: true, at: now)
     #expect(timer.next(at: now) == .fetch)
   }
 

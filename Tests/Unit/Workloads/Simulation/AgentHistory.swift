@@ -11,7 +11,12 @@ final class AgentHistory: @unchecked Sendable {
   // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   private struct File {
     let origin: Origin
-    var value: String?
+    /// Whether the template adds a random number.
+    let isSalted: Bool
+    var text: String?
+    var value: String? { text?.split(separator: " ").first.map(String.init) }
+    /// A new agent knows neither the salt nor the credentials of the last one.
+    var isOfEarlierAgent = false
     /// The value that the application read from the file when the template's command last ran.
     var loaded: String?
   }
@@ -25,6 +30,7 @@ final class AgentHistory: @unchecked Sendable {
   private let history: History
   private let folder = TemporaryFolder()
   private let settings: AgentConfiguration
+  private let interval: Int64
   private var files: [File] = []
   private var process: (keeper: TokenKeeper?, loop: AgentLoop, http: ModelConnection)?
   private var progress: TokenKeeper.Progress?
@@ -38,21 +44,25 @@ final class AgentHistory: @unchecked Sendable {
     // less often, and it pauses for longer after a failed request.
     (history.silenceLimit, history.sealGrace) = (24, 15)
     folder.write("id", "shop")
+    var calls = Self.calls
+    let chosen = (0..<2).map { [history] _ in calls.remove(at: history.below(calls.count)) }
+    interval = chosen.contains { $0.0 == .unreported } ? History.shortInterval : history.interval
     var text = """
       auto_auth {
         method "approle" { config = { role_id_file_path = "\(folder["id"])" } }
       }
-      template_config { static_secret_render_interval = "\(History.interval)s" }
+      template_config { static_secret_render_interval = "\(interval)s" }
 
       """
-    var calls = Self.calls
-    for index in 0..<2 {
-      let (origin, call) = calls.remove(at: history.below(calls.count))
-      files.append(File(origin: origin))
-      history.note("\(index) is \(origin)")
+    for (index, (origin, call)) in chosen.enumerated() {
+      let isSalted = history.below(2) == 0
+      files.append(File(origin: origin, isSalted: isSalted))
+      history.note("\(index) is \(origin), salted: \(isSalted)")
+      let counter = origin == .staticRole ? " {{ \(call).ttl }}" : ""
+      let rest = counter + (isSalted ? " {{ sprig_randInt 0 1000000000 }}" : "")
       text += """
         template {
-          contents = "{{ \(call).value }}"
+          contents = "{{ \(call).value }}\(rest)"
           destination = "\(folder["\(index)"])"
           exec { command = ["reload", "\(index)"] }
         }
@@ -100,11 +110,19 @@ final class AgentHistory: @unchecked Sendable {
   private var changes = [0, 0]
 
   private func look(at index: Int) {
-    guard let value = folder.read("\(index)"), value != files[index].value else { return }
+    let old = files[index]
+    guard let text = folder.read("\(index)"), text != old.text else { return }
+    files[index].text = text
+    files[index].isOfEarlierAgent = false
+    let value = files[index].value ?? ""
     history.note("  \(index) gets \(value)")
-    files[index].value = value
     changes[index] += 1
     delivered.insert(value)
+    guard let before = old.value, !old.isOfEarlierAgent else { return }
+    history.require(value != before, "3: \(index) is written without a new value")
+    if old.origin.isIssued, history.restoreSecond == nil {
+      history.require(server.needsReplacement(before, isRenewed: true), "3: \(before) is replaced needlessly")
+    }
   }
 
   private func settle() {
@@ -122,7 +140,7 @@ final class AgentHistory: @unchecked Sendable {
     for (index, file) in files.enumerated() {
       let isRight = file.value.map { file.origin.isCurrent($0, on: server) } == true
       history.check(
-        "\(index)", isRight: isRight, interval: Int(History.interval), isReported: file.origin != .unreported)
+        "\(index)", isRight: isRight, interval: Int(interval), isReported: file.origin != .unreported)
     }
   }
 
@@ -140,6 +158,7 @@ final class AgentHistory: @unchecked Sendable {
     case 0 where changes == [0, 0]:
       history.note("killed")
       kill()
+      for index in files.indices { files[index].isOfEarlierAgent = true }
       history.excuse(for: 1)
     case 1:
       history.disturb("commands fail", grace: nil) {

@@ -7,11 +7,14 @@ enum Origin: CaseIterable {
 
   static let kvPath = "secret/data/app"
 
+  /// Whether each request makes another credential.
+  var isIssued: Bool { [.lease, .certificate, .leasedCertificate].contains(self) }
+
   func isCurrent(_ value: String, on server: ModelServer) -> Bool {
     switch self {
     case .kv: server.storage.secrets[Self.kvPath]?.fields["value"] == .string(value)
     case .unreported: server.storage.unreported == value
-    case .staticRole: server.storage.password.value == value
+    case .staticRole: server.database.password == value
     case .lease: server.isValid(user: value)
     case .certificate, .leasedCertificate: server.isValid(serial: value)
     }
@@ -24,12 +27,18 @@ final class History: @unchecked Sendable {
   // `Sendable` is unchecked because `Lockstep` lets only one thread run at a time.
   struct Violation: Error, CustomStringConvertible { let description: String }
 
-  /// The refresh interval, in seconds, that the simulated resources and templates are configured with.
-  static let interval: Int64 = 20
+  /// The refresh interval, in seconds, of secrets for which the server sends no events.
+  static let shortInterval: Int64 = 20
   static let faultySeconds = 40
 
   let random: RandomSource
   let server: ModelServer
+  /// The refresh interval of all other secrets. With an hour, only a watch or its fallback can be in time.
+  let interval: Int64
+  /// Called for each action on the server that can justify a write without a new value.
+  var didChangeServer: (_ isRestore: Bool) -> Void = { _ in }
+  private(set) var snapshotSecond: Int?
+  private(set) var restoreSecond: Int?
   /// How far the client's wall clock is off from the server's time.
   var clockError = TimeSpan.zero
   private(set) var second = 0
@@ -45,8 +54,10 @@ final class History: @unchecked Sendable {
   init(seed: UInt64) {
     random = .seeded(seed)
     server = ModelServer(random)
+    interval = server.watches.isEnabled && random.below(2) == 0 ? 3600 : Self.shortInterval
     server.write(Origin.kvPath, ["value": "first"])
     note("tokens \(server.tokenTTL)s, leases \(server.leaseTTL)s, events \(server.watches.isEnabled)")
+    if below(8) == 0 { blockStreams() }
   }
 
   var clock: WallClock { WallClock { [server] in server.now } }
@@ -62,6 +73,7 @@ final class History: @unchecked Sendable {
   /// Simulates a period of random faults, and then fault-free seconds until `unsettled` returns nil. Throws if an
   /// invariant is violated.
   func play(fault: () throws -> Void, settle: () -> Void, unsettled: () -> String?) throws {
+    defer { (repairs, server.willRevoke, server.willExpire, didChangeServer) = ([], { _ in }, { _ in }, { _ in }) }
     // `calm` is the simulated second by which the faults are over and all unused leases have expired, unless this run
     // has long TTLs.
     let calm = Self.faultySeconds + 15 + (min(server.leaseTTL, server.tokenTTL) < 100 ? 40 : 0)
@@ -73,7 +85,22 @@ final class History: @unchecked Sendable {
       settle()
       if second > calm + 150 { require(false, "4: \(unsettled() ?? "") although the faults have stopped") }
     }
-    (repairs, server.willRevoke, server.willExpire) = ([], { _ in }, { _ in })
+    try verify()
+  }
+
+  /// Simulates further seconds without faults, until `remaining` returns nil.
+  func wait(atMost limit: Int, settle: () -> Void, remaining: () -> String?) throws {
+    let end = second + limit
+    while violation == nil, let rest = remaining() {
+      second += 1
+      server.advance()
+      settle()
+      require(second < end, rest)
+    }
+    try verify()
+  }
+
+  private func verify() throws {
     if let violation {
       throw Violation(description: (["invariant at \(violation)"] + log + server.requests).joined(separator: "\n"))
     }
@@ -105,7 +132,8 @@ final class History: @unchecked Sendable {
   func check(_ name: String, isRight: Bool, interval: Int, isReported: Bool) {
     let since = isRight ? nil : outdatedSince[name] ?? second
     outdatedSince[name] = since
-    let bound = isReported && server.watches.isEnabled ? 5 : interval + 1
+    let reportedBound = server.watches.obstacle == nil ? 5 : 60
+    let bound = isReported && server.watches.isEnabled ? min(reportedBound, max(interval + 1, 5)) : interval + 1
     require(second - max(since ?? second, excused) <= bound, "1: \(name) is wrong since \(since ?? 0)")
   }
 
@@ -119,8 +147,9 @@ final class History: @unchecked Sendable {
       if server.isSealed { return }
       note(name)
       body()
+      didChangeServer(name == "restore")
     }
-    switch below(11) {
+    switch below(13) {
     case 0: does("write") { server.write(Origin.kvPath, ["value": .string(server.unique("value-"))]) }
     case 1: does("equal write") { server.write(Origin.kvPath, server.storage.secrets[Origin.kvPath]?.fields ?? [:]) }
     case 2:
@@ -141,9 +170,11 @@ final class History: @unchecked Sendable {
         server.write(Origin.kvPath, ["value": .string(server.unique("value-"))])
       }
     case 5, 6:
+      // A restore brings back the lease of a user that was dropped since, and the server does not verify that user.
+      if current.contains(where: { snapshot?.leases[$0]?.serial == "" && server.database.users[$0] == nil }) { return }
       does(snapshot == nil ? "snapshot" : "restore") {
         lastDisturbance = max(lastDisturbance, second + 20)
-        hasRestored = snapshot != nil
+        if snapshot == nil { snapshotSecond = second } else { restoreSecond = second }
         if let snapshot { server.restore(snapshot) } else { snapshot = server.storage }
       }
     case 7: does("streams are cut") { server.watches.cut() }
@@ -156,6 +187,14 @@ final class History: @unchecked Sendable {
       } end: { [server] in
         server.isSealed = false
       }
+    case 10:
+      let isAway = below(2) == 0
+      disturb(isAway ? "the database is away" : "renewals fail", grace: isAway ? sealGrace : nil) {
+        (server.database.refusesRenewals, server.database.refusesNewUsers) = (true, isAway)
+      } end: { [server] in
+        (server.database.refusesRenewals, server.database.refusesNewUsers) = (false, false)
+      }
+    case 11: if below(2) == 0 { blockStreams() }
     default:
       let jump = TimeSpan.hours([-9000, -1, 1, 9000][below(4)])
       hasClockJumped = true
@@ -167,9 +206,15 @@ final class History: @unchecked Sendable {
     }
   }
 
+  /// Streams stay shut for the rest of the history.
+  private func blockStreams() {
+    server.watches.obstacle = below(2) == 0 ? .buffers : .refuses
+    note("a proxy \(server.watches.obstacle == .buffers ? "buffers" : "refuses") streams")
+    server.watches.cut()
+  }
+
   /// The seconds that the client may need to notice a silent event stream, and to recover after an unseal.
   var silenceLimit = 8
   var sealGrace = 5
-  private(set) var hasRestored = false
   private(set) var hasClockJumped = false
 }

@@ -20,6 +20,7 @@ final class ModelAPIServer: KubernetesAPI, WatchSource, EventSink, @unchecked Se
   /// Whether a simulated admission webhook refuses writes of the applications' Secrets.
   var refusesSecrets = false
   var holdsWatches = false
+  var refusesPods = false
   /// The number of further writes after which the operator process dies. Nil for no limit.
   var writesLeft: Int?
   var died: () -> Void = {}
@@ -95,7 +96,8 @@ final class ModelAPIServer: KubernetesAPI, WatchSource, EventSink, @unchecked Se
   func list(
     _ type: ResourceType, namespace: String?, selector: String
   ) throws(KubernetesError) -> (objects: [KubernetesObject], resourceVersion: String) {
-    try cluster.list(type, namespace: namespace, selector: selector)
+    if type == .pod, refusesPods { throw KubernetesError(status: 403, "the operator may not list pods") }
+    return try cluster.list(type, namespace: namespace, selector: selector)
   }
 
   func create(_ type: ResourceType, _ object: KubernetesObject) throws(KubernetesError) -> KubernetesObject {

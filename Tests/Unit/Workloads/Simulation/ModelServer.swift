@@ -30,6 +30,7 @@ final class ModelServer: @unchecked Sendable {
 
   private(set) var now = Timestamp(seconds: 1_800_000_000)
   var storage = Storage()
+  var database = ModelDatabase()
   var isSealed = false { didSet { if isSealed { watches.cut() } } }
   let watches: ModelWatches
   /// The seconds that tokens and leases last without a renewal. Their maximum TTL is twice as long.
@@ -41,7 +42,8 @@ final class ModelServer: @unchecked Sendable {
   var willExpire: (String) -> Void = { _ in }
   /// The most recent requests, which are printed when an invariant is violated.
   private(set) var requests: [String] = []
-  private var certificates: StringMap<(end: Timestamp, isRevoked: Bool)> = [:]
+  private(set) var lastRequest = Timestamp(seconds: 0)
+  private var certificates: StringMap<(end: Timestamp, isRevoked: Bool, hasLease: Bool)> = [:]
   private var count = 0
 
   init(_ random: RandomSource) {
@@ -50,7 +52,10 @@ final class ModelServer: @unchecked Sendable {
     watches = ModelWatches(isEnabled: random.below(5) > 0)
   }
 
-  func note(_ text: String) { requests = requests.suffix(19) + ["\(now.seconds % 1000): \(text)"] }
+  func note(_ text: String) {
+    requests = requests.suffix(29) + ["\(now.seconds % 1000): \(text)"]
+    lastRequest = now
+  }
 
   func unique(_ prefix: String) -> String {
     count += 1
@@ -78,6 +83,7 @@ final class ModelServer: @unchecked Sendable {
 
   func rotate() {
     storage.password = (unique("password-"), now)
+    database.password = storage.password.value
     watches.changed(Self.staticRole)
   }
 
@@ -89,6 +95,7 @@ final class ModelServer: @unchecked Sendable {
 
   func revoke(lease: String) {
     guard let grant = storage.leases.removeValue(forKey: lease) else { return }
+    database.users[lease] = nil
     watches.ended(lease, of: grant.owner)
     if !grant.serial.isEmpty { revoke(certificate: grant.serial) }
   }
@@ -101,10 +108,26 @@ final class ModelServer: @unchecked Sendable {
   func restore(_ snapshot: Storage) {
     storage = snapshot
     watches.cut()
+    // The server tries each static password before it serves it again.
+    if storage.password.value != database.password { rotate() }
   }
 
-  /// Whether a database user can still log in. In this model, a user's name is the ID of its lease.
-  func isValid(user: String) -> Bool { storage.leases[user].map { $0.end > now } ?? false }
+  /// Whether a credential is dead, forgotten by the server, or near an end that no renewal can put off.
+  /// - Parameter isRenewed: false for a holder that never renews leases.
+  func needsReplacement(_ id: String, isRenewed: Bool) -> Bool {
+    if let certificate = certificates[id] {
+      if certificate.isRevoked || certificate.end - now < .seconds(leaseTTL) { return true }
+      if !certificate.hasLease { return false }
+    } else if !isValid(user: id) {
+      return true
+    }
+    guard let lease = storage.leases[id], let token = storage.tokens[lease.owner] else { return true }
+    let reserve = TimeSpan.seconds(isRenewed ? max(2, leaseTTL / 20) + 2 : leaseTTL / 2)
+    return lease.end - now <= reserve || lease.maximum - now < .seconds(leaseTTL)
+      || token.end - now <= .seconds(2) || token.maximum - now < .seconds(tokenTTL)
+  }
+
+  func isValid(user: String) -> Bool { database.users[user].map { $0 > now } ?? false }
   func isValid(serial: String) -> Bool { certificates[serial].map { !$0.isRevoked && $0.end > now } ?? false }
 
   // MARK: Requests
@@ -113,7 +136,9 @@ final class ModelServer: @unchecked Sendable {
 
   func respond(_ method: String, _ path: String, token: String, _ body: JSONValue) -> Response {
     if isSealed { return refusal(503, "Vault is sealed") }
-    if path == "sys/health" || path == "sys/seal-status" { return (200, ["sealed": false]) }
+    if path == "sys/health" || path == "sys/seal-status" {
+      return (200, ["sealed": false, "version": watches.isEnabled ? "1.21.0+coffer.0.3.0" : "1.21.0"])
+    }
     if path == "auth/approle/login" {
       let token = unique("token-")
       storage.tokens[token] = grant(tokenTTL)
@@ -148,8 +173,10 @@ final class ModelServer: @unchecked Sendable {
         "rotation_period": 86400, "ttl": .int(86400 - now.seconds % 3600),
       ])
     default:
+      if database.refusesNewUsers { return refusal(500, "the database is away") }
       let id = unique(path + "/")
       storage.leases[id] = self.grant(leaseTTL, owner: token)
+      database.users[id] = storage.leases[id]?.end
       return leased(id, ["value": .string(id)])
     }
   }
@@ -159,7 +186,10 @@ final class ModelServer: @unchecked Sendable {
     switch path {
     case "sys/leases/lookup": return data(["ttl": .int((grant.end - now).seconds)])
     case "sys/leases/renew":
+      // The status is that for a lease that has ended.
+      guard !database.refusesRenewals, database.users[id] != nil else { return refusal(400, "failed to renew entry") }
       storage.leases[id]?.end = min(now + .seconds(leaseTTL), grant.maximum)
+      database.users[id] = storage.leases[id]?.end
       return leased(id, [:])
     case "sys/leases/revoke-self" where grant.owner == token:
       willRevoke(id)
@@ -199,7 +229,7 @@ final class ModelServer: @unchecked Sendable {
       return data([:])
     }
     let (serial, end) = (unique("serial-"), now + .seconds(leaseTTL * 2))
-    certificates[serial] = (end, false)
+    certificates[serial] = (end, false, path == "pki/issue/leased")
     let fields: JSONObject = [
       "certificate": "text", "serial_number": .string(serial), "value": .string(serial),
       "expiration": .int(end.seconds),

@@ -15,6 +15,7 @@ final class ModelWatches {
     var isCut = false
     /// Whether the watch's connection is lost without either side getting an error.
     var isSilent = false
+    var silentSeconds = 0
 
     init(_ request: OutboundRequest, token: String) {
       let query = request.url.split(separator: "?").last?.split(separator: "&") ?? []
@@ -39,6 +40,10 @@ final class ModelWatches {
     }
   }
 
+  /// What a proxy does to new streams, while it passes all other requests.
+  enum Obstacle { case buffers, refuses }
+
+  var obstacle: Obstacle?
   /// Whether the simulated server supports watches. False models a server without change events.
   let isEnabled: Bool
   let threads = Lockstep()
@@ -57,6 +62,11 @@ final class ModelWatches {
   }
 
   func confirm(now: Timestamp) {
+    for watch in open where watch.isSilent {
+      watch.silentSeconds += 1
+      // The client's limit for a connection without data.
+      if watch.silentSeconds > 65 { watch.isCut = true }
+    }
     for watch in open where watch.lastReport.map({ now - $0 >= watch.interval }) ?? true {
       watch.lastReport = now
       watch.report()
@@ -79,6 +89,7 @@ final class ModelWatches {
   /// Serves one watch request until the watch ends. Must be called on the stream's own thread.
   func serve(_ request: OutboundRequest, token: String, receive: (ArraySlice<UInt8>) -> Bool) {
     let watch = Watch(request, token: token)
+    if obstacle == .buffers { (watch.isSilent, watch.unread) = (true, []) }
     watch.report()
     open.append(watch)
     defer { open.removeAll { $0 === watch } }
@@ -112,6 +123,7 @@ final class ModelConnection: HTTPClient, @unchecked Sendable {
     guard isAlive, server.watches.isEnabled, !server.isSealed,
       server.storage.tokens[token(request)].map({ $0.end > server.now }) == true
     else { return try send(request) }
+    if server.watches.obstacle == .refuses { return OutboundResponse(status: 502, headers: [], body: []) }
     server.note("a stream begins with \(token(request))")
     server.watches.serve(request, token: token(request), receive: receive)
     server.note("a stream ends with \(token(request))")

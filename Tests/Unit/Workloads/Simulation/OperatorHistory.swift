@@ -22,15 +22,19 @@ final class OperatorHistory {
   private var resources: [DeliveredResource] = []
   private var process: (runtime: OperatorRuntime, api: ModelAPIServer, http: ModelConnection)?
   private var restartDue = 0
+  private let refusesPods: Bool
   private var conditions = (failureRate: UInt64(0), refusesSecrets: false, holdsWatches: false)
   /// Every credential that the operator has ever written to a Secret.
   private var delivered: StringSet = []
   /// Whether an unused lease is excusable, because a fault may have struck between its creation and its revocation.
   private var mayLeak = false
+  /// Such a fault can also strike between the write of a Secret and that of the status which names its lease.
+  private var mayLoseStatus: Bool { mayLeak }
   private var server: ModelServer { history.server }
 
   init(seed: UInt64) throws {
     history = History(seed: seed)
+    refusesPods = history.below(3) == 0
     var secret = KubernetesObject(.secret, Self.login)
     secret["data"] = ["id": "aWQ="]
     try cluster.create(.secret, secret)
@@ -47,6 +51,8 @@ final class OperatorHistory {
     }
     for name in ["a", "b"] { try cluster.add(.secretStore, name, ["provider": ["vault": provider("secret", "v2")]]) }
     try cluster.add(.secretStore, "other", ["provider": ["vault": provider("other", "v1")]])
+    try cluster.add(.secretStore, "db", ["provider": ["vault": provider("db", "v1")]])
+    try cluster.add(.dynamicSecretGenerator, "role", ["path": "db/static-creds/app", "provider": provider("db", "v1")])
     try cluster.add(.passwordGenerator, "made", ["length": 12])
     try cluster.add(.dynamicSecretGenerator, "made", ["path": "db/creds/app", "provider": provider("db", "v1")])
     var kinds = DeliveredResource.Kind.all
@@ -67,7 +73,19 @@ final class OperatorHistory {
       let isCurrent = resources.contains { $0.value == id }
       history.require(!isCurrent || !history.hasBeenCalm, "1: \(id) ends with its login before it is replaced")
     }
+    history.didChangeServer = { [self] isRestore in
+      for resource in resources {
+        resource.justifiedWrites += 1
+        if isRestore { resource.secondsInSync = 0 }
+      }
+    }
     try history.play(fault: fault, settle: settle, unsettled: unsettled)
+    while let resource = resources.first { delete(resource) }
+    // The operator deletes the tokens of earlier leaders after ten minutes.
+    try history.wait(atMost: 700, settle: settle) {
+      if server.now - server.lastRequest < .seconds(40) { return "5: the operator still sends requests" }
+      return cluster.objects(.secret).first { $0.name.namespace == "operator" }.map { "5: \($0.name) is kept" }
+    }
   }
 
   // MARK: Starting, killing and running the operator
@@ -77,7 +95,8 @@ final class OperatorHistory {
       operatorNamespace: "operator", digestKey: ContentDigestKey(SecretBytes(copying: Array(repeating: 7, count: 16))))
     let reconcilers: [any Reconciler] = [
       StaticSecretReconciler(settings), DynamicSecretReconciler(settings), PKISecretReconciler(settings),
-      ExternalSecretReconciler(StoreSelection(), key: settings.digestKey), PushSecretReconciler(StoreSelection()),
+      ExternalSecretReconciler(StoreSelection(), key: settings.digestKey),
+      PushSecretReconciler(StoreSelection(), key: settings.digestKey),
     ]
     var scopes =
       ResourceKind.types(.watched, of: .vso).map { WatchScope($0) } + ExternalSecretsResources.scopes(namespace: nil)
@@ -86,10 +105,11 @@ final class OperatorHistory {
     let account = ObjectName(namespace: "operator", name: "operator")
     let runtime = OperatorRuntime(
       api: api, watches: api, http: http, events: api,
-      reconcilers: reconcilers.map { ExclusiveReconciler($0, Responsibility()) }, scopes: scopes,
+      reconcilers: reconcilers.map { ExclusiveReconciler(PollingReporter($0), Responsibility()) }, scopes: scopes,
       settings: .init(addresses: AddressPolicy(["*"]), account: account), log: LogSink.silent.logger("operator"),
       metrics: MetricsRegistry(), clock: history.clock, calendar: history.calendar, random: history.random,
       background: server.watches.threads.background)
+    api.refusesPods = refusesPods
     api.wrote = { [self] in wrote($0, $1) }
     api.died = { (api.isAlive, http.isAlive) = (false, false) }
     _ = try? runtime.start()
@@ -130,6 +150,7 @@ final class OperatorHistory {
       if [.kv, .unreported].contains(resource.origin), let old = resource.stored, old != value {
         history.require(server.storage.states.contains(old), "2: \(old) exists nowhere else, and is overwritten")
       }
+      justifyWrite(of: value, to: resource)
       resource.stored = value
       delivered.insert(value)
       resource.mustHaveSecret = true
@@ -145,19 +166,48 @@ final class OperatorHistory {
       resource.retiring += [resource.started].compactMap(\.self)
       resource.started = resource.value ?? resource.written
       resource.rolloutEnd = history.second + 1 + history.below(8)
+      resource.podEnd = resource.rolloutEnd + history.below(DeliveredResource.gracePeriod)
     }
+  }
+
+  private func justifyWrite(of value: String, to resource: DeliveredResource) {
+    resource.lastWrite = history.second
+    // The operator takes the time for the age of credentials, so a jump of its clock is an expiry.
+    guard let old = resource.written, !history.hasClockJumped else { return }
+    if old == value {
+      resource.justifiedWrites -= 1
+      history.require(resource.justifiedWrites >= 0, "3: \(resource.name.name) is written needlessly")
+    } else if resource.origin?.isIssued == true, !server.needsReplacement(old, isRenewed: resource.hasDestination) {
+      resource.justifiedReplacements -= 1
+      history.require(resource.justifiedReplacements >= 0 || mayLoseStatus, "3: \(old) is replaced needlessly")
+    }
+  }
+
+  /// The old pod shuts down when the new one is ready, and the status of a Deployment no longer counts it then.
+  private func advanceRollout(of resource: DeliveredResource) {
+    guard resource.rolloutEnd <= history.second, let workload = cluster.object(.deployment, resource.name) else {
+      return
+    }
+    if resource.podEnd <= history.second {
+      resource.retiring = []
+      try? cluster.delete(.pod, resource.name)
+    } else {
+      var pod = KubernetesObject(.pod, resource.name)
+      pod.labels = ["app": resource.name.name]
+      pod.metadata["deletionTimestamp"] = "2027-01-15T08:00:00Z"
+      _ = try? cluster.create(.pod, pod)
+    }
+    let status: JSONValue = [
+      "observedGeneration": .int(workload.generation), "replicas": 1, "updatedReplicas": 1, "availableReplicas": 1,
+    ]
+    guard workload.status["observedGeneration"] != .int(workload.generation) else { return }
+    _ = try? cluster.patch(.deployment, resource.name, ["status": status], subresource: "status")
   }
 
   private func check(_ resource: DeliveredResource) {
     let name = resource.name.name
     releaseAtTimes(resource)
-    if resource.rolloutEnd == history.second { resource.retiring = [] }
-    if resource.rolloutEnd <= history.second, let workload = cluster.object(.deployment, resource.name),
-      workload.status["observedGeneration"] != .int(workload.generation)
-    {
-      let status: JSONObject = ["status": ["observedGeneration": .int(workload.generation)]]
-      _ = try? cluster.patch(.deployment, resource.name, status, subresource: "status")
-    }
+    advanceRollout(of: resource)
     history.require(!resource.mustHaveSecret || resource.secret != nil, "2: the Secret \(name) is gone")
     guard let origin = resource.origin else {
       let stored = server.storage.secrets[DeliveredResource.pushedPath]?.fields["value"]?.stringValue
@@ -167,6 +217,7 @@ final class OperatorHistory {
       return
     }
     let isRight = !resource.isReady || resource.value.map { origin.isCurrent($0, on: server) } == true
+    if isRight, resource.isReady, process != nil, history.hasBeenCalm { resource.secondsInSync += 1 }
     history.check(name, isRight: isRight, interval: resource.interval, isReported: origin != .unreported)
   }
 
@@ -174,12 +225,17 @@ final class OperatorHistory {
     guard cluster.object(resource.type, resource.name)?.condition("Ready")?.reason == SecretOrigin.frozenReason else {
       return
     }
-    history.require(history.hasRestored, "4: \(resource.name.name) is held without a restore")
+    // A Secret that was written after the snapshot counts as newer, until the operator has seen that it agrees.
+    let isLost = resource.stored.map { !server.storage.states.contains($0) } ?? false
+    let isUnconfirmed = resource.lastWrite >= history.snapshotSecond ?? .max && resource.secondsInSync <= 25
+    history.require(
+      history.restoreSecond != nil && (isLost || isUnconfirmed), "3: \(resource.name.name) is held needlessly")
     guard history.below(5) == 0, var secret = resource.secret else { return }
     history.note("\(resource.name.name) is released")
     secret.annotations = secret.annotations.filter { !$0.key.hasPrefix("origin.coffer.dev/") }
     _ = try? cluster.replace(.secret, secret, subresource: "")
     resource.stored = nil
+    resource.justifiedWrites += 1
   }
 
   private func unsettled() -> String? {
@@ -219,8 +275,15 @@ final class OperatorHistory {
         for resource in resources where resource.type == .pushSecret { resource.generated = nil }
       }
     case 5, 6: clusterFault()
-    default: try edit(resources[history.below(2)])
+    default: if !resources.isEmpty { try edit(resources[history.below(resources.count)]) }
     }
+  }
+
+  /// Deletes a resource together with its workload.
+  private func delete(_ resource: DeliveredResource) {
+    history.note("\(resource.name.name) is deleted")
+    resources.removeAll { $0 === resource }
+    for type in [resource.type, .deployment, .pod] { try? cluster.delete(type, resource.name) }
   }
 
   private func clusterFault() {
@@ -261,9 +324,15 @@ final class OperatorHistory {
   private func edit(_ resource: DeliveredResource) throws {
     let (name, mark) = (resource.name, JSONValue.string(server.unique("mark-")))
     func patch(_ type: ResourceType, _ changes: JSONObject) { _ = try? cluster.patch(type, name, changes) }
+    func justify() {
+      resource.justifiedWrites += 1
+      resource.justifiedReplacements += 1
+    }
     func deleteSecret() {
       try? cluster.delete(.secret, name)
       (resource.mustHaveSecret, resource.generated, resource.stored) = (false, nil, nil)
+      justify()
+      if resource.varies { resource.changes += 1 }
       guard !resource.createsSecret else { return }
       // Create the Secret again without data, as the reinstallation of a Helm chart does.
       _ = try? cluster.create(.secret, KubernetesObject(.secret, name))
@@ -274,21 +343,24 @@ final class OperatorHistory {
       history.note("\(name.name) moves to another store")
       return patch(.pushSecret, ["spec": ["secretStoreRefs": [["name": history.below(2) == 0 ? "a" : "b"]]]])
     }
-    switch history.below(8) {
+    switch history.below(10) {
     case 0:
       history.note("the Secret \(name.name) is deleted")
       deleteSecret()
     case 1 where resource.secret != nil && resource.secret?["immutable"] == nil:
       history.note("the Secret \(name.name) gets another key")
       patch(.secret, ["data": ["extra": "eA=="]])
+      justify()
       resource.changes += 1
     case 2:
       history.note("\(name.name) is annotated")
       patch(resource.type, ["metadata": ["annotations": ["again": mark]]])
+      justify()
     case 3:
       history.note("labels change")
       try cluster.patch(.secret, Self.login, ["metadata": ["labels": ["helm.sh/chart": mark]]])
-      if resource.hasWorkload { patch(resource.type, ["spec": ["destination": ["labels": ["team": mark]]]]) }
+      if resource.hasDestination { patch(resource.type, ["spec": ["destination": ["labels": ["team": mark]]]]) }
+      resource.justifiedWrites += 1
     case 4 where resource.secret != nil:
       history.disturb(
         "\(name.name) is immutable", grace: nil, begin: { patch(.secret, ["immutable": true]) }, end: deleteSecret)
@@ -298,12 +370,19 @@ final class OperatorHistory {
       } end: {
         patch(.deployment, ["spec": ["paused": .null]])
       }
-    case 6 where resource.hasWorkload && resource.type != ResourceType.vaultPKISecret:
+    case 6 where resource.hasDestination && resource.type != ResourceType.vaultPKISecret:
       history.disturb("\(name.name) has a wrong type", grace: nil) {
+        justify()
         patch(resource.type, ["spec": ["destination": ["type": "kubernetes.io/tls"]]])
       } end: {
         patch(resource.type, ["spec": ["destination": ["type": .null]]])
+        justify()
       }
+    case 7, 8:
+      history.note("the connection gets another timeout")
+      let timeout = JSONValue.string("\(10 + history.second)s")
+      try cluster.patch(.vaultConnection, ObjectName(namespace: "shop", name: "server"), ["spec": ["timeout": timeout]])
+    case 9 where history.below(2) == 0: delete(resource)
     default: break
     }
   }

@@ -28,7 +28,7 @@ struct GeneratedCredentials {
     if !isIntact, !record.isIntact(in: secret) { return true }
     for (reference, credential) in zip(references, record.credentials) where !credential.isIrreplaceable {
       let request = try generators.request(reference, namespace: namespace)
-      guard case .valid(let remaining) = try attempt.inspect(credential, of: request) else { return true }
+      guard case .valid(let remaining) = try attempt.inspect(credential, of: request, in: name) else { return true }
       // Follow the lease's TTL on the server, because a restore or a clock jump makes the recorded time wrong.
       if let remaining { attempt.lookAgain(after: remaining) }
       if remaining == .zero { return true }

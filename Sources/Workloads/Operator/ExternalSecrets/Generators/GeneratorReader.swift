@@ -4,6 +4,7 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 internal import SecretMemory
+internal import WorkloadAccess
 
 /// Calls a generator, which can create a password, an account or a certificate.
 struct GeneratorReader {
@@ -21,16 +22,30 @@ struct GeneratorReader {
   let attempt: Attempt
   let resolver: StoreResolver
 
-  /// - Returns: with the credential if a server has made the data.
+  struct Result {
+    let data: SecretData
+    /// The data with counters that stand still, if the same request returns it again.
+    var steady: SecretData?
+    /// Set if a server has made the data.
+    var credential: CurrentCredential?
+  }
+
   func read(
     _ reference: GeneratorReference, namespace: String
-  ) throws(Interruption) -> (data: SecretData, credential: CurrentCredential?) {
+  ) throws(Interruption) -> Result {
     let reference = try reference.resolved(for: namespace, attempt)
-    if reference.isLocal { return (try generate(reference, namespace), nil) }
+    if reference.isLocal { return Result(data: try generate(reference, namespace)) }
     let (generator, access) = try find(reference, namespace)
     do throws(Interruption) {
       let (response, credential) = try attempt.requestCredentials(Self.request(generator, access))
-      return (try data(of: response.json, generator), credential)
+      var result = Result(data: try data(of: response.json, generator), credential: credential)
+      if credential.isRepeatable {
+        var steady = response.json
+        steady["data"] = .object(SecretValue.steady(response.data ?? [:]))
+        steady["request_id"] = ""
+        result.steady = try data(of: steady, generator)
+      }
+      return result
     } catch { throw error.about(access.name) }
   }
 

@@ -59,7 +59,7 @@ struct KeptValues {
   ) throws(Interruption) -> StringMap<String> {
     guard !sources.irreplaceable.isEmpty, sources.data.count > sources.irreplaceable.count else { return [:] }
     func rendered(with text: String) throws(Interruption) -> SecretData {
-      var values = sources.data
+      var values = sources.steady
       for key in sources.irreplaceable { values[key] = SecretBytes(copying: text.utf8) }
       do throws(Interruption) { return try render(values).data } catch {
         guard case .failed = error else { throw error }

@@ -1,22 +1,24 @@
 internal import GoTemplate
 internal import JSONText
-internal import Primitives
+package import Primitives
 internal import SecretMemory
 internal import TemplateFunctions
 internal import YAML
 
 extension SecretTemplate {
-  static var emptySet: TemplateSet {
+  static func emptySet(_ clock: WallClock = .system) -> TemplateSet {
     var options = TemplateSet.Options()
     options.missingKey = .error
-    return TemplateSet(functions: .externalSecretsOperator(), options: options)
+    return TemplateSet(functions: .externalSecretsOperator(clock: clock), options: options)
   }
 
   /// - Parameters:
   ///   - values: the data of the stores, which templates see as `.KEY`.
   ///   - files: the texts of the entries that `files` lists.
-  package func render(_ values: SecretData, files: [TemplateFile: String]) throws(SyncFailure) -> SecretContents {
-    var renderer = TemplateRenderer(values)
+  package func render(_ values: SecretData, files: [TemplateFile: String], clock: WallClock = .system)
+    throws(SyncFailure) -> SecretContents
+  {
+    var renderer = TemplateRenderer(values, clock)
     var contents = SecretContents(type: type, data: replacesData ? [:] : values, finalizers: finalizers)
     for source in sources {
       var rendered = SecretData()
@@ -48,7 +50,7 @@ extension SecretTemplate {
   func checkSyntax() throws(SyncFailure) {
     var texts = [data, labels, annotations].flatMap { $0.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
     for source in sources { if case .literal(let text) = source.text { texts.append(("literal", text)) } }
-    var templates = Self.emptySet
+    var templates = Self.emptySet()
     for (name, text) in texts {
       do throws(TemplateError) { try templates.parse(name, text) } catch {
         throw SyncFailure(.writing, "the template \"\(name)\": \(error)")
@@ -85,11 +87,12 @@ extension SecretTemplate.Source {
 
 /// Renders templates with the same data.
 private struct TemplateRenderer {
-  private var templates = SecretTemplate.emptySet
+  private var templates: TemplateSet
   private var budget = TemplateBudget()
   private let data: TemplateValue
 
-  init(_ values: SecretData) {
+  init(_ values: SecretData, _ clock: WallClock) {
+    templates = SecretTemplate.emptySet(clock)
     var entries: StringMap<TemplateValue> = [:]
     for (key, value) in values { entries[key] = .string(ByteString(value.bytes)) }
     data = .map(TemplateMap(entries, elements: .string))

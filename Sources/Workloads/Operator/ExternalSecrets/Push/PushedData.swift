@@ -10,6 +10,9 @@ struct PushedData {
   /// Set by `read`, if a server has made the data.
   private(set) var credential: CurrentCredential?
 
+  /// Set by `read`, if the template gives another result each time: what it has read, and the texts of its files.
+  private(set) var varyingInputs: (values: SecretData, texts: [String])?
+
   init(push: PushSecret, attempt: Attempt, resolver: StoreResolver) {
     self.push = push
     self.attempt = attempt
@@ -19,7 +22,11 @@ struct PushedData {
   mutating func read() throws(Interruption) -> SecretData {
     let data = try source()
     guard let template = push.template else { return data }
-    let rendered = try TemplateFiles.render(template, data, namespace: push.name.namespace, attempt)
+    let files = try TemplateFiles(template, namespace: push.name.namespace, attempt)
+    let rendered = try files.render(data)
+    if !push.generatesData, try files.renderAtAnotherTime(data)?.data != rendered.data {
+      varyingInputs = (data, files.allTexts)
+    }
     // Here, templates add to the data of the Secret.
     return data.merging(rendered.data) { $1 }
   }

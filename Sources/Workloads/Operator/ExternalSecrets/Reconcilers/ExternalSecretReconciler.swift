@@ -46,7 +46,7 @@ package struct ExternalSecretReconciler: Reconciler {
         return Outcome(.never)
       }
       let token = try ChangeToken(type, object, attempt)
-      return try ExternalSecretSync(resource, object, token: token, attempt, selection).run()
+      return try ExternalSecretSync(resource, object, token: token, key: key, attempt, selection).run()
     } catch { return try fail(error, object, attempt) }
   }
 

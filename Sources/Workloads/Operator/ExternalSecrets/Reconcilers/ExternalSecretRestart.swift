@@ -58,10 +58,11 @@ final class ExternalSecretRestart: RestartRecord {
     let restart = RolloutRestart(resource.restartTargets, record: self, attempt)
     let stored = state.text("data") ?? ""
     let current = digest(hash)
-    if stored == current { return try restart.performIfDue() }
+    if stored == current, !attempt.hasInheritedRendering { return try restart.performIfDue() }
     state["data"] = .string(current)
-    let hasChanged = key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash
-    try store(restart: hasChanged ? restart.announce() : nil)
+    // Coffer 0.3.0 always owes a restart for a Secret whose keys vary, because each rendering announces one.
+    let hasChanged = !attempt.hasInheritedRendering && (key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash)
+    try store(restart: hasChanged ? restart.announce(current) : nil)
   }
 
   /// Returns a keyed digest of the Secret's hash, so that readers of the ExternalSecret cannot test guessed values.

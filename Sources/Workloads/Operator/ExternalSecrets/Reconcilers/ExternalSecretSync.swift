@@ -23,12 +23,14 @@ struct ExternalSecretSync {
   private let resolver: StoreResolver
   private let writer: SecretWriter
   private let token: ChangeToken
+  private let key: ContentDigestKey
   /// The name of the Secret that the last sync wrote, from `status.binding`. Empty if there is none.
   private let binding: String
   private let last: Timestamp?
 
   init(
-    _ resource: ExternalSecret, _ object: KubernetesObject, token: ChangeToken, _ attempt: Attempt,
+    _ resource: ExternalSecret, _ object: KubernetesObject, token: ChangeToken, key: ContentDigestKey,
+    _ attempt: Attempt,
     _ selection: StoreSelection
   ) {
     self.resource = resource
@@ -37,6 +39,7 @@ struct ExternalSecretSync {
     resolver = StoreResolver(attempt: attempt, selection: selection)
     writer = SecretWriter(resource: resource, object: object, attempt: attempt, resolver: resolver)
     self.token = token
+    self.key = key
     binding = object.status.object("binding")?.text("name") ?? ""
     last = object.status.text("refreshTime").flatMap { Timestamp(rfc3339: $0) }
   }
@@ -193,6 +196,8 @@ struct ExternalSecretSync {
       case .merge: break
       }
     }
+    let rendering = try ContentRendering(resource, object, attempt)
+    let render = rendering.render
     var kept: SecretContents?
     if keepsGenerated, !sources.irreplaceable.isEmpty {
       let (live, record) = try writer.written(binding: binding)
@@ -200,6 +205,8 @@ struct ExternalSecretSync {
       kept = try values.contents(hasTemplate: target.template != nil)
     }
     var contents: SecretContents = if let kept { kept } else { try render(sources.data) }
+    let history = self.history(of: sources, hasKeptValues: kept != nil)
+    contents = try rendering.stabilized(contents, of: sources, history, key: key)
     var record = GenerationRecord(sources, written: contents.data, now: attempt.now)
     if target.template != nil { record.inputs = try KeptValues.inputs(sources, render) }
     if !record.credentials.isEmpty || !record.inputs.isEmpty {
@@ -223,10 +230,15 @@ struct ExternalSecretSync {
     return delivery
   }
 
-  private func render(_ data: SecretData) throws(Interruption) -> SecretContents {
-    guard let template = resource.target.template else {
-      return SecretContents(data, copying: object, except: ObjectChange.isIgnored)
+  private func history(of sources: SourceReader.Result, hasKeptValues: Bool) -> StableRendering.History {
+    if !sources.irreplaceable.isEmpty, !hasKeptValues { return .replaced }
+    if !sources.credentials.allSatisfy({ $0.isRepeatable || $0.isIrreplaceable }) { return .replaced }
+    guard !sources.credentials.isEmpty else {
+      return isUnchanged && (resource.followsStores || resource.stores.isEmpty) ? .followed : .unknown
     }
-    return try TemplateFiles.render(template, data, namespace: object.name.namespace, attempt)
+    // The record of the generators tells their inputs.
+    let last = attempt.object(.secret, writer.name).flatMap { GenerationRecord(in: $0, of: resource) }
+    let isSame = last?.credentials == sources.credentials && last?.stored == DataHash.ofData(sources.stored)
+    return isUnchanged && isSame ? .followed : .unknown
   }
 }

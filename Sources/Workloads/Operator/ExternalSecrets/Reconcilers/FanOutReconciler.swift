@@ -101,7 +101,7 @@ package struct FanOutReconciler: Reconciler {
     child.labels = fanOut.childLabels
     child.annotations = fanOut.childAnnotations
     child.annotations[Self.forceSync] = owner.annotations[Self.forceSync]
-    child.annotations[ObjectChange.restartState] = present?.annotations[ObjectChange.restartState]
+    for name in ObjectChange.bookkeeping { child.annotations[name] = present?.annotations[name] }
     if present == nil {
       child.metadata["ownerReferences"] = [
         [

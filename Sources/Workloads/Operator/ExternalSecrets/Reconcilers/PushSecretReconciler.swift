@@ -11,8 +11,12 @@ package struct PushSecretReconciler: Reconciler {
 
   package let type = ResourceType.pushSecret
   private let selection: StoreSelection
+  private let key: ContentDigestKey
 
-  package init(_ selection: StoreSelection) { self.selection = selection }
+  package init(_ selection: StoreSelection, key: ContentDigestKey) {
+    self.selection = selection
+    self.key = key
+  }
 
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     do throws(Interruption) {
@@ -54,12 +58,20 @@ package struct PushSecretReconciler: Reconciler {
     var source = PushedData(push: push, attempt: attempt, resolver: resolver)
     let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read() }
     var synced = JSONObject()
-    let record = push.onlyIfAbsent ? nil : record(source.credential, attempt)
+    let inputs = source.varyingInputs.map { inputs in
+      let settings = [JSONText(sorting: .object(object.spec)).string] + inputs.texts
+      return JSONValue.string(
+        key.markedDigest(StableRendering.Inputs(values: inputs.values.mapValues(\.bytes), settings: settings)))
+    }
+    let record = push.onlyIfAbsent ? nil : record(source.credential, attempt) ?? inputs.map { ["inputs": $0] }
     var declared: [PushCleanup.Declared] = []
     for store in stores {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
+      // A template with a salt or a random value would add a version at each sync.
+      let last = self.synced(object)[store.statusKey]?.objectValue?.members.first?.value["metadata"]?["inputs"]
+      let keepsValues = push.onlyIfAbsent || (inputs != nil && inputs == last)
       let entries = try attempt.revokingOnFailure { () throws(Interruption) in
-        try write(data, of: push, to: store, writer, resolver)
+        try write(data, of: push, to: store, onlyIfAbsent: keepsValues, writer, resolver)
       }
       // A store can have the credential from now on.
       attempt.keepCredentials()
@@ -98,17 +110,18 @@ package struct PushSecretReconciler: Reconciler {
 
   /// Returns all entries for this store.
   private func write(
-    _ data: SecretData, of push: PushSecret, to store: StoreReference, _ writer: RemoteWriter, _ resolver: StoreResolver
+    _ data: SecretData, of push: PushSecret, to store: StoreReference, onlyIfAbsent: Bool, _ writer: RemoteWriter,
+    _ resolver: StoreResolver
   ) throws(Interruption) -> [PushEntry] {
     var entries = push.data
     for bulk in push.dataTo where selects(bulk, store, push.name.namespace, writer.attempt) {
       let expanded = try checked { () throws(SyncFailure) in try bulk.expanded(data, resolver.budget) }
       let isTwice = expanded.entries.contains { new in entries.contains { $0.remoteKey == new.remoteKey } }
       if isTwice { throw .failed(.reading, "two entries of data and dataTo write the same secret of the store") }
-      try writer.push(expanded.entries, of: expanded.data, onlyIfAbsent: push.onlyIfAbsent)
+      try writer.push(expanded.entries, of: expanded.data, onlyIfAbsent: onlyIfAbsent)
       entries += expanded.entries
     }
-    try writer.push(push.data, of: data, onlyIfAbsent: push.onlyIfAbsent)
+    try writer.push(push.data, of: data, onlyIfAbsent: onlyIfAbsent)
     return entries
   }
 

@@ -23,7 +23,9 @@ struct SourceReader {
 
   struct Result {
     var data: SecretData = [:]
-    /// The part of it that comes from stores.
+    /// The same with counters that stand still, so that each read gives it until a secret changes.
+    var steady: SecretData = [:]
+    /// The part of `steady` that comes from stores.
     var stored: SecretData = [:]
     /// The keys whose values no other read returns, and that do not end by themselves.
     var irreplaceable: StringSet = []
@@ -44,14 +46,20 @@ struct SourceReader {
     }
     for source in resource.dataFrom {
       let values: SecretData
+      let steady: SecretData
       if case .generator(let reference) = source.source {
         guard callsGenerators else { continue }
-        let (made, credential) = try GeneratorReader(attempt: attempt, resolver: resolver).read(
+        let made = try GeneratorReader(attempt: attempt, resolver: resolver).read(
           reference, namespace: resource.name.namespace)
-        values = try checked { () throws(SyncFailure) in
-          try FetchedData.finish(
-            made, source.rewrites, ValueRules(), of: "the generator \(reference.name)", resolver.budget)
+        func finished(_ data: SecretData) throws(Interruption) -> SecretData {
+          try checked { () throws(SyncFailure) in
+            try FetchedData.finish(
+              data, source.rewrites, ValueRules(), of: "the generator \(reference.name)", resolver.budget)
+          }
         }
+        values = try finished(made.data)
+        steady = if let data = made.steady { try finished(data) } else { values }
+        let credential = made.credential
         if let credential { result.credentials.append(credential) }
         for key in values.keys {
           if credential?.isIrreplaceable ?? true {
@@ -61,12 +69,13 @@ struct SourceReader {
           }
         }
       } else {
-        values = try read(source) ?? [:]
-        result.stored.merge(values) { $1 }
+        (values, steady) = try read(source)
+        result.stored.merge(steady) { $1 }
         for key in values.keys { result.irreplaceable.remove(key) }
       }
       try count(values.reduce(0) { $0 + 64 + $1.key.utf8.count + $1.value.count })
       result.data.merge(values) { $1 }
+      result.steady.merge(steady) { $1 }
     }
     for entry in resource.data {
       let store = try access(entry.store)
@@ -74,37 +83,48 @@ struct SourceReader {
         try missing(entry.reference.key, store)
         continue
       }
-      let value = try checked { () throws(SyncFailure) in
+      let (value, steady) = try select(secret) { (secret) throws(SyncFailure) in
         try entry.reference.values.applied(
           to: try secret.value(entry.reference, resolver.budget), of: "\(entry.secretKey), \(entry.reference.name),")
       }
       try count(value.count)
       result.data[entry.secretKey] = value
-      result.stored[entry.secretKey] = value
+      result.steady[entry.secretKey] = steady
+      result.stored[entry.secretKey] = steady
       result.irreplaceable.remove(entry.secretKey)
     }
     return result
   }
 
-  private func read(_ source: DataSource) throws(Interruption) -> SecretData? {
+  /// Returns a part of a secret, and the same part with counters that stand still.
+  private func select<Part>(_ secret: RemoteSecret, _ part: (RemoteSecret) throws(SyncFailure) -> Part)
+    throws(Interruption) -> (Part, steady: Part)
+  {
+    let selected = try checked { () throws(SyncFailure) in try part(secret) }
+    guard let steady = secret.steady else { return (selected, selected) }
+    return (selected, (try? part(steady)) ?? selected)
+  }
+
+  private func read(_ source: DataSource) throws(Interruption) -> (SecretData, steady: SecretData) {
     switch source.source {
     case .extract(let reference):
       let store = try access(source.store)
       guard let secret = try reader.secret(reference, store) else {
         try missing(reference.key, store)
-        return nil
+        return ([:], [:])
       }
-      return try checked { () throws(SyncFailure) in
+      return try select(secret) { (secret) throws(SyncFailure) in
         try FetchedData.finish(
           try secret.values(reference, resolver.budget), source.rewrites, reference.values, of: reference.name,
           resolver.budget)
       }
     case .find(let search):
       let found = try find(search, try access(source.store))
-      return try checked { () throws(SyncFailure) in
+      let values = try checked { () throws(SyncFailure) in
         try FetchedData.finish(found, source.rewrites, search.values, of: "the found secrets", resolver.budget)
       }
-    case .generator: return nil
+      return (values, values)
+    case .generator: return ([:], [:])
     }
   }
 

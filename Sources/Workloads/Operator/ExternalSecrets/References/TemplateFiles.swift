@@ -1,14 +1,21 @@
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 
-/// Renders templates that can be in ConfigMaps and Secrets.
-enum TemplateFiles {
-  static func render(
-    _ template: SecretTemplate, _ data: SecretData, namespace: String, _ attempt: Attempt
-  ) throws(Interruption) -> SecretContents {
-    var texts: [TemplateFile: String] = [:]
+/// A template with the texts that it has in ConfigMaps and Secrets.
+struct TemplateFiles {
+  /// Changes each part of a date, from the year to the second.
+  private static let otherTime: TimeSpan = .seconds(((400 * 24 + 13) * 60 + 31) * 60 + 17)
+
+  private let template: SecretTemplate
+  private let attempt: Attempt
+  private var texts: [TemplateFile: String] = [:]
+
+  init(_ template: SecretTemplate, namespace: String, _ attempt: Attempt) throws(Interruption) {
+    self.template = template
+    self.attempt = attempt
     for file in template.files where texts[file] == nil {
       let name = ObjectName(namespace: namespace, name: file.name)
       do throws(Interruption) {
@@ -22,6 +29,21 @@ enum TemplateFiles {
         throw .failed(.writing, "templateFrom: \(text)")
       }
     }
-    return try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
+  }
+
+  /// In the order of `templateFrom`.
+  var allTexts: [String] { template.files.map { texts[$0] ?? "" } }
+
+  func render(_ data: SecretData) throws(Interruption) -> SecretContents {
+    try attempt.once { () throws(Interruption) in
+      try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
+    }
+  }
+
+  /// Shows which results depend on the clock or on chance. Nil if the template fails then.
+  func renderAtAnotherTime(_ data: SecretData) throws(Interruption) -> SecretContents? {
+    try attempt.once { () throws(Interruption) -> SecretContents? in
+      try? template.render(data, files: texts, clock: WallClock { WallClock.system.now() + Self.otherTime })
+    }
   }
 }

@@ -44,7 +44,7 @@ extension RewriteRule {
 
 /// A template that makes a new key from the old one, which is `.value`.
 private struct KeyTemplate {
-  private var templates = SecretTemplate.emptySet
+  private var templates = SecretTemplate.emptySet()
 
   init(_ text: String) throws(SyncFailure) {
     do throws(TemplateError) { try templates.parse("rewrite", text) } catch {

@@ -1,6 +1,7 @@
 package import JSONText
 internal import Primitives
 package import SecretMemory
+internal import WorkloadAccess
 
 /// The fields of a secret that was read from a store.
 package struct RemoteSecret: Sendable {
@@ -25,6 +26,11 @@ package struct RemoteSecret: Sendable {
       fields[name] = .string(value.stringValue ?? JSONText(value).string)
     }
     self.init(fields: fields)
+  }
+
+  /// The same secret with a counter that stands still; nil if it has no counter.
+  var steady: RemoteSecret? {
+    SecretValue.hasCounter(fields) ? RemoteSecret(sorted: .object(SecretValue.steady(fields))) : nil
   }
 
   /// All fields as one JSON object.

@@ -25,7 +25,7 @@ package struct OperatorSetup: Sendable {
 
   /// The reconcilers with which the operator works.
   package var exclusiveReconcilers: [any Reconciler] {
-    reconcilers(responsibility).map { ExclusiveReconciler($0, responsibility, results: results) }
+    reconcilers(responsibility).map { ExclusiveReconciler(PollingReporter($0), responsibility, results: results) }
   }
 }
 

@@ -25,11 +25,17 @@ package final class Attempt {
   var triggers: Triggers = Triggers()
   /// The leases of the object whose end the server has reported.
   let endedLeases: StringSet
+  /// Whether the operator polls the object's secrets, because their watch is down.
+  let isWatchDown: Bool
 
   /// Somebody else changed or deleted the Secret, and the attempt restored it.
   package private(set) var hasRepairedDrift = false
   /// The attempt has scheduled a rollout restart.
   package internal(set) var hasAnnouncedRestart: Bool = false
+  /// Identifies the inputs of a Secret whose data can differ although they are equal.
+  package internal(set) var renderedInputs: String?
+  /// The Secret had no record of its inputs, and differs only in keys that vary. That is no reason for a restart.
+  package internal(set) var hasInheritedRendering: Bool = false
   /// The objects that the attempt has written, as the API server returned them.
   package private(set) var written: [ObjectKey: KubernetesObject] = [:]
 
@@ -44,21 +50,24 @@ package final class Attempt {
   private var position = 0
   private var jitterSeed: UInt64
   private let random: RandomSource
-  private var generatedValues: [SecretBytes] = []
-  private var generatedPosition = 0
+  /// The results of `once`.
+  private var fixedValues: [Any] = []
+  private var fixedPosition: Int = 0
 
   /// - Parameters:
   ///   - cache: returns a watched object.
   ///   - search: returns all watched objects of a type in a namespace.
   package init(
     now: Timestamp, namespace: String? = nil, memory: StringMap<String> = [:], endedLeases: StringSet = [],
-    seed: UInt64 = 0, random: RandomSource = .system, cache: @escaping (ObjectKey) -> KubernetesObject?,
+    isWatchDown: Bool = false, seed: UInt64 = 0, random: RandomSource = .system,
+    cache: @escaping (ObjectKey) -> KubernetesObject?,
     search: @escaping (ResourceType, String) -> [KubernetesObject]
   ) {
     self.now = now
     self.namespace = namespace
     self.memory = memory
     self.endedLeases = endedLeases
+    self.isWatchDown = isWatchDown
     initialMemory = memory
     jitterSeed = seed
     self.random = random
@@ -78,12 +87,14 @@ package final class Attempt {
     var responseBytes = 0
     for _ in 0..<maxActions {
       position = 0
-      generatedPosition = 0
+      fixedPosition = 0
       pending = nil
       uses = []
       triggers = Triggers()
       hasRepairedDrift = false
       hasAnnouncedRestart = false
+      renderedInputs = nil
+      hasInheritedRendering = false
       written = [:]
       undelivered = []
       memory = initialMemory
@@ -260,11 +271,20 @@ package final class Attempt {
     return results[position]
   }
 
-  /// A random value. It is made once, so that each run of the reconciler in this attempt sees the same.
-  package func generated(_ make: (RandomSource) -> SecretBytes) -> SecretBytes {
-    if generatedPosition == generatedValues.count { generatedValues.append(make(random)) }
-    defer { generatedPosition += 1 }
-    return generatedValues[generatedPosition]
+  /// The result of work that depends on chance or the clock, such as a template. It is done once, so that each run of
+  /// the reconciler in this attempt sees the same.
+  /// - Parameter make: must not use the attempt.
+  package func once<Value>(_ make: () throws(Interruption) -> Value) throws(Interruption) -> Value {
+    try fixed { Result { () throws(Interruption) in try make() } }.get()
+  }
+
+  /// A random value. See `once`.
+  package func generated(_ make: (RandomSource) -> SecretBytes) -> SecretBytes { fixed { make(random) } }
+
+  private func fixed<Value>(_ make: () -> Value) -> Value {
+    if fixedPosition == fixedValues.count { fixedValues.append(make()) }
+    defer { fixedPosition += 1 }
+    return fixedValues[fixedPosition] as? Value ?? make()
   }
 
   // MARK: Time

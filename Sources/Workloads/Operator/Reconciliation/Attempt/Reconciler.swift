@@ -35,6 +35,13 @@ package struct Outcome: Sendable, Equatable {
     return outcome
   }
 
+  var hasFailed: Bool {
+    switch next {
+    case .retry, .whenAvailable: true
+    case .never, .after, .refresh: false
+    }
+  }
+
   package init(_ next: Next) { self.next = next }
 
   /// The outcome after an error from a server.

@@ -51,6 +51,8 @@ extension Attempt {
   /// How often the operator checks a secret whose resource names no interval.
   package static let defaultInterval: TimeSpan = .seconds(60)
 
+  package var usedLogins: [LoginSettings] { triggers.usedLogins }
+
   /// Subscribes to the paths that this reconciliation attempt reads on a server from now on, so that a change of one
   /// starts the next attempt.
   package func followReads(every interval: TimeSpan) { triggers.readInterval = within(interval) }

@@ -1,5 +1,5 @@
 internal import JSONText
-internal import KubernetesClient
+package import KubernetesClient
 internal import Primitives
 internal import WorkloadAccess
 internal import X509
@@ -32,7 +32,7 @@ extension Attempt {
     follow(credential, of: request)
     let topics = credential.value.isEmpty ? Array(triggers.topics[earlier...]) : []
     undelivered.append(NewCredential(request: request, lease: credential.lease, topics: topics))
-    if !credential.serial.isEmpty, credential.end.map({ $0 <= now }) == true || beginsLater(response) {
+    if !credential.serial.isEmpty, credential.end.map({ $0 <= now }) == true || beginsLater(response.data) {
       try revokeUndelivered()
       throw .failed(
         reason: "VaultClientError",
@@ -61,14 +61,16 @@ extension Attempt {
 
   /// Asks the server whether a credential still works. If so, the resource will be reconciled again when the credential
   /// ends.
-  /// - Parameter request: the request that returned the credential.
+  /// - Parameters:
+  ///   - request: the request that returned the credential.
+  ///   - secret: the one that has the credential, if there is one.
   package func inspect(
-    _ credential: CurrentCredential, of request: ServerRequest
+    _ credential: CurrentCredential, of request: ServerRequest, in secret: ObjectName? = nil
   ) throws(Interruption) -> CredentialState {
     let replaced: CredentialState = .ended(reason: "VaultTokenRotated")
     if !credential.token.isEmpty, try logIn(request.login) != credential.token { return replaced }
     let state: CredentialState
-    do throws(Interruption) { state = try ask(about: credential, of: request) } catch {
+    do throws(Interruption) { state = try ask(about: credential, of: request, in: secret) } catch {
       guard case .server(let failure) = error, failure.tellsNothing, credential.value.isEmpty else { throw error }
       if memory["unchecked"] == nil {
         let message = "a revocation may go unnoticed until the credential is renewed: \(failure)"
@@ -85,7 +87,8 @@ extension Attempt {
     return state
   }
 
-  private func ask(about credential: CurrentCredential, of request: ServerRequest) throws(Interruption)
+  private func ask(about credential: CurrentCredential, of request: ServerRequest, in secret: ObjectName?)
+    throws(Interruption)
     -> CredentialState
   {
     if !credential.value.isEmpty {
@@ -93,15 +96,8 @@ extension Attempt {
       return CurrentCredential.digest(data) == credential.value
         ? .valid(remaining: nil) : .ended(reason: "SecretChanged")
     }
-    if let path = CredentialPaths.certificate(serial: credential.serial, issuedAt: request.path) {
-      do throws(Interruption) {
-        let response = try check(ServerRequest(request.login, "GET", path), like: request)
-        if response.data?["revocation_time"]?.int64Value ?? 0 > 0 { return .ended(reason: "CertificateRevoked") }
-        if beginsLater(response) { return .ended(reason: "CertificateNotYetValid") }
-      } catch {
-        // An unknown certificate counts as valid: a PKI role with `no_store` keeps only those that were revoked.
-        guard case .server(.absent) = error else { throw error }
-      }
+    if let reason = try defect(ofCertificate: credential.serial, issuedBy: request, in: secret) {
+      return .ended(reason: reason)
     }
     if credential.lease.isEmpty { return .valid(remaining: nil) }
     let ended: CredentialState = .ended(reason: "LeaseEnded")
@@ -115,15 +111,15 @@ extension Attempt {
     }
   }
 
-  private func check(_ question: ServerRequest, like request: ServerRequest) throws(Interruption) -> ServerResponse {
+  func check(_ question: ServerRequest, like request: ServerRequest) throws(Interruption) -> ServerResponse {
     var question = question
     question.namespace = request.namespace
     question.isCheck = true
     return try sendUnexplained(question)
   }
 
-  private func beginsLater(_ response: ServerResponse) -> Bool {
-    guard let text = response.data?["certificate"]?.stringValue, let first = try? Certificate.all(pem: text).first
+  func beginsLater(_ data: JSONObject?) -> Bool {
+    guard let text = data?["certificate"]?.stringValue, let first = try? Certificate.all(pem: text).first
     else { return false }
     return first.notBefore > now + Self.longestSkew
   }

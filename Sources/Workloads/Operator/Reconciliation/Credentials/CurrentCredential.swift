@@ -35,12 +35,17 @@ package struct CurrentCredential: Sendable, Equatable {
       end = data["expiration"]?.int64Value.map { Timestamp(seconds: $0) }
     } else if isRepeatable {
       value = Self.digest(data)
+    } else if let lifetime = SecretValue.lifetime(ofNew: data) {
+      end = now + lifetime
     }
   }
 
   /// Whether the value exists only where it was delivered, and somebody may depend on exactly this one: a password from
   /// a generator, for example.
-  package var isIrreplaceable: Bool { [token, lease, serial, value].allSatisfy(\.isEmpty) }
+  package var isIrreplaceable: Bool { end == nil && [token, lease, serial, value].allSatisfy(\.isEmpty) }
+
+  /// Whether the same request returns the same value until somebody changes it.
+  package var isRepeatable: Bool { !value.isEmpty }
 
   static func digest(_ data: JSONObject) -> String {
     Hex.encode(HashFunction.sha256.digest(of: JSONText(sorting: .object(SecretValue.of(data))).bytes))

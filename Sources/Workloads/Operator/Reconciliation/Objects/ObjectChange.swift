@@ -6,12 +6,14 @@ internal import ResourceDefinitions
 /// Tells which changes of an object are a reason for another attempt.
 package enum ObjectChange {
   /// Tools write these at each release. They mean nothing for the delivered data.
-  private static let ignoredPrefixes = [
-    "helm.sh/", "meta.helm.sh/", "app.kubernetes.io/", "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/",
-    "kubectl.kubernetes.io/", "deployment.kubernetes.io/", restartState,
-  ]
+  private static let ignoredPrefixes =
+    [
+      "helm.sh/", "meta.helm.sh/", "app.kubernetes.io/", "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/",
+      "kubectl.kubernetes.io/", "deployment.kubernetes.io/",
+    ] + bookkeeping
 
-  /// The operator's own bookkeeping.
+  /// The annotations that the operator itself writes at resources.
+  package static let bookkeeping: [String] = [restartState, PollingReporter.annotation]
   package static let restartState: String = "coffer.dev/rollout-restart-state"
 
   /// True for labels and annotations that deployment tools manage.

@@ -39,10 +39,28 @@ package struct RolloutRestart {
 
   /// Schedules a rollout restart after the Secret has changed. Returns the status condition to store, or nil if the
   /// resource names no workloads.
-  package func announce() throws(Interruption) -> Condition? {
+  /// - Parameter data: identifies the new data. It stands for the inputs, unless the attempt has recorded those.
+  package func announce(_ data: String) throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
     let now = try attempt.currentTime()
-    let time = Timestamp(seconds: (now + Self.delay).seconds + 1)
+    let brake = RestartBrake(attempt: attempt, inputs: attempt.renderedInputs ?? data)
+    // Repairs must not put off the restart for a new secret, and the brake must not cancel it.
+    if brake.isRepetition, let owed {
+      // Some targets of an overdue restart may be done already.
+      return owed + Self.delay > now ? announcement(at: owed, now: now) : announcement(after: now)
+    }
+    guard brake.admits(at: now) else {
+      try attempt.report(ObjectEvent(isWarning: true, reason: RestartBrake.reason, message: RestartBrake.message))
+      return Condition(Self.conditionType, false, reason: RestartBrake.reason, RestartBrake.message)
+    }
+    return announcement(after: now)
+  }
+
+  private func announcement(after now: Timestamp) -> Condition {
+    announcement(at: Timestamp(seconds: (now + Self.delay).seconds + 1), now: now)
+  }
+
+  private func announcement(at time: Timestamp, now: Timestamp) -> Condition {
     attempt.lookAgain(after: time - now)
     attempt.hasAnnouncedRestart = true
     return Condition(Self.conditionType, .unknown, reason: "RolloutRestartTriggered", Self.announcement + time.rfc3339)
@@ -70,7 +88,7 @@ package struct RolloutRestart {
     guard var time = owed else { return }
     if time > attempt.now + Self.delay + .seconds(2) {
       // The restart is too far in the future, so the clock was set back. Schedule the restart again.
-      try record.store(restart: announce())
+      try record.store(restart: announcement(after: try attempt.currentTime()))
       guard let next = owed else { return }
       time = next
     }
@@ -122,13 +140,9 @@ package struct RolloutRestart {
     return nil
   }
 
-  /// Whether all workloads have finished restarting, so that no pod from before the Secret's last change is left.
-  package func isFinished() throws(Interruption) -> Bool {
-    guard owed == nil else { return false }
-    for target in targets {
-      guard let type = target.type, let workload = try attempt.get(type, target.name) else { continue }
-      if !target.isRolledOut(workload) { return false }
-    }
-    return true
+  /// Whether a pod from before the Secret's last change may still run.
+  package func progress() throws(Interruption) -> RolloutProgress {
+    guard owed == nil else { return .running }
+    return try RolloutProgress(of: targets, restart: record.restartMessage, attempt)
   }
 }

@@ -100,6 +100,16 @@ package struct LoginSettings: Sendable, Equatable {
     }
   }
 
+  /// Like `id`, but without the settings that only say how the server is reached. Logins with the same identity have
+  /// the same rights, so one can go on with the token of the other.
+  package var identity: String {
+    var plain = self
+    plain.connection = ServerConnection(address: connection.address)
+    plain.connection.clientCertificate = connection.clientCertificate
+    plain.connection.headers = connection.headers
+    return plain.id
+  }
+
   /// A digest that identifies the login in the status of resources, without telling the settings.
   package var id: String {
     var fields: [String] = [

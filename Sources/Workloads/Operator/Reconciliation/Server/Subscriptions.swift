@@ -73,6 +73,8 @@ struct Subscriptions: Sendable {
   private var sources: StringMap<Source> = [:]
   /// The objects that follow a path, by source and path.
   private var topics: StringMap<StringMap<Set<ObjectKey>>> = [:]
+  /// The paths whose watch is down, by source.
+  private var polled: StringMap<StringSet> = [:]
   /// Changes with each path that is added or no longer followed.
   private(set) var version = 0
 
@@ -94,6 +96,10 @@ struct Subscriptions: Sendable {
   var logins: [String] { sources.values.map(\.loginID) }
 
   func endedLeases(of key: ObjectKey) -> StringSet { readers[key]?.endedLeases ?? [] }
+
+  func isPolled(_ key: ObjectKey) -> Bool {
+    !polled.isEmpty && readers[key]?.entries.contains { polled[$0.source]?.contains($0.path) == true } == true
+  }
 
   /// Replaces the topics of an object.
   /// - Parameter kept: after a failure, the logins whose earlier topics stay. The attempt may not have reached them.
@@ -121,6 +127,7 @@ struct Subscriptions: Sendable {
       if topics[entry.source]?.isEmpty == true {
         topics[entry.source] = nil
         sources[entry.source] = nil
+        polled[entry.source] = nil
       }
       version += 1
     }
@@ -133,7 +140,13 @@ struct Subscriptions: Sendable {
   /// - Parameter only: leaves out all other objects.
   mutating func handle(_ report: SubscriptionReport, only: ObjectKey? = nil) -> [ObjectKey] {
     switch report.notice {
-    case .started: return outdated(report.id, report.paths, only)
+    case .started, .poll:
+      if only == nil, sources[report.id] != nil {
+        var paths = StringSet((polled[report.id] ?? []).filter { !report.paths.contains($0) })
+        if report.notice == .poll { paths.formUnion(report.paths) }
+        polled[report.id] = paths.isEmpty ? nil : paths
+      }
+      return outdated(report.id, report.paths, only)
     case .changed(let paths): return outdated(report.id, paths, only)
     case .leaseEnded(let lease):
       let holders = followers(report.id, report.paths, only).filter { key in

@@ -22,6 +22,9 @@ final class EventStreams: Sendable {
       var due: Timestamp? = Timestamp(nanoseconds: .min)
       var isStopped: Bool = false
       var retry: WatchRetry = WatchRetry()
+      var fallback: WatchFallback = WatchFallback()
+      /// False if the token has a use limit. Polls would use it up, too.
+      var hasWatch: Bool = true
       /// The id of the last one.
       var token: String = ""
     }
@@ -40,12 +43,14 @@ final class EventStreams: Sendable {
     }
 
     var isStopped: Bool { progress.withLock { $0.isStopped } }
+    var isPolled: Bool { progress.withLock { $0.fallback.isPolling } }
     func stop() { progress.withLock { $0.isStopped = true } }
   }
 
   private let sessions: SessionPool
   private let http: any HTTPClient
   private let report: @Sendable (SubscriptionReport) -> Void
+  /// Gets the address of a server whose watches are down.
   private let warn: (@Sendable (String) -> Void)?
   private let clock: WallClock
   private let random: RandomSource
@@ -99,6 +104,7 @@ final class EventStreams: Sendable {
       let isDue = stream.progress.withLock { progress in
         guard let due = progress.due, due <= now else { return false }
         progress.due = nil
+        if progress.hasWatch { progress.fallback.down(at: now) }
         return true
       }
       if isDue, !background.startStream({ self.run(stream) }) { stream.progress.withLock { $0.due = now } }
@@ -106,6 +112,36 @@ final class EventStreams: Sendable {
   }
 
   func stop() { update([]) }
+
+  // MARK: Streams that are down
+
+  /// How many streams are down, so that their paths are polled.
+  var downCount: Int { streams.withLock { $0 }.values.joined().count(where: \.isPolled) }
+
+  /// Reports the paths that are due for a poll. Each server is asked on a thread of its own, because it can hang.
+  func pollDue() {
+    let now = clock.now()
+    let all = streams.withLock { $0 }.sorted { $0.key < $1.key }.flatMap(\.value)
+    var due = all.filter { stream in stream.progress.withLock { $0.fallback.beginCheck(at: now) } }
+    while let connection = due.first?.login.connection {
+      let group = due.filter { $0.login.connection == connection }
+      due.removeAll { $0.login.connection == connection }
+      background.run { [self] in poll(group, beside: all.filter { $0.login.connection.address == connection.address }) }
+    }
+  }
+
+  /// - Parameter others: all streams of the same server, which gets one warning.
+  private func poll(_ group: [Stream], beside others: [Stream]) {
+    guard let login = group.first?.login else { return }
+    let server = sessions.identifyServer(of: login)
+    let now = clock.now()
+    for stream in group {
+      let isKnown = others.contains(where: \.isPolled)
+      let action = stream.progress.withLock { $0.fallback.checked(server, at: now) }
+      if action == .warnAndPoll, !isKnown { warn?(login.connection.address) }
+      if action != .wait { report(SubscriptionReport(id: stream.id, paths: stream.paths, .poll)) }
+    }
+  }
 
   // MARK: One stream
 
@@ -115,6 +151,7 @@ final class EventStreams: Sendable {
       var end: WatchRetry.End = .interrupted
       var hasNextToken = false
       if let (session, token) = try? sessions.token(stream.login) {
+        stream.progress.withLock { $0.hasWatch = !token.hasLimitedUses }
         // A stream would spend a use, and be refused.
         end = token.hasLimitedUses ? .declined : receive(stream, session, token)
         if stream.progress.withLock({ $0.retry.shouldVerifyToken(after: end, mayLookUp: token.mayLookUp) }) {
@@ -124,11 +161,16 @@ final class EventStreams: Sendable {
           end = .interrupted
           hasNextToken = session.current != nil
           // Without a login, nothing is reported any more. The resources must find that out, and say so.
-          if !hasNextToken { report(SubscriptionReport(id: stream.id, paths: stream.paths, .started)) }
+          if !hasNextToken {
+            report(SubscriptionReport(id: stream.id, paths: stream.paths, .changed(paths: stream.paths)))
+          }
         }
       }
       let now = clock.now()
-      pause = stream.progress.withLock { $0.retry.pause(after: end, at: now, random: random) }
+      pause = stream.progress.withLock { progress in
+        if progress.hasWatch { progress.fallback.down(after: end, at: now) } else { progress.fallback.stop() }
+        return progress.retry.pause(after: end, at: now, random: random)
+      }
       if hasNextToken, pause < .seconds(1) { pause = .zero }
     }
     let due = clock.now() + pause
@@ -151,14 +193,19 @@ final class EventStreams: Sendable {
     request.limits.idle = OpenWatch.longestSilence
     // The stream of an earlier token knows nothing about the leases of the next one.
     let isOver: @Sendable () -> Bool = { stream.isStopped || watch.isOver || session.current?.id != token.id }
-    let start = StreamStart(warn: warn)
-    request.isObsolete = start.watching(isOver)
+    let start = StreamStart(warn: nil)
+    request.isObsolete = isOver
     for _ in 0..<2 {
       let response = try? http.stream(request) { bytes in
         guard start.admits(bytes) else { return false }
         for notice in watch.receive(bytes) {
           let now = clock.now()
-          if notice == .started { stream.progress.withLock { $0.retry.started(at: now) } }
+          if notice == .started {
+            stream.progress.withLock { progress in
+              progress.retry.started(at: now)
+              progress.fallback.started()
+            }
+          }
           report(SubscriptionReport(id: stream.id, paths: stream.paths, notice))
         }
         return !isOver()

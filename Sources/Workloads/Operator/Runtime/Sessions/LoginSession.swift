@@ -21,6 +21,7 @@ final class LoginSession: Sendable {
   private struct State: Sendable {
     var lifecycle: TokenLifecycle
     var token: Token?
+    var validity: TokenValidity?
     var lastError: ServerError?
     /// When the token needs something next.
     var due: Timestamp?
@@ -31,6 +32,8 @@ final class LoginSession: Sendable {
 
   let settings: LoginSettings
   let id: String
+  /// See `LoginSettings.identity`.
+  let identity: String
   let pendingRequests: PendingRequests
   private let client: ServerClient
   private let credentials: CredentialReader
@@ -45,6 +48,7 @@ final class LoginSession: Sendable {
   ) {
     self.settings = settings
     self.id = id
+    identity = settings.identity
     self.client = client
     self.credentials = credentials
     self.clock = clock
@@ -115,19 +119,35 @@ final class LoginSession: Sendable {
     }
   }
 
+  /// Continues with the token of a login that has the same identity.
+  func inherit(from other: LoginSession) {
+    let inherited = other.state.withLock { $0 }
+    let now = clock.now()
+    guard inherited.lifecycle.isLoggedIn(at: now), var validity = inherited.validity else { return }
+    validity.ttl = inherited.lifecycle.expiry.map { $0 - now } ?? .zero
+    state.withLock {
+      $0.token = inherited.token
+      $0.validity = validity
+      $0.certificate = inherited.certificate
+      $0.lifecycle.loggedIn(validity, at: now)
+      $0.due = now
+    }
+  }
+
   /// Continues with the token of an earlier leader, if there is one.
   /// - Throws: if the server is away. A login in the meantime would replace all secrets that have leases of that token.
   func adopt(from tokens: TokenStore, _ limit: WorkLimit?) throws(ServerError) {
     try mutex.withLock { _ throws(ServerError) in
-      guard current == nil, let token = tokens.token(of: id) else { return }
+      guard current == nil, let token = tokens.token(of: id, identity: identity) else { return }
       do throws(ServerError) {
         try readCertificate()
         let found = try validity(of: token, limit)
         logIn(token, accessor: found.accessor, found.validity)
+        tokens.adopt(token, as: id, identity: identity)
       } catch {
         guard error.isRejection else { throw error }
+        tokens.discard(token)
       }
-      tokens.forget(id)
     }
   }
 
@@ -222,6 +242,7 @@ final class LoginSession: Sendable {
     let id = Hex.encode(HashFunction.sha256.digest(of: name).prefix(8))
     state.withLock {
       $0.lastError = nil
+      $0.validity = validity
       $0.token = Token(secret: token, id: id, hasLimitedUses: validity.hasLimitedUses, mayLookUp: validity.mayLookUp)
       $0.lifecycle.loggedIn(validity, at: now)
       // A token of an earlier leader has no plan yet, and would never be renewed.

@@ -24,10 +24,19 @@ final class SessionPool: Sendable {
     var lastUse: StringMap<Timestamp> = [:]
     /// The last token of each login that `maintain` saw.
     var seenTokens: StringMap<String> = [:]
+
+    mutating func remove(_ session: LoginSession) {
+      sessions[session.id] = nil
+      stored[session.id] = nil
+      lastUse[session.id] = nil
+      seenTokens[session.id] = nil
+    }
   }
 
-  /// Logins that no resource needs are revoked after this time.
+  /// Logins that resources use only at times are revoked after this time without a request.
   private static let idleTime = TimeSpan.minutes(10)
+  /// The same for logins that no resource has used last, such as those of a handover's plan.
+  private static let orphanTime: TimeSpan = .seconds(5)
 
   private let client: ServerClient
   private let credentials: CredentialReader
@@ -49,17 +58,22 @@ final class SessionPool: Sendable {
     self.background = background
   }
 
-  private func session(_ settings: LoginSettings) -> LoginSession {
+  /// - Returns: with whether the session has just taken over a token with leases from another one.
+  private func session(_ settings: LoginSettings) -> (session: LoginSession, hasInheritedLeases: Bool) {
     let id = settings.id
     let now = clock.now()
     return state.withLock { state in
       state.lastUse[id] = now
       state.connections[settings.connection.address] = settings.connection
-      if let session = state.sessions[id] { return session }
+      if let session = state.sessions[id] { return (session, false) }
       let session = LoginSession(
         settings, id: id, client: client, credentials: credentials, clock: clock, random: random)
+      // A new timeout or CA must not replace the token, because its leases would end with it.
+      let peers = state.sessions.values.filter { $0.identity == session.identity && $0.current != nil }
+      let holder = peers.first { state.stored[$0.id] != nil }
+      if let peer = holder ?? peers.first { session.inherit(from: peer) }
       state.sessions[id] = session
-      return session
+      return (session, holder != nil)
     }
   }
 
@@ -122,23 +136,26 @@ final class SessionPool: Sendable {
 
   func logOut(id: String) throws(ServerError) {
     guard let session = state.withLock({ $0.sessions[id] }) else { throw .configuration("the login is gone") }
+    if sharesToken(session) { throw .configuration("other resources use the login") }
     try session.revoke()
-    state.withLock {
-      $0.stored[id] = nil
-      $0.sessions[id] = nil
-    }
+    state.withLock { $0.remove(session) }
     tokens.remove(id)
   }
 
   // MARK: Tokens with leases
 
+  private func sharesToken(_ session: LoginSession) -> Bool {
+    guard let token = session.current?.id else { return false }
+    return state.withLock { Array($0.sessions.values) }.contains { $0 !== session && $0.current?.id == token }
+  }
+
   private func prepared(_ settings: LoginSettings, _ limit: WorkLimit?) throws(ServerError) -> LoginSession {
     // Before the session exists: the installation's own resources can have a login with the same id.
     try credentials.check(settings)
-    let session = session(settings)
-    if session.current == nil, tokens.token(of: session.id) != nil {
+    let (session, hasInheritedLeases) = session(settings)
+    if hasInheritedLeases, let token = session.current { store(session, token, inSecret: settings.mayBeStored) }
+    if session.current == nil, tokens.token(of: session.id, identity: session.identity) != nil {
       try session.adopt(from: tokens, limit)
-      // It has leases, so it is not idle even while no resource gets as far as using it.
       if session.current != nil { state.withLock { $0.stored[session.id] = $0.stored[session.id] ?? "" } }
     }
     return session
@@ -151,28 +168,27 @@ final class SessionPool: Sendable {
       return state.stored[session.id] == token.id
     }
     if isStored { return }
-    if inSecret { tokens.store(session.id, token.secret) } else { tokens.remove(session.id) }
+    if inSecret {
+      tokens.store(session.id, identity: session.identity, token.secret)
+    } else {
+      tokens.remove(session.id)
+    }
   }
 
   // MARK: Maintenance
 
   /// Renews tokens that are due, each on a thread of its own, so that a hanging server delays only its own logins.
   /// - Parameters:
-  ///   - used: the logins that resources need.
+  ///   - used: the logins that resources need all the time.
+  ///   - recent: those with which the existing resources have last sent requests.
   ///   - changed: called when a login has another token, whether it was replaced here or for a request.
-  func maintain(used: StringSet, changed: (_ login: String) -> Void) {
+  func maintain(used: StringSet, recent: StringSet = [], changed: (_ login: String) -> Void) {
+    endUnused(used: used, recent: recent)
     let now = clock.now()
-    let (sessions, unused) = state.withLock { state in
-      let unused = state.sessions.filter { id, _ in
-        !used.contains(id) && state.stored[id] == nil && state.lastUse[id].map { $0 + Self.idleTime < now } ?? true
-      }
-      for (id, _) in unused {
-        state.sessions[id] = nil
-        state.lastUse[id] = nil
-        state.seenTokens[id] = nil
-      }
+    let sessions = state.withLock { state in
       state.outages = state.outages.filter { !$0.value.isAbandoned(at: now) }
-      return (state.sessions.sorted { $0.key < $1.key }.map(\.value), unused.map(\.value))
+      return state.sessions.filter { used.contains($0.key) || recent.contains($0.key) }.sorted { $0.key < $1.key }
+        .map(\.value)
     }
     for session in sessions where session.beginMaintenance() { background.run { session.maintain() } }
     for session in sessions {
@@ -180,7 +196,49 @@ final class SessionPool: Sendable {
       let last = state.withLock { $0.seenTokens.updateValue(token, forKey: session.id) }
       if let last, last != token { changed(session.id) }
     }
-    if !unused.isEmpty { background.run { for session in unused { try? session.revoke() } } }
+  }
+
+  /// A token with leases is left to expire, because pods may still use them.
+  private func endUnused(used: StringSet, recent: StringSet) {
+    let now = clock.now()
+    let ended: [(session: LoginSession, hasLeases: Bool)] = state.withLock { state in
+      let unused = state.sessions.filter { id, _ in
+        if used.contains(id) || (recent.contains(id) && state.stored[id] != nil) { return false }
+        return state.lastUse[id].map { now - $0 > (recent.contains(id) ? Self.idleTime : Self.orphanTime) } ?? true
+      }.sorted { $0.key < $1.key }.map { (session: $0.value, hasLeases: state.stored[$0.key] != nil) }
+      for entry in unused { state.remove(entry.session) }
+      return unused
+    }
+    if ended.isEmpty { return }
+    background.run { [self] in
+      for (session, hasLeases) in ended {
+        if hasLeases {
+          tokens.remove(session.id)
+        } else if !sharesToken(session),
+          !ended.contains(where: { $0.hasLeases && $0.session.identity == session.identity })
+        {
+          try? session.revoke()
+        }
+      }
+    }
+  }
+
+  /// Deletes the stored tokens of resources that were gone before this operator began.
+  func removeUnclaimedTokens() {
+    background.run { [self] in tokens.removeUnclaimed(except: state.withLock { StringSet($0.sessions.keys) }) }
+  }
+
+  /// What is at the address of a login, for `WatchFallback`.
+  func identifyServer(of settings: LoginSettings) -> WatchFallback.Server {
+    let id = settings.id
+    var call =
+      state.withLock { $0.sessions[id] }?.call("GET", WatchFallback.statusPath)
+      ?? ServerClient.Call(connection: settings.connection, method: "GET", path: WatchFallback.statusPath)
+    call.namespace = ""
+    call.isForStatus = true
+    do throws(ServerError) { return WatchFallback.Server(status: try client.send(call).json) } catch {
+      return (400..<500).contains(error.status) ? .unnamed : .unavailable
+    }
   }
 
   /// Checks a server that objects wait for.

@@ -15,6 +15,7 @@ final class OperatorMetrics: Sendable {
   /// Secrets that somebody else changed or deleted, and that were restored.
   let repairs: Counter
   let unavailableServers: Gauge
+  let downWatches: Gauge
   private let outOfSync: Gauge
   private let registry: MetricsRegistry
   private let named = Locked<[ObjectKey]>([])
@@ -25,6 +26,7 @@ final class OperatorMetrics: Sendable {
     failures = registry.counter("vault.operator.sync.failure")
     repairs = registry.counter("vault.operator.drift.repaired")
     unavailableServers = registry.gauge("vault.operator.servers.unavailable")
+    downWatches = registry.gauge("vault.operator.watches.down")
     outOfSync = registry.gauge("vault.operator.out_of_sync")
   }
 

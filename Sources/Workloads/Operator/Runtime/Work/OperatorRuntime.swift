@@ -33,7 +33,12 @@ package final class OperatorRuntime: Sendable {
     /// Calls of `maintain`.
     var seconds: Int = 0
     var running: [ObjectKey: (work: Controller.Work, limit: WorkLimit)] = [:]
+    /// The logins of the running attempts. The controller learns of them only at their end.
+    var runningLogins: [ObjectKey: [LoginSettings]] = [:]
   }
+
+  /// By then, each resource has had an attempt, and has asked for the stored token of its login.
+  private static let secondsUntilCleanUp: Int = 600
 
   private let state: ConditionLocked<State>
   private let reconcilers: StringMap<any Reconciler>
@@ -81,7 +86,7 @@ package final class OperatorRuntime: Sendable {
     self.calendar = calendar
     self.random = random
     self.background = background
-    let warn: @Sendable (String) -> Void = { log.warn("secrets are read only at their interval", [("cause", $0)]) }
+    let warn: @Sendable (String) -> Void = { log.warn("\($0): \(WatchFallback.warning)") }
     streams = EventStreams(
       sessions: sessions, http: http, clock: clock, random: random, background: background, warn: warn
     ) { report in
@@ -180,7 +185,9 @@ package final class OperatorRuntime: Sendable {
     let outcome = attempt.run { attempt throws(Interruption) in
       try reconciler.reconcile(work.object, attempt)
     } perform: { action in
-      performer.perform(action, for: work.object, work.key, limit)
+      let logins = attempt.usedLogins
+      state.withLock { $0.runningLogins[work.key] = logins }
+      return performer.perform(action, for: work.object, work.key, limit)
     } stop: {
       limit.exceeded
     }
@@ -189,6 +196,7 @@ package final class OperatorRuntime: Sendable {
     let wasAwaited = state.update { state in
       let awaited = state.controller.awaitedServers
       state.running[work.key] = nil
+      state.runningLogins[work.key] = nil
       state.controller.end(work.key, attempt, outcome, now: now, random: random)
       return awaited
     }
@@ -238,6 +246,7 @@ package final class OperatorRuntime: Sendable {
     let state = state
     return Attempt(
       now: calendar.now(), namespace: work.key.name.namespace, memory: work.memory, endedLeases: work.endedLeases,
+      isWatchDown: work.isWatchDown,
       seed: random.below(.max), random: random,
       cache: { key in state.withLock { $0.controller.read(key, for: work.key) } },
       search: { type, namespace in state.withLock { $0.controller.cache.objects(type, namespace: namespace) } })
@@ -255,12 +264,16 @@ package final class OperatorRuntime: Sendable {
         state.controller.takeSubscriptions()
       )
     }
-    sessions.maintain(used: used) { [state, clock] login in
+    let (recent, running) = state.withLock { ($0.controller.recentLogins, $0.runningLogins.values.flatMap(\.self)) }
+    sessions.maintain(used: used.union(running.map(\.id)), recent: recent) { [state, clock] login in
       let now = clock.now()
       state.update { $0.controller.loggedInAgain(login, now: now) }
     }
     if let wanted { streams.update(wanted) }
     streams.openDue()
+    streams.pollDue()
+    metrics.downWatches.set(Double(streams.downCount))
+    if seconds % Self.secondsUntilCleanUp == 0 { sessions.removeUnclaimedTokens() }
     metrics.unavailableServers.set(Double(awaited.count))
     if seconds % 5 == 0 { metrics.update(state.withLock { $0.controller.outOfSync }, now: clock.now()) }
     if seconds % 2 == 0 { for address in awaited { checkServer(address) } }

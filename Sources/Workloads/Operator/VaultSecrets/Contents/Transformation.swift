@@ -5,6 +5,7 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 internal import TemplateFunctions
+internal import WorkloadAccess
 
 /// Turns the data of a server into the data of a Secret: filters, templates and `_raw`.
 struct Transformation {
@@ -16,6 +17,8 @@ struct Transformation {
   private var outputs: [(key: String, template: String)] = []
   private var filter: FieldFilter
   private let excludesRaw: Bool
+  /// The settings and the texts of all templates, as JSON.
+  private var sources: [String] = []
 
   /// - Parameter object: the resource. Unnamed templates are named after it.
   init(
@@ -24,6 +27,7 @@ struct Transformation {
     templates = Self.emptySet
     filter = .all
     self.excludesRaw = excludesRaw || spec.flag("excludeRaw")
+    sources = [JSONText(sorting: .object(spec)).string, String(excludesRaw)]
     var includes = spec.texts("includes")
     var excludes = spec.texts("excludes")
     for reference in spec.objects("transformationRefs") {
@@ -35,6 +39,7 @@ struct Transformation {
         throw .failed(
           reason: Self.referenceError, "SecretTransformation \(shared.name) has no template named \"\(missing)\"")
       }
+      sources.append(JSONText(sorting: .object(shared.spec)).string)
       if !reference.flag("ignoreIncludes") { includes += shared.spec.texts("includes") }
       if !reference.flag("ignoreExcludes") { excludes += shared.spec.texts("excludes") }
     }
@@ -122,6 +127,20 @@ struct Transformation {
   func contents(
     fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> StringMap<[UInt8]> {
+    let (contents, gaps) = try attempt.once { () throws(Interruption) in
+      try render(fields: fields, raw: raw, metadata: metadata, of: object)
+    }
+    if !gaps.isEmpty {
+      let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
+      try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
+    }
+    return contents
+  }
+
+  /// - Returns: with the places at which a template renders `<no value>`.
+  private func render(
+    fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject
+  ) throws(Interruption) -> (contents: StringMap<[UInt8]>, gaps: [String]) {
     var contents: StringMap<[UInt8]> = [:]
     if !excludesRaw {
       guard fields["_raw"] == nil else {
@@ -134,11 +153,12 @@ struct Transformation {
     for field in fields.members where try filter.admits(field.name) {
       contents[field.name] = SecretFields.bytes(field.value)
     }
-    guard !outputs.isEmpty else { return contents }
+    guard !outputs.isEmpty else { return (contents, []) }
     let data = TemplateValue.map([
       "Secrets": TemplateValue(.object(fields), numbers: .text),
       "Metadata": TemplateValue(.object(metadata), numbers: .text),
-      "Annotations": Self.strings(object.annotations), "Labels": Self.strings(object.labels),
+      "Annotations": Self.strings(object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) }),
+      "Labels": Self.strings(object.labels),
     ])
     var budget = TemplateBudget()
     var gaps: [String] = []
@@ -149,11 +169,42 @@ struct Transformation {
         }.bytes
       } catch { throw .failed(reason: Self.buildError, "template \"\(key)\": \(error)") }
     }
-    if !gaps.isEmpty {
-      let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
-      try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
+    return (contents, gaps)
+  }
+
+  /// Like `contents`, for a secret that each read returns again. Keys that differ at each rendering keep the values
+  /// that the Secret has.
+  func stableContents(
+    fields: JSONObject, raw: JSONValue, metadata: JSONObject, for resource: SyncedResource,
+    _ history: StableRendering.History
+  ) throws(Interruption) -> StableRendering.Result {
+    let object = resource.object
+    let attempt = resource.attempt
+    let rendered = try contents(fields: fields, raw: raw, metadata: metadata, of: object, attempt)
+    let hasCounter = SecretValue.hasCounter(fields)
+    guard hasCounter || !outputs.isEmpty else { return StableRendering.Result(values: rendered, record: nil) }
+
+    let steady = SecretValue.steady(fields)
+    let context: [(name: String, text: String)] = [
+      ("Metadata", JSONText(sorting: .object(metadata)).string), ("Labels", CompoundKey.of(map: object.labels)),
+      ("Annotations", CompoundKey.of(map: object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) })),
+    ]
+    // A new version with equal values, or a request for a sync, is no new input for a template that does not name it.
+    let used = context.filter { part in sources.contains { $0.contains(part.name) } }
+    let inputs = StableRendering.Inputs(
+      values: StringMap(steady.members.map { ($0.name, SecretFields.bytes($0.value)) }, uniquingKeysWith: { $1 }),
+      settings: sources + used.map(\.text))
+    let rendering = StableRendering(
+      annotation: VaultResources.renderingAnnotation, of: Destination(object).name, key: resource.settings.digestKey,
+      attempt)
+    return try rendering.stabilized(rendered, inputs, history, values: DestinationWriter.decoded) {
+      () throws(Interruption) in
+      let whole = hasCounter ? JSONValue.object(SecretValue.steady(raw.objectValue ?? [:])) : raw
+      return try attempt.once { () throws(Interruption) in
+        let other = try? render(fields: steady, raw: whole, metadata: metadata, of: object)
+        return StableRendering.differences(rendered, other?.contents ?? [:])
+      }
     }
-    return contents
   }
 
   /// The fields of the secret that the templates always need.

@@ -112,20 +112,21 @@ struct DestinationWriter {
 
   /// - Parameters:
   ///   - digest: identifies the data in the status.
+  ///   - rendering: the record of `StableRendering`, if the data needs one.
   ///   - beforeChange: runs with the data of an existing Secret, before it gets other data.
   func write(
-    _ data: StringMap<[UInt8]>, digest: String,
+    _ data: StringMap<[UInt8]>, digest: String, rendering: String? = nil,
     beforeChange: (StringMap<[UInt8]>) throws(Interruption) -> Void = { _ in }
   ) throws(Interruption) -> Change {
     let desired = CompoundKey.of([
       resource.settings.digestKey.digest(data), destination.type, CompoundKey.of(map: destination.labels),
-      CompoundKey.of(map: destination.annotations),
+      CompoundKey.of(map: destination.annotations), rendering ?? "",
     ])
     if let watched, attempt.memory["written"] == Self.memory(watched, desired) {
       try origin.confirm(destination.name)
       return .none
     }
-    let (secret, change) = try write(data, beforeChange)
+    let (secret, change) = try write(data, rendering, beforeChange)
     attempt.memory["written"] = Self.memory(secret, desired)
     remember(secret, digest: digest)
     return change
@@ -136,10 +137,11 @@ struct DestinationWriter {
   }
 
   private func write(
-    _ data: StringMap<[UInt8]>, _ beforeChange: (StringMap<[UInt8]>) throws(Interruption) -> Void
+    _ data: StringMap<[UInt8]>, _ rendering: String?, _ beforeChange: (StringMap<[UInt8]>) throws(Interruption) -> Void
   ) throws(Interruption) -> (KubernetesObject, Change) {
     try Self.checkType(destination.type)
     var fresh = secret(KubernetesObject(.secret, destination.name), data)
+    fresh.annotations[VaultResources.renderingAnnotation] = rendering
     func create() throws(Interruption) -> (KubernetesObject, Change) {
       fresh.annotations[VaultResources.originAnnotation] = try origin.next(
         for: nil, isChanged: true, losesValues: false)
@@ -164,11 +166,13 @@ struct DestinationWriter {
     let note = try origin.next(
       for: live, isChanged: before != after, losesValues: before.contains { after[$0.key] != $0.value })
     new.annotations[VaultResources.originAnnotation] = note
+    new.annotations[VaultResources.renderingAnnotation] = rendering
     fresh.annotations[VaultResources.originAnnotation] = note
     if hasSameData && hasExpectedMetadata(live, new) {
-      guard note != live.annotations[VaultResources.originAnnotation] else { return (live, .none) }
       var noted = live
       noted.annotations[VaultResources.originAnnotation] = note
+      noted.annotations[VaultResources.renderingAnnotation] = rendering
+      guard noted.annotations != live.annotations else { return (live, .none) }
       return (try attempt.writeSecret(noted, isNew: false), .none)
     }
     if !hasSameData {
@@ -260,8 +264,10 @@ struct DestinationWriter {
 
   /// After an edit that needs no new data: labels and annotations.
   func applyEdit(digest: String) throws(Interruption) {
-    guard resource.isEdited, let data = try liveData() else { return }
-    _ = try write(data, digest: digest)
+    guard resource.isEdited, let live = try attempt.get(.secret, destination.name) else { return }
+    let data = Self.decoded(live)
+    if data.isEmpty { return }
+    _ = try write(data, digest: digest, rendering: live.annotations[VaultResources.renderingAnnotation])
   }
 
   // MARK: Cleaning up

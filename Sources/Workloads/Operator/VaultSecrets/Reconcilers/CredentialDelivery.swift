@@ -103,7 +103,7 @@ struct CredentialDelivery {
   func record(
     _ status: JSONObject, _ conditions: [Condition?], removing removed: String = "", hasChanged: Bool
   ) throws(Interruption) {
-    let restart = hasChanged ? try RolloutRestart(resource).announce() : nil
+    let restart = hasChanged ? try RolloutRestart(resource).announce(status.text("secretMAC")) : nil
     let wasEdited = resource.isEdited
     try resource.succeed(status, conditions + [restart], removing: removed, isDelivery: true)
     attempt.memory["metadata"] = labels

@@ -57,7 +57,9 @@ struct DynamicSecretSync {
     let lastRotation = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
     let isStaticRole = lastRotation?.int64Value ?? 0 > 0
     guard isStaticRole && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
-      guard let due else { return nil }
+      let expiry = try Expiry(delivery, request)
+      if let reason = try expiry.defect() { return reason }
+      guard let due = [due, expiry.renewal(spec, issued: lease.time)].compactMap(\.self).min() else { return nil }
       if due <= attempt.now { return Self.dueReason }
       attempt.lookAgain(at: due)
       return nil
@@ -88,7 +90,15 @@ struct DynamicSecretSync {
   /// Renews the lease if that is due. Returns why it must be replaced.
   private func keepLease(_ request: ServerRequest) throws(Interruption) -> String? {
     let client = resource.status.object("vaultClientMeta")
-    if client.text("cacheKey") != request.login.id { return "VaultClientConfigChanged" }
+    if client.text("cacheKey") != request.login.id {
+      // Settings that only say how the server is reached keep the token.
+      guard !delivery.needsAdoption, try attempt.logIn(request.login) == client.text("id") else {
+        return "VaultClientConfigChanged"
+      }
+      try resource.update([
+        "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(client.text("id"))]
+      ])
+    }
     switch try attempt.inspect(CurrentCredential(token: client.text("id"), lease: lease.id), of: request) {
     case .ended(let reason): return reason
     case .valid(let remaining):
@@ -99,7 +109,7 @@ struct DynamicSecretSync {
         due = min(due, attempt.now + remaining - max(.zero, reserve) + .seconds(2))
       }
       if due <= attempt.now {
-        guard lease.isRenewable, try renew(request), let next = self.due else { return Self.dueReason }
+        guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return Self.dueReason }
         due = next
       }
       attempt.lookAgain(at: due)
@@ -107,40 +117,39 @@ struct DynamicSecretSync {
     }
   }
 
-  /// Returns false if the lease cannot be renewed for its full time, so that a new secret is necessary.
-  private func renew(_ request: ServerRequest) throws(Interruption) -> Bool {
+  /// Returns when to renew the lease next. Nil if it cannot be renewed for its full time, so that a new secret is
+  /// necessary.
+  /// - Parameter remaining: the TTL from the lookup that has just found the lease; nil if the lookup was refused.
+  private func renew(_ request: ServerRequest, remaining: TimeSpan?) throws(Interruption) -> Timestamp? {
     let renewal = ServerRequest(
       request.login, "PUT", "sys/leases/renew",
       body: ["lease_id": .string(lease.id), "increment": .int(lease.duration)]
     ).inNamespace(request.namespace)
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(renewal) } catch {
-      guard case .server(let failure) = error, endsLease(failure) else { throw error }
+      guard case .server(let failure) = error else { throw error }
+      switch failure {
+      case .configuration, .login, .unavailable: throw error
+      case .refused, .absent, .unrecognized: break
+      }
       try attempt.report(
         ObjectEvent(
           isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(failure)"))
-      return false
+      let refusal = failure.isRejection ? failure.status : nil
+      if RenewalRetry.hasEnded(refusal: refusal, isFound: remaining.map { _ in true }) { return nil }
+      let ttl = TimeSpan.seconds(lease.duration)
+      return RenewalRetry.next(
+        expiry: remaining.map { attempt.now + $0 } ?? lease.time + ttl, ttl: ttl, at: attempt.now)
     }
     let granted = response.json["lease_duration"]?.int64Value ?? 0
-    guard granted >= lease.duration else { return false }
+    guard granted >= lease.duration else { return nil }
     var renewed = lease
     renewed.time = attempt.now
     renewed.duration = granted
     let message = "Renewed lease, lease_id=\(lease.id), horizon=\(granted)s"
     try attempt.report(ObjectEvent(reason: "SecretLeaseRenewal", message: message))
     try resource.update(renewed.status, [Condition("LeaseRenewal", true, reason: "SecretLeaseRenewal", message)])
-    return true
-  }
-
-  /// Whether a failed renewal is a reason for a new secret. A proxy or a rate limit says nothing about the lease, so
-  /// the renewal is repeated for as long as the lease lasts.
-  private func endsLease(_ failure: ServerError) -> Bool {
-    switch failure {
-    case .unrecognized, .absent, .refused(404, _), .refused(429, _):
-      lease.time + .seconds(lease.duration) <= attempt.now
-    case .refused: true
-    case .configuration, .login, .unavailable: false
-    }
+    return due
   }
 
   // MARK: New secrets
@@ -157,20 +166,31 @@ struct DynamicSecretSync {
       guard let fields = response.data else {
         throw .failed(reason: "VaultClientError", "the response of \(request.path) has no data")
       }
-      var contents = try transformation.contents(
-        fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
+      let isStatic = StaticRotation(fields) != nil
+      var contents: StringMap<[UInt8]>
+      var rendering: String?
+      if credential.isRepeatable {
+        // The status tells a change of a static role. Other secrets count as changed whenever an operator begins.
+        let isFollowed = reason == Self.changedReason && !isStatic && attempt.memory["value"] == nil
+        let stable = try transformation.stableContents(
+          fields: fields, raw: .object(fields), metadata: [:], for: resource, isFollowed ? .followed : .unknown)
+        contents = stable.values
+        rendering = stable.record
+      } else {
+        contents = try transformation.contents(
+          fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
+      }
       if credential.isIrreplaceable, reason == CredentialDelivery.drift || delivery.isFirst, let delivered {
         contents = try keeping(delivered, insteadOf: contents)
       }
-      let isStatic = StaticRotation(fields) != nil
       let digest = delivery.digest(contents, isStaticRole: isStatic)
-      // The data of a static role always differs in its remaining time.
+      // The Secret of another operator differs in the remaining time of a static role.
       if isStatic, reason == Self.changedReason,
         delivered.map({ delivery.digest($0, isStaticRole: true).data }) == digest.data
       {
         return (fields, digest)
       }
-      if try delivery.writer.write(contents, digest: digest.data) != .none {
+      if try delivery.writer.write(contents, digest: digest.data, rendering: rendering) != .none {
         try attempt.report(
           ObjectEvent(
             reason: delivery.isFirst ? "SecretSynced" : "SecretRotated",
@@ -189,11 +209,14 @@ struct DynamicSecretSync {
     let isRetired =
       RolloutRestart(resource).hasTargets && reason != "LeaseEnded"
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
+    let expiry = Expiry.condition(for: credential)
     try delivery.record(
-      status, [isRetired ? retirement.adding(lease.id) : nil],
-      hasChanged: hasChanged(digest, from: delivered, isStaticRole: rotation != nil))
+      status, [isRetired ? retirement.adding(lease.id) : nil, expiry],
+      removing: expiry == nil ? Expiry.conditionType : "",
+      hasChanged: !attempt.hasInheritedRendering && hasChanged(digest, from: delivered, isStaticRole: rotation != nil))
     if credential.lease.isEmpty { remember(fields) }
-    if let due, !credential.lease.isEmpty || credential.isIrreplaceable || !credential.serial.isEmpty {
+    if let due, !credential.isRepeatable { attempt.lookAgain(at: due) }
+    if expiry != nil, let due = try Expiry(delivery, request).renewal(spec, issued: lease.time) {
       attempt.lookAgain(at: due)
     }
   }

@@ -10,7 +10,8 @@ struct PKISecretSync {
   /// The ID of the token follows, because the CRD of the Vault Secrets Operator has no `vaultClientMeta` here.
   private static let leasedMessage: String = "the certificate has a lease, and is replaced before its login ends: "
   private static let foreignLeaseReason: String = "VaultClientConfigChanged"
-  private static let revokedReason: String = "CertificateRevoked"
+  /// After these, there is nothing to revoke.
+  private static let finalReasons: [String] = ["CertificateRevoked", "IssuerDeleted"]
 
   private let resource: SyncedResource
   private let delivery: CredentialDelivery
@@ -74,7 +75,8 @@ struct PKISecretSync {
         leased.message.after(prefix: Self.leasedMessage).map { String($0) }
         ?? resource.status.object("vaultClientMeta").text("id")
     }
-    if case .ended(let reason) = try attempt.inspect(CurrentCredential(token: token, serial: serial), of: request) {
+    let credential = CurrentCredential(token: token, serial: serial)
+    if case .ended(let reason) = try attempt.inspect(credential, of: request, in: delivery.writer.destination.name) {
       return reason
     }
     return due <= attempt.now ? "InRenewalWindow" : nil
@@ -127,7 +129,7 @@ struct PKISecretSync {
         "serialNumber": .string(credential.serial), "expiration": .int(expiration),
         "lastRotation": .int(attempt.now.seconds), "secretMAC": digest.text, "valid": true, "error": "",
         "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(response.tokenID)],
-      ], [hasLease ? leased : nil, reason == Self.revokedReason ? nil : retirement.adding(serial)],
+      ], [hasLease ? leased : nil, Self.finalReasons.contains(reason) ? nil : retirement.adding(serial)],
       removing: hasLease ? "" : Self.leasedType, hasChanged: !isFirst)
   }
 

@@ -39,14 +39,16 @@ package struct StaticSecretReconciler: Reconciler {
     ])
     if interval == nil, try isSettled(resource, writer, inputs: inputs) { return Outcome(.never) }
     let data = try read(spec, login, attempt)
-    let contents = try transformation.contents(
-      fields: data.fields, raw: data.raw, metadata: data.metadata, of: resource.object, attempt)
+    let rendered = try transformation.stableContents(
+      fields: data.fields, raw: data.raw, metadata: data.metadata, for: resource,
+      resource.isEdited ? .unknown : .followed)
+    let contents = rendered.values
 
     let digest = key.markedDigest(StableContents.of(contents))
     let known = resource.status.text("secretMAC")
     let restart = RolloutRestart(resource)
     var wasEdited = false
-    let change = try writer.write(contents, digest: digest) { (live) throws(Interruption) in
+    let change = try writer.write(contents, digest: digest, rendering: rendered.record) { (live) throws(Interruption) in
       let seen = key.markedDigest(StableContents.of(live))
       wasEdited = seen != known
       // Pods can have seen data that the status does not tell. It must tell it before the Secret no longer does.
@@ -65,7 +67,7 @@ package struct StaticSecretReconciler: Reconciler {
       key.hasMarked(last) ? last != digest : change == .created && !last.isEmpty && last != key.digest(contents)
     try resource.succeed(
       ["secretMAC": keepsDigest ? .string(digest) : .null, "vaultClientMeta": ["cacheKey": .string(login.id)]],
-      [hasChanged && keepsDigest ? try restart.announce() : nil])
+      [hasChanged && keepsDigest && !attempt.hasInheritedRendering ? try restart.announce(digest) : nil])
     if let interval { return Outcome(.refresh(attempt.within(interval))) }
     attempt.memory["inputs"] = inputs
     attempt.memory["digest"] = digest

@@ -7,6 +7,8 @@ internal import ResourceDefinitions
 extension VaultResources {
   /// The annotation in which `SecretOrigin` records which state of the server's data a Secret's values came from.
   package static let originAnnotation: String = "origin.coffer.dev/secret"
+  /// See `StableRendering`.
+  static let renderingAnnotation: String = "rendered.coffer.dev/secret"
 
   /// Maps the data that a VaultStaticSecret has delivered to a Secret back to the KV fields that it came from.
   /// - Parameter path: the path that the resource reads on the server, including the server namespace.

@@ -33,10 +33,13 @@ struct Retirement {
   func performIfDue() throws(Interruption) {
     if pending.isEmpty { return }
     if resource.spec.flag("revoke") {
-      guard try RolloutRestart(resource).isFinished() else {
-        return resource.attempt.lookAgain(after: RolloutRestart.retryInterval)
+      switch try RolloutRestart(resource).progress() {
+      case .running: return resource.attempt.lookAgain(after: RolloutRestart.retryInterval)
+      case .finished: try performNow()
+      case .unknown(let target):
+        let message = "the replaced credential is left to expire, because \(target) was not restarted and may use it"
+        try resource.attempt.report(ObjectEvent(isWarning: true, reason: "RevocationSkipped", message: message))
       }
-      try performNow()
     }
     try resource.update(removing: Self.conditionType)
   }

@@ -10,7 +10,8 @@ final class SyncedResource {
   private static let loginReason = "VaultClientConfigError"
   /// The types of all status conditions, in the order in which the status lists them.
   private static let conditionTypes: [String] = [
-    "SecretSynced", "Leased", "LeaseRenewal", RolloutRestart.conditionType, Retirement.conditionType, "Healthy",
+    "SecretSynced", "Leased", Expiry.conditionType, "LeaseRenewal", RolloutRestart.conditionType,
+    Retirement.conditionType, "Healthy",
     "Ready",
   ]
 

@@ -60,6 +60,20 @@ private struct Team {
     #expect(team.vault.activeLeases(now: team.simulation.now) == 0)
   }
 
+  @Test func digestsOfALostKeyRestartNothing() throws {
+    let team = try Team()
+    team.simulation.run(.minutes(1))
+    let annotations: JSONValue = [
+      "coffer.dev/secret-digests": #"{"secret/data/web":"other"}"#, "coffer.dev/secret-digests-key": "other",
+    ]
+    try team.simulation.cluster.patch(.deployment, Team.name, ["metadata": ["annotations": annotations]])
+    team.simulation.run(.minutes(2))
+    #expect(team.restart == nil)
+    team.vault.write("secret/data/web", ["level": "debug"])
+    team.simulation.run(.minutes(2))
+    #expect(team.restart != nil)
+  }
+
   @Test func requestsGoToTheDefaultNamespaceOfTheInjector() throws {
     let team = try Team(namespace: "tenant")
     var namespaces: [String] = []

@@ -45,12 +45,13 @@ import YAML
     var bytes = [UInt8](repeating: 0, count: 1 << 16)
     bytes.removeLast(bytes.count - fread(&bytes, 1, bytes.count, file))
     let rules = try YAMLReader.read(bytes)["groups"]?.arrayValue?.flatMap { $0["rules"]?.arrayValue ?? [] } ?? []
-    #expect(rules.count == 4)
+    #expect(rules.count == 5)
 
     let registry = MetricsRegistry()
     let metrics = OperatorMetrics(registry)
     for counter in [metrics.syncs, metrics.failures, metrics.repairs] { counter.increment() }
     metrics.unavailableServers.set(1)
+    metrics.downWatches.set(1)
     metrics.update(controller(.retry("broken")).outOfSync, now: Self.start)
     let names = StringSet(
       registry.prometheus().split(separator: "\n").map { String($0.prefix { $0 != " " && $0 != "{" }) })

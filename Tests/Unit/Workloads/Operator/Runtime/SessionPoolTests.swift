@@ -38,9 +38,10 @@ import WorkloadAccess
   }
 
   @Test(arguments: [true, false]) func tokensAreStoredOnlyIfThatIsWanted(keepsTokens: Bool) throws {
-    TokenStore(cluster, namespace: Self.own, keepsTokens: keepsTokens).store("id", SecretBytes(copying: "hvs.a".utf8))
+    TokenStore(cluster, namespace: Self.own, keepsTokens: keepsTokens).store(
+      "id", identity: "", SecretBytes(copying: "hvs.a".utf8))
     try tokens.load()
-    let isStored = tokens.token(of: "id") != nil
+    let isStored = tokens.token(of: "id", identity: "") != nil
     #expect(isStored == keepsTokens)
   }
 
@@ -105,13 +106,13 @@ import WorkloadAccess
     (403, "<h1>Forbidden</h1>"), (404, "404 page not found"), (200, "{}"), (500, #"{"errors":["disk"]}"#),
   ])
   func onlyTheServerSaysThatATokenHasEnded(status: Int, body: String) throws {
-    tokens.store(login.id, SecretBytes(copying: "hvs.old".utf8))
+    tokens.store(login.id, identity: login.identity, SecretBytes(copying: "hvs.old".utf8))
     try tokens.load()
     let http = ScriptedHTTPClient([.init("GET", "https://vault/v1/auth/token/lookup-self", .json(body, status: status))]
     )
     #expect(throws: ServerError.self) { try pool(http).logIn(login) }
     #expect(http.unexpected.isEmpty)
-    let isKept = tokens.token(of: login.id) != nil
+    let isKept = tokens.token(of: login.id, identity: login.identity) != nil
     #expect(isKept)
   }
 

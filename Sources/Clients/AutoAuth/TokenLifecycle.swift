@@ -2,6 +2,10 @@ package import Primitives
 
 /// How long a token lives, as a login, a renewal or a lookup says it.
 package struct TokenValidity: Sendable, Equatable {
+  /// Every valid token may read it. An edited default policy can refuse the lookup of a valid token, and a needless
+  /// login would replace all secrets that have a lease.
+  package static let pathForAnyToken: String = "sys/internal/ui/mounts"
+
   /// Zero for a token without an end.
   package var ttl: TimeSpan
   package var isRenewable: Bool

@@ -255,6 +255,9 @@ package final class TokenKeeper: Sendable {
     do throws(APIError) {
       _ = try lookUp(token)
       return true
-    } catch { return error.isRefusal ? false : nil }
+    } catch {
+      guard error.isRefusal else { return nil }
+      return (try? server.client(token: token).read(TokenValidity.pathForAnyToken))?.data?["secret"] != nil
+    }
   }
 }

@@ -22,8 +22,10 @@ final class ExternalSecretRestart: RestartRecord {
     self.key = key
     self.attempt = attempt
     secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
+    let isFirstSync = object.status.text("refreshTime") == nil
     hashBeforeSync =
-      resource.restartTargets.isEmpty ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
+      resource.restartTargets.isEmpty || isFirstSync
+      ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
     state = object.annotations[ObjectChange.restartState].flatMap { try? JSONParser.parse($0).objectValue } ?? [:]
   }
 
@@ -54,10 +56,24 @@ final class ExternalSecretRestart: RestartRecord {
   /// after every sync, even a failed one, because an earlier restart can still be pending.
   func follow() throws(Interruption) {
     if resource.restartTargets.isEmpty { return state.isEmpty ? () : try write(.null) }
-    guard let hash = try attempt.get(.secret, secret)?.annotations[SecretNames.hashAnnotation] else { return }
+    guard let live = try attempt.get(.secret, secret), let hash = live.annotations[SecretNames.hashAnnotation] else {
+      return
+    }
     let restart = RolloutRestart(resource.restartTargets, record: self, attempt)
     let stored = state.text("data") ?? ""
-    let current = digest(hash)
+    var current = digest(hash)
+    if [.merge, .createOrMerge].contains(resource.target.creationPolicy) {
+      // Other resources restart the workloads for their own keys. Coffer 0.3.0 has recorded the hash of all.
+      guard live.isIntact else { return try restart.performIfDue() }
+      let own = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name)).data
+      let ofAllKeys = current
+      current = digest(DataHash.ofData(live.secretData.filter { own.contains($0.key) }))
+      if stored == ofAllKeys, stored != current, !attempt.hasInheritedRendering {
+        state["data"] = .string(current)
+        try write(.string(JSONText(state).string))
+        return try restart.performIfDue()
+      }
+    }
     if stored == current, !attempt.hasInheritedRendering { return try restart.performIfDue() }
     state["data"] = .string(current)
     // Coffer 0.3.0 always owes a restart for a Secret whose keys vary, because each rendering announces one.

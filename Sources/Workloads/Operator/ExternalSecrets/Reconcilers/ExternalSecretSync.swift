@@ -73,11 +73,13 @@ struct ExternalSecretSync {
     if try refresh(keepsGenerated: false, isIntact: isIntact).awaitsSecret { return awaitingSecret }
     if waitsForEdits { writer.origin.followRestores() }
     guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return Outcome(.never) }
-    // A search for secrets (`dataFrom.find`) is repeated at each interval, because the server cannot confirm that it
-    // would find nothing new.
-    if resource.searchesStores || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
+    if hasUnwatchedInputs || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
     return Outcome(.refresh(attempt.within(resource.refreshInterval)))
   }
+
+  /// The server cannot confirm that a search (`dataFrom.find`) would find nothing new, or that a template in a ConfigMap
+  /// is the same. So they are read again at each interval.
+  private var hasUnwatchedInputs: Bool { resource.searchesStores || resource.target.template?.files.isEmpty == false }
 
   /// Whether only an edit makes the resource read its stores again, so that no refresh would notice a restore.
   private var waitsForEdits: Bool {
@@ -112,7 +114,9 @@ struct ExternalSecretSync {
       needsRefresh = true
     } else if resource.generators.contains(where: \.isForVault) {
       let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
-      needsRefresh = try credentials.needReplacement(isIntact: isIntact)
+      let limit = RepairLimit(attempt)
+      needsRefresh = try credentials.needReplacement(isIntact: isIntact || limit.isReached)
+      if !isIntact, !needsRefresh, limit.isReached { throw limit.postpone() }
     } else {
       let isDue = !isIntact || !isSynced || (resource.followsStores && !resource.stores.isEmpty)
       needsRefresh = isDue ? true : try hasOutdatedOrigin()
@@ -129,7 +133,7 @@ struct ExternalSecretSync {
       }
     }
     if case .wait(let span?) = decide(since: last, isUnchanged: true) { attempt.lookAgain(after: span) }
-    if resource.searchesStores { attempt.lookAgain(after: Attempt.defaultInterval) }
+    if hasUnwatchedInputs { attempt.lookAgain(after: Attempt.defaultInterval) }
     return attempt.refreshed(every: Attempt.defaultInterval)
   }
 
@@ -140,6 +144,7 @@ struct ExternalSecretSync {
     var condition: Condition
     var hasChanged = false
     var hasKeptValues: Bool = false
+    var hasNewCredentials: Bool = false
     var awaitsSecret: Bool { condition.reason == ExternalSecretSync.missingReason }
 
     init(_ reason: String, _ message: String, binding: String, hasChanged: Bool = false) {
@@ -167,7 +172,10 @@ struct ExternalSecretSync {
     }
     GeneratorReader(attempt: attempt, resolver: resolver).forgetTokens()
     try writer.deleteFormer(binding)
-    if !isIntact, isUnchanged, result.hasChanged { attempt.reportRepairedDrift() }
+    if !isIntact, isUnchanged, result.hasChanged {
+      attempt.reportRepairedDrift()
+      if result.hasNewCredentials, !resource.restartTargets.isEmpty { RepairLimit(attempt).count() }
+    }
     var status = status
     status["binding"] = ["name": .string(result.binding)]
     status[ChangeToken.field] = .string(token.text)
@@ -214,6 +222,7 @@ struct ExternalSecretSync {
     }
     var delivery = Delivery("SecretSynced", "secret synced", binding: target.name)
     delivery.hasKeptValues = kept != nil
+    delivery.hasNewCredentials = sources.credentials.contains { !$0.isRepeatable && !$0.isIrreplaceable }
     switch try writer.write(contents, stored: record.credentials.isEmpty ? nil : record.stored) {
     case .ignore: delivery.binding = ""
     case .awaitCreation:

@@ -7,8 +7,8 @@ struct RestartBrake {
   static let message: String =
     "not restarted: there were three restarts in ten minutes without a new secret; look for a tool that changes the "
     + "Secret. The next new secret restarts the workloads"
-  private static let maxRestarts: Int = 3
-  private static let window: TimeSpan = .minutes(10)
+  static let maxRestarts: Int = 3
+  static let window: TimeSpan = .minutes(10)
   private static let inputsKey: String = "restart inputs"
   private static let timesKey: String = "restart times"
 

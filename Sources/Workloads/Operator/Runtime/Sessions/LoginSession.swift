@@ -272,10 +272,16 @@ final class LoginSession: Sendable {
     guard let token = state.withLock({ $0.token }) else { return }
     var isKnown: Bool? = true
     do throws(ServerError) { _ = try validity(of: token.secret, limit) } catch {
-      isKnown = error.isRejection ? false : nil
+      isKnown = error.isRejection ? token.mayLookUp && isAccepted(token.secret, limit) : nil
     }
     let now = clock.now()
     state.withLock { $0.lifecycle.lookedUp(isKnown: isKnown, at: now) }
+  }
+
+  /// See `TokenValidity.pathForAnyToken`.
+  private func isAccepted(_ token: SecretBytes, _ limit: WorkLimit?) -> Bool {
+    let response = try? client.send(call("GET", TokenValidity.pathForAnyToken, token: token, limit: limit))
+    return response?.json["data"]?["secret"] != nil
   }
 
   private func validity(of token: SecretBytes, _ limit: WorkLimit?) throws(ServerError) -> (

@@ -78,12 +78,18 @@ struct CredentialDelivery {
   func reason(inspect: () throws(Interruption) -> String?) throws(Interruption) -> String? {
     let reason = try reasonInCluster()
     do throws(Interruption) {
-      let end = try isFirst ? nil : inspect()
-      return reason == nil || reason == Self.drift ? end ?? reason : reason
+      if !isFirst, let end = try inspect(), reason == nil || reason == Self.drift { return end }
     } catch {
       guard reason != nil, case .server = error else { throw error }
-      return reason
     }
+    if reason == Self.drift, RepairLimit(attempt).isReached { throw RepairLimit(attempt).postpone() }
+    return reason
+  }
+
+  /// Call it when a Secret that somebody had changed is right again.
+  func noteRepair(hasNewCredential: Bool) {
+    attempt.reportRepairedDrift()
+    if hasNewCredential, RolloutRestart(resource).hasTargets { RepairLimit(attempt).count() }
   }
 
   /// Reads the resource again before a new credential is requested, because the operator's cache can lag, and another

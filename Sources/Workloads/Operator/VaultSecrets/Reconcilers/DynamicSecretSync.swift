@@ -198,7 +198,7 @@ struct DynamicSecretSync {
       }
       return (fields, digest)
     }
-    if reason == CredentialDelivery.drift { attempt.reportRepairedDrift() }
+    if reason == CredentialDelivery.drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
 
     let rotation = StaticRotation(fields)
     var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status

@@ -118,7 +118,7 @@ struct PKISecretSync {
       _ = try delivery.writer.write(contents, digest: digest.data)
       return (expiration, digest)
     }
-    if reason == CredentialDelivery.drift { attempt.reportRepairedDrift() }
+    if reason == CredentialDelivery.drift { delivery.noteRepair(hasNewCredential: true) }
     try attempt.report(
       ObjectEvent(
         reason: isFirst ? "SecretSynced" : "SecretRotated", message: "Secret synced, serial \(credential.serial)"))

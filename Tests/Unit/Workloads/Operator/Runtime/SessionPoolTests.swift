@@ -87,7 +87,8 @@ import WorkloadAccess
     let secret = "https://vault/v1/secret/data/shop"
     let http = ScriptedHTTPClient([
       .init("PUT", logIn, token("first")), .init("GET", secret, denial),
-      .init("GET", "https://vault/v1/auth/token/lookup-self", denial), .init("PUT", logIn, token("second")),
+      .init("GET", "https://vault/v1/auth/token/lookup-self", denial),
+      .init("GET", "https://vault/v1/sys/internal/ui/mounts", denial), .init("PUT", logIn, token("second")),
       .init("GET", secret, .json(#"{"lease_id":"","data":{}}"#)),
     ])
     let pool = pool(http)

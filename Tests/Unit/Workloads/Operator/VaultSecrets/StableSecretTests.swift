@@ -88,6 +88,27 @@ import VaultSecrets
     #expect(restarts == 4)
   }
 
+  @Test func theFourthRepairWithANewLoginWaits() throws {
+    let team = try SimulatedTeam(leaseDuration: 3600)
+    try team.create(.deployment, "web", ["template": ["metadata": [:]]])
+    try team.create(
+      .vaultDynamicSecret, "web",
+      [
+        "mount": "postgres", "path": "creds/shop", "vaultAuthRef": "shop",
+        "destination": ["name": "web", "create": true],
+        "rolloutRestartTargets": [["kind": "Deployment", "name": "web"]],
+      ])
+    for _ in 0..<8 {
+      team.simulation.run(.seconds(20))
+      try team.cluster.patch(.secret, Self.name, ["data": ["password": "eA=="]])
+    }
+    team.simulation.run(.seconds(20))
+    #expect(team.status(.deployment, "web")?.generation == 4 && team.vault.activeLeases(now: team.simulation.now) == 4)
+    #expect(team.simulation.events.contains { $0.isWarning && $0.reason == "RolloutRestartStopped" })
+    team.simulation.run(.minutes(10))
+    #expect(team.status(.deployment, "web")?.generation == 5 && team.field("web", "password") != "x")
+  }
+
   @Test func aLoginIsLeftToExpireIfItsTargetIsMissing() throws {
     let team = try SimulatedTeam(leaseDuration: 3600)
     try team.create(

@@ -130,6 +130,7 @@ let sdk = Folder(
     Module("FieldCopies"),
     Module("IdentityTemplates"),
     Module("IdentityTokens", imports: ["Cryptography", "IdentityTemplates", "JOSE"]),
+    Module("KVRotation", imports: ["Rotations"], tests: []),
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
     Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "Rotations", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
@@ -194,7 +195,7 @@ let plugins = Folder(
       "Kubernetes",
       imports: ["KubernetesClient", "ManagedAccounts", "NameTemplates", "VaultRecords", "YAML"],
       tests: ["EngineFixture"]),
-    .engine("KV", imports: ["FieldCopies", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
+    .engine("KV", imports: ["FieldCopies", "KVRotation", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
     .engine(
       "LDAP",
       imports: ["DirectoryAccess", "LDAPClient", "ManagedAccounts", "NameTemplates", "Rotations", "VaultRecords"],
@@ -411,7 +412,7 @@ let cli = Folder(
       imports: [
         "AccessPolicy", "Archive", "AuditSearch", "AWSClient", "AWSSignature", "Client", "CommandFramework",
         "Cryptography", "EngineAPI", "EnvironmentText", "FieldCopies", "HCL", "HTTPClientAPI", "IdentityTemplates",
-        "KubernetesClient", "ResourceDefinitions", "Rotations", "ServerProblems", "X509", "YAML",
+        "KubernetesClient", "KVRotation", "ResourceDefinitions", "Rotations", "ServerProblems", "X509", "YAML",
       ],
       tests: ["ArchiveFixture", "CheckoutFixture", "CommandTable"]),
     Module(
@@ -425,11 +426,14 @@ let cli = Folder(
     Module(
       "ConfigurationCommands",
       imports: [
-        "Client", "CommandFramework", "Commands", "ConfigurationAsCode", "FieldCopies", "HTTPClientAPI",
-        "KubernetesClient", "ProbeEndpoints", "Rotations", "ServerLogging", "ServerMetrics", "WorkloadAccess",
+        "Client", "CommandFramework", "Commands", "ConfigurationAsCode", "Cryptography", "FieldCopies", "HTTPClientAPI",
+        "KubernetesClient", "KVRotation", "ProbeEndpoints", "Rotations", "ServerLogging", "ServerMetrics",
+        "WorkloadAccess",
       ],
       tests: []),
-    Module("EmergencyCommands", imports: ["AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies"]),
+    Module(
+      "EmergencyCommands",
+      imports: ["AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies", "KVRotation"]),
     Module(
       "EventCommands",
       imports: [

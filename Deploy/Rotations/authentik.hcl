@@ -16,7 +16,8 @@ rotation "authentik" {
     json    = { client_secret = "{{value.client_secret}}" }
   }
 
-  # Authentik creates a service account for this login. The application's policies must admit it.
+  # Authentik creates a service account for this login. The application's policies must admit it, and since
+  # Authentik 2026.5 the provider must allow the grant type client_credentials.
   check {
     path = "/application/o/token/"
     form = { grant_type = "client_credentials", client_id = "CLIENT-ID", client_secret = "{{value.client_secret}}" }

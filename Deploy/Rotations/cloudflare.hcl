@@ -6,7 +6,6 @@ rotation "cloudflare" {
   secret   = "secret/shop/cloudflare"
   host     = "api.cloudflare.com"
   interval = "90d"
-  grace    = "10m"
   inputs   = { token = "${kv.secret/rotators/cloudflare#token}" }
 
   create {

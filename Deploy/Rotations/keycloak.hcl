@@ -6,7 +6,6 @@ rotation "keycloak" {
   secret   = "secret/shop/keycloak"
   host     = "keycloak.example.com"
   interval = "90d"
-  generate = ["client_secret"]
   inputs   = { rotator = "${kv.secret/rotators/keycloak#client_secret}" }
 
   login {
@@ -15,11 +14,13 @@ rotation "keycloak" {
     take = { token = "/access_token" }
   }
 
-  apply {
-    method  = "PUT"
-    path    = "/admin/realms/home/clients/CLIENT-UUID"
+  # Do not set the secret with PUT on the client: Keycloak then resets settings that the request omits, and deletes the
+  # client's authorization rules. If the response of this request is lost, rotate again with -force.
+  create {
+    method  = "POST"
+    path    = "/admin/realms/home/clients/CLIENT-UUID/client-secret"
     headers = { Authorization = "Bearer {{login.token}}" }
-    json    = { clientId = "shop", secret = "{{value.client_secret}}" }
+    take    = { client_secret = "/value" }
   }
 
   # Every confidential client may ask about a token, also without a service account.

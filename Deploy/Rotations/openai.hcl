@@ -5,7 +5,6 @@ rotation "openai" {
   secret   = "secret/shop/openai"
   host     = "api.openai.com"
   interval = "90d"
-  grace    = "10m"
   inputs   = { admin = "${kv.secret/rotators/openai#token}" }
 
   create {

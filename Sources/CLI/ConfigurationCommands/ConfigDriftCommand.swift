@@ -39,7 +39,7 @@ struct ConfigDriftCommand: Command {
       output.line("From the files to the server:\n")
       for change in changes { for line in ChangeText.driftLines(change) { output.line(line) } }
       comparison.printSecrets(output)
-      let count = changes.count + comparison.secretChanges.count + comparison.copyChanges.count
+      let count = comparison.count
       output.line("\n\(count) difference\(count == 1 ? "" : "s").")
     }
     if let omission = comparison.omission { throw .local(omission) }

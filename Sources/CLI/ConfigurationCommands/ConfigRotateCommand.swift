@@ -3,6 +3,7 @@ internal import CommandFramework
 internal import Commands
 internal import ConfigurationAsCode
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 
 struct ConfigRotateCommand: Command {
@@ -19,7 +20,7 @@ struct ConfigRotateCommand: Command {
   let arity: Arity = .atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]
   private let leaked: Flag<Bool> = Flag(
-    "leaked", "Revoke the old key without a grace period, and take over from another run.")
+    "leaked", "Revoke the old key at once, take over from another run, and fail while the old key works.")
   private let force: Flag<Bool> = Flag("force", "Rotate also if the current value fails the check.")
   var flags: [any AnyFlag] { [leaked, force, ConfigurationFolder.variable] + RoleLogin.flags }
 
@@ -34,13 +35,18 @@ struct ConfigRotateCommand: Command {
     }
     try call.showPolicy { declared.require(for: rotation, &$0) }
     try RoleLogin(call).session { client throws(CommandFailure) in
-      var vendor = HTTPVendor(rotation, call, client)
-      vendor.checksFirst = !call[force]
-      var run = try vendor.secretRotation()
-      run.updateCopies = { CopyRun(declared.secrets(copying: rotation), client).failures }
-      run.isUrgent = call[leaked]
-      let versions = try run.rotate(with: vendor)
-      output.data(["secret": .string(rotation.namespace + rotation.secret), "version": .int(versions.new)])
+      let (session, vendor) = try rotation.session(call, client, copies: declared.secrets(copying: rotation))
+      let grace: TimeSpan = rotation.grace ?? .minutes(10)
+      let run = try session.rotate(
+        with: vendor, call[leaked] ? .leak(isForced: call[force]) : .command(grace: grace, isForced: call[force]))
+      output.data([
+        "secret": .string(rotation.namespace + rotation.secret), "version": .int(run.publishedVersion ?? run.version),
+      ])
+      if call[leaked], run.hasLeftInitialValue {
+        throw .remote(
+          "The new value is published, but the leaked one may still work. Revoke it at the vendor. See: "
+            + session.statusCommand)
+      }
     }
   }
 }

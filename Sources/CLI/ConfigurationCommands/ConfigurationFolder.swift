@@ -32,7 +32,7 @@ package enum ConfigurationFolder {
     var files: [SourceFile] = []
     for path in paths.isEmpty ? ["."] : paths {
       let path = environment.expanded(path)
-      let paths = path.hasSuffix(".hcl") ? [path] : self.paths(path, environment.files, depth: 0)
+      let paths = path.lowercased().hasSuffix(".hcl") ? [path] : self.paths(path, environment.files, depth: 0)
       if paths.isEmpty { throw .local("There are no .hcl files in \(path)") }
       for path in paths { files.append(try file(path, environment)) }
     }
@@ -54,7 +54,7 @@ package enum ConfigurationFolder {
   /// Warns about objects that a state file of OpenTofu or Terraform beside the files lists, too.
   private static func warnAboutOtherOwners(_ declared: DeclaredConfiguration, _ call: Invocation) throws(CommandFailure)
   {
-    for folder in call.arguments.isEmpty ? ["."] : call.arguments where !folder.hasSuffix(".hcl") {
+    for folder in call.arguments.isEmpty ? ["."] : call.arguments where !folder.lowercased().hasSuffix(".hcl") {
       let folder = call.environment.expanded(folder)
       for path in paths(folder, call.environment.files, depth: 0, suffix: ".tfstate") {
         guard let state = OpenTofuState(try file(path, call.environment).text) else { continue }
@@ -73,7 +73,7 @@ package enum ConfigurationFolder {
     let folder = folder.withoutTrailingSlash
     return files.names(folder).sorted().filter { !$0.hasPrefix(".") }.flatMap { name in
       if name.hasSuffix("/") { return paths("\(folder)/\(name)", files, depth: depth + 1, suffix: suffix) }
-      return name.hasSuffix(suffix) ? [folder == "." ? name : "\(folder)/\(name)"] : []
+      return name.lowercased().hasSuffix(suffix) ? [folder == "." ? name : "\(folder)/\(name)"] : []
     }
   }
 

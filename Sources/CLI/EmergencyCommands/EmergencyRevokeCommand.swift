@@ -3,6 +3,7 @@ internal import CommandFramework
 internal import Commands
 internal import FieldCopies
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 
 struct EmergencyRevokeCommand: Command {
@@ -53,7 +54,7 @@ struct EmergencyRevokeCommand: Command {
     else {
       throw .local("Write the path of the secret without empty segments, . or ..")
     }
-    let field = try ProgramVendor(call).fields.first ?? ""
+    let field = try ProgramVendor(call).traits.fields.first ?? ""
     let leaked = try LeakedVersions(call, client, target, field: field)
     // Audit devices belong to the root, and their paths begin with the namespace.
     let root = client.inRootNamespace
@@ -93,39 +94,40 @@ struct EmergencyRevokeCommand: Command {
       for text in links.failures { call.warn(PlainText.oneLine(text)) }
       return
     }
-    if field.isEmpty || links.sources.isEmpty { try replace(call, client, target, leaked) }
+    var left = field.isEmpty || links.sources.isEmpty ? try replace(call, client, target, leaked) : []
     if call.arguments.count > 1 { links.destroy(source: target) }
-    var left = links.failures.map(PlainText.oneLine)
+    left += links.failures.map(PlainText.oneLine)
     if failures > 0 {
       left.append("\(failures) of the readers' tokens could not be revoked, and can still read the secret")
     }
     if !left.isEmpty { throw .remote(left.joined(separator: "\n")) }
   }
 
+  /// - Returns: what a person still has to do.
   private func replace(
     _ call: Invocation, _ client: APIClient, _ target: KVPath, _ leaked: LeakedVersions
-  ) throws(CommandFailure) {
-    let program = Array(call.arguments.dropFirst())
-    if program.isEmpty {
-      call.warn(
-        "The secret still has its leaked value. Replace it: coffer emergency revoke \(call.argument(0)) -- COMMAND")
-      return
+  ) throws(CommandFailure) -> [String] {
+    let named = PlainText.shellWord(call.argument(0))
+    if call.arguments.count == 1 {
+      call.warn("The secret still has its leaked value. Replace it: coffer emergency revoke \(named) -- COMMAND")
+      return []
     }
-    var rotation = SecretRotation(target: target, client: client, call: call)
-    rotation.isUrgent = true
-    rotation.replacesAllFields = true
-    rotation.ignoresCopies = true
-    let result = try rotation.rotate(with: ProgramVendor(call))
-    call.print("Stored version \(result.new).")
-    if result.old > leaked.newest {
+    let session = RotationSession(target: target, client: client, call: call)
+    let rotation = try session.rotate(with: ProgramVendor(call), .emergency)
+    let version = rotation.publishedVersion ?? rotation.version
+    call.print("Stored version \(version).")
+    if version - 1 > leaked.newest {
       // Reading large logs takes minutes.
       call.warn(
-        "Somebody has written version \(result.old) in the meantime. If it has the leaked value, destroy it: "
-          + "coffer kv destroy -versions=\(result.old) \(call.argument(0))")
+        "Somebody has written version \(version - 1) in the meantime. If it has the leaked value, destroy it: "
+          + "coffer kv destroy -versions=\(version - 1) \(named)")
     }
-    if leaked.numbers.isEmpty { return }
-    try leaked.destroy(at: target, call, client)
-    call.print("Destroyed \(leaked.text).")
+    if !leaked.numbers.isEmpty {
+      try leaked.destroy(at: target, call, client)
+      call.print("Destroyed \(leaked.text).")
+    }
+    guard rotation.hasLeftInitialValue else { return [] }
+    return ["The leaked key may still be valid. Revoke it at its vendor. See: \(session.statusCommand)"]
   }
 
   // MARK: Logs

@@ -24,11 +24,15 @@ struct LeakedCopies {
     self.client = client.withUntrustedPaths
     for link in FieldCopy.into(target.address, metadata: leaked.metadata)
     where field.isEmpty || link.target.field == field {
-      if (try? CopiedSecret(link.source.secret, area: "metadata", client))?.outgoing.contains(link) != false {
+      let command =
+        "coffer emergency revoke \(namespaceFlag)-field=\(PlainText.shellWord(link.source.field)) "
+        + "\(PlainText.shellWord(link.source.secret)) -- COMMAND"
+      switch try? CopiedSecret.confirms(link, at: link.source, area: "metadata", client) {
+      case true?:
         sources.append(link)
-        failures.append(
-          "\(link.target) is a copy. Replace it at its source, with all other copies: "
-            + "coffer emergency revoke \(namespaceFlag)-field=\(link.source.field) \(link.source.secret) -- COMMAND")
+        failures.append("\(link.target) is a copy. Replace it at its source, with all other copies: \(command)")
+      case nil: failures.append("Unknown: whether \(link.target) is a copy. If so, replace its source: \(command)")
+      case false?: break
       }
     }
     for link in FieldCopy.from(target.address, metadata: leaked.metadata)
@@ -40,16 +44,17 @@ struct LeakedCopies {
   }
 
   private var namespaceFlag: String {
-    client.configuration.namespace.isEmpty ? "" : "-namespace=\(client.configuration.namespace) "
+    client.configuration.namespace.isEmpty ? "" : "-namespace=\(PlainText.shellWord(client.configuration.namespace)) "
   }
 
   private mutating func add(_ link: FieldCopy, value: JSONValue?) throws(CommandFailure) {
-    let secret = try call.attempt { () throws(APIError) in
-      try CopiedSecret(link.target.secret, area: "metadata", client)
+    let path: KVPath? = try call.attempt { () throws(APIError) in
+      guard try CopiedSecret.confirms(link, at: link.target, area: "metadata", client) else { return nil }
+      return try CopiedSecret.locate(link.target.secret, client)
     }
-    guard secret.incoming.contains(link) else { return }
-    let leaked = try LeakedVersions(call, client, secret.path, field: link.target.field) { value == nil || $0 == value }
-    if !leaked.numbers.isEmpty { return copies.append((link, secret.path, leaked)) }
+    guard let path else { return }
+    let leaked = try LeakedVersions(call, client, path, field: link.target.field) { value == nil || $0 == value }
+    if !leaked.numbers.isEmpty { return copies.append((link, path, leaked)) }
     failures.append(
       "The copy \(link.target) is behind. Run \"coffer config apply\". If an older value has leaked, leave out -field")
   }
@@ -70,7 +75,8 @@ struct LeakedCopies {
       guard isReplaced, !lagging.contains(link) else {
         failures.append(
           "The copy \(link.target) has no new value. Run \"coffer config apply\", and then: coffer kv destroy "
-            + namespaceFlag + "-versions=\(leaked.numbers.map(String.init).joined(separator: ",")) \(path.address)")
+            + namespaceFlag + "-versions=\(leaked.numbers.map(String.init).joined(separator: ",")) "
+            + PlainText.shellWord(path.address))
         continue
       }
       do throws(CommandFailure) {

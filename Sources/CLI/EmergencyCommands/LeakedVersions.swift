@@ -74,9 +74,10 @@ struct LeakedVersions {
   }
 
   func destroy(at target: KVPath, _ call: Invocation, _ client: APIClient) throws(CommandFailure) {
-    _ = try call.attempt("Error destroying \(text)") { () throws(APIError) in
+    let response = try call.attempt("Error destroying \(text)") { () throws(APIError) in
       try client.put(target.api("destroy"), ["versions": .array(numbers.map { .int($0) })])
     }
+    for warning in response?.warnings ?? [] { call.warn(warning) }
   }
 
   /// Nil if the version is deleted.

@@ -52,6 +52,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case secretsFrozen = "secrets_held"
   case credentialOutdated = "credential_outdated"
   case credentialUnverified = "credential_unverified"
+  case credentialRefused = "credential_refused"
 
   /// Whether a problem of this kind makes a node unhealthy. An unhealthy leader hands leadership over to a healthy
   /// node.

@@ -201,6 +201,11 @@ extension ProblemKind {
         .failure, "a restored password or key is dead, so it is not served",
         "make sure that the earlier server is gone, and call `rotate-role`", "after-a-restore"
       )
+    case .credentialRefused:
+      (
+        .failure, "a stored password or key no longer works", "set it in the other system again, or call `rotate-role`",
+        "a-rotation-that-fails"
+      )
     case .credentialUnverified:
       (
         .failure, "a restored password or key is unverified, so it is not served",

@@ -154,6 +154,7 @@ struct ConfiguredServer {
     }
     if let size = configuration.maxInFlightRequestSize { settings.bodyBudgetBytes = Int(clamping: size) }
     settings.tidiesNewPKIMounts = configuration.tidiesNewPKIMounts
+    settings.verifiesCredentials = configuration.verifiesCredentials
     settings.hostname = HostName.current
     settings.raftNodeID = nodeID
     settings.warnings = []

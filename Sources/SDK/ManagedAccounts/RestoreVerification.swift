@@ -1,26 +1,7 @@
 package import EngineAPI
 package import Primitives
-package import Rotations
+internal import Rotations
 internal import StorageAPI
-
-/// An engine's stored credentials, such as the passwords of its static roles. A restore can bring back dead ones.
-package protocol RestorableCredentials {
-  func credentialNames() throws -> [String]
-  /// Nil if the credential no longer exists.
-  func report(ofCredential name: String) throws -> RotationReport?
-  /// Logs in with the credential.
-  /// - Throws: an `AccountFailure` if the other system or the engine's own login does not work, so that a refusal
-  ///   would prove nothing.
-  func tryCredential(_ name: String) throws -> Verification
-  /// Rotates the credential, or schedules that. The rotation clears the report's problem `outdated`.
-  func replaceCredential(_ name: String) throws
-  /// The credentials with the same value are on one system. After it has failed, the others are not tried at once.
-  func system(ofCredential name: String) throws -> String
-}
-
-extension RestorableCredentials {
-  package func system(ofCredential name: String) throws -> String { "" }
-}
 
 /// Tries each stored credential of a mount after a restore, and withholds it until then.
 ///
@@ -61,7 +42,7 @@ package final class RestoreVerification: Sendable {
     backoff = Backoff(shortest: .seconds(2), longest: longestPause)
   }
 
-  private func load(_ credentials: some RestorableCredentials) throws -> State {
+  private func load(_ credentials: some StoredCredentials) throws -> State {
     if let known = state.withLock({ $0 }) { return known }
     let restore = try context.lastRestore()
     let isFinished = try restore.map { try context.storage.get(Self.finishedKey)?.bytes == Array($0.id.utf8) } ?? true
@@ -75,7 +56,7 @@ package final class RestoreVerification: Sendable {
   }
 
   /// Whether the data was restored, and some credentials have not been tried since.
-  package func isPending(_ credentials: some RestorableCredentials) throws -> Bool { try !load(credentials).isFinished }
+  package func isPending(_ credentials: some StoredCredentials) throws -> Bool { try !load(credentials).isFinished }
 
   package var problems: [EngineProblem] {
     state.withLock { $0?.pending.values.compactMap(\.problem) ?? [] }.sorted { $0.name < $1.name }
@@ -84,7 +65,7 @@ package final class RestoreVerification: Sendable {
   // MARK: Serving
 
   /// Throws if the credential is dead, or may be. Call it before reading the credential: it can wait for a rotation.
-  package func requireWorking(_ name: String, of credentials: some RestorableCredentials) throws {
+  package func requireWorking(_ name: String, of credentials: some StoredCredentials) throws {
     guard try load(credentials).restore != nil else { return }
     _ = state.wait(atMost: Self.timeout) { $0?.pending[name]?.isTried == false ? nil : true }
     if let reason = try credentials.report(ofCredential: name)?.reason(.outdated) {
@@ -103,7 +84,7 @@ package final class RestoreVerification: Sendable {
 
   /// Tries the credentials that are due. Returns when to call it again.
   package func run(
-    _ credentials: some RestorableCredentials, _ rotations: PasswordRotations, now: Timestamp
+    _ credentials: some StoredCredentials, _ rotations: PasswordRotations, now: Timestamp
   ) throws -> Timestamp? {
     let known = try load(credentials)
     guard let restore = known.restore, !known.isFinished else { return nil }
@@ -129,7 +110,7 @@ package final class RestoreVerification: Sendable {
 
   /// - Parameter failures: why systems have failed in this round.
   private func verify(
-    _ name: String, _ credentials: some RestorableCredentials, _ restore: LastRestore, failures: inout StringMap<String>
+    _ name: String, _ credentials: some StoredCredentials, _ restore: LastRestore, failures: inout StringMap<String>
   ) {
     guard state.withLock({ $0?.pending[name] }) != nil else { return }
     var title = name

@@ -36,6 +36,8 @@ package struct Rotation: Sendable {
     case create, sweep, apply, chooseAgain, awaitGrace, forget
     case verify(Value)
     case publish(unverifiedReason: String?)
+    /// Precedes each revocation: only a key that is the rotation's own may be revoked.
+    case claim(Value)
     case revoke(Value)
     case end(Outcome)
   }
@@ -77,7 +79,7 @@ package struct Rotation: Sendable {
       result = .undone("the answer with the new key was lost")
     case .recorded: step = .verify(.new)
     case .discarding:
-      step = .revoke(.new)
+      step = .claim(.new)
       result = .undone("the new key did not work, and is revoked")
     case .published: step = .awaitGrace
     }
@@ -87,7 +89,7 @@ package struct Rotation: Sendable {
   package mutating func stored() {
     switch (step, kind) {
     case (.record(.creating), _): step = .create
-    case (.record(.discarding), _): step = .revoke(.new)
+    case (.record(.discarding), _): step = .claim(.new)
     case (.record, .key): step = .verify(.new)
     case (.record, _): step = .apply
     case (.chooseAgain, _):
@@ -100,7 +102,13 @@ package struct Rotation: Sendable {
     }
   }
 
-  package mutating func waited(isOver: Bool) { step = isOver ? .revoke(.old) : .end(.waiting) }
+  package mutating func waited(isOver: Bool) { step = isOver ? .claim(.old) : .end(.waiting) }
+
+  package mutating func claimed(isOwn: Bool) {
+    guard case .claim(let value) = step else { return }
+    step = isOwn ? .revoke(value) : .forget
+    if !isOwn, value == .new { result = .undone("the new key did not work") }
+  }
 
   package mutating func received(_ response: ChangeResult) {
     switch (step, response) {

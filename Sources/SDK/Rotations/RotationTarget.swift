@@ -22,6 +22,8 @@ package protocol RotationTarget {
   mutating func sweep() throws -> ChangeResult
   /// Returns whether the old key's grace period is over. If it is not, a later run has to resume the rotation.
   mutating func awaitGrace() throws -> Bool
+  /// Returns whether the rotation may revoke the key. If not, `forget` follows, and must not hide a valid key.
+  mutating func claim(_ value: Rotation.Value) throws -> Bool
   mutating func revoke(_ value: Rotation.Value) throws -> ChangeResult
 }
 
@@ -33,6 +35,7 @@ extension RotationTarget {
   package func create() -> ChangeResult { Self.unsupported }
   package func sweep() -> ChangeResult { Self.unsupported }
   package func awaitGrace() -> Bool { true }
+  package func claim(_ value: Rotation.Value) -> Bool { true }
   package func revoke(_ value: Rotation.Value) -> ChangeResult { Self.unsupported }
 }
 
@@ -54,6 +57,7 @@ extension Rotation {
     case .revoke(let value): return received(try target.revoke(value))
     case .verify(let value): return verified(try target.verify(value))
     case .awaitGrace: return waited(isOver: try target.awaitGrace())
+    case .claim(let value): return claimed(isOwn: try target.claim(value))
     case .record(let stage): try target.record(stage)
     case .chooseAgain: try target.chooseAgain()
     case .publish(let unverifiedReason): try target.publish(unverifiedReason: unverifiedReason)

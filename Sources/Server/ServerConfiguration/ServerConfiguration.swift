@@ -13,6 +13,7 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var managedCertificate: ManagedCertificateConfiguration?
   package var notifications: NotificationConfiguration?
   package var tidiesNewPKIMounts: Bool = false
+  package var verifiesCredentials: Bool = true
   /// In the order of the stanzas.
   package var auditDevices: [AuditDeviceConfiguration] = []
   /// Nil if the server leaves the files of its audit devices to other programs.

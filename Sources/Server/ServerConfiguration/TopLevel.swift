@@ -71,6 +71,7 @@ struct TopLevel {
     configuration.rawStorageEndpoint = try bool("raw_storage_endpoint") ?? false
     configuration.introspectionEndpoint = try bool("introspection_endpoint") ?? false
     configuration.tidiesNewPKIMounts = try bool("pki_auto_tidy") ?? false
+    configuration.verifiesCredentials = try bool("verify_credentials") ?? true
     configuration.disablePrintableCheck = try bool("disable_printable_check") ?? false
     configuration.allowAuditLogPrefixing = try bool("allow_audit_log_prefixing") ?? false
     configuration.allowsAuditCreation = try bool("unsafe_allow_api_audit_creation") ?? true

@@ -19,7 +19,7 @@ def search_path():
     """
     kubernetes, clients, servers = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "servers"))
     own = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin"]
-    others = (f"{cache()}/programs/{name}/bin" for name in ("buckets", "docs", "proxies"))
+    others = (f"{cache()}/programs/{name}/bin" for name in ("buckets", "docs", "forges", "proxies"))
     folders = [kubernetes, clients, *own, servers, *others]
     return ":".join(dict.fromkeys(folders))
 

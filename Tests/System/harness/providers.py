@@ -1,4 +1,4 @@
-"""Keycloak, and Samba as a domain controller of Active Directory."""
+"""Keycloak, Gitea, and Samba as a domain controller of Active Directory."""
 
 import base64
 import contextlib
@@ -74,6 +74,33 @@ class Keycloak(Provider):
         token = self.token("master", grant_type="password", client_id="admin-cli", username="admin", password="admin")
         headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
         return self.ask(f"admin/{path}", body and json.dumps(body), headers)
+
+
+class Gitea(Provider):
+    """Has the user `shop`."""
+
+    PASSWORD = "a&b: c-password"
+
+    def start(self):
+        self.port, settings = free_port(), self.folder / "app.ini"
+        settings.write_text(
+            "I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true\n[database]\nDB_TYPE = sqlite3\n[security]\nINSTALL_LOCK = true\n"
+            f"[server]\nPROTOCOL = https\nHTTP_ADDR = 127.0.0.1\nHTTP_PORT = {self.port}\nDISABLE_SSH = true\n"
+            f"CERT_FILE = {self.tls.certificate}\nKEY_FILE = {self.tls.key}\n[cron.update_checker]\nENABLED = false\n"
+        )
+        gitea = [find("gitea"), "--work-path", self.folder, "--config", settings]
+        account = ["--username=shop", f"--password={self.PASSWORD}", "--email=shop@example.com"]
+        for words in (["migrate"], ["admin", "user", "create", *account, "--must-change-password=false"]):
+            subprocess.run(gitea + words, check=True, capture_output=True)
+        return self.running([*gitea, "web"], lambda: self.ask("version"))
+
+    def ask(self, path, body=None, method=None, token=None):
+        login = f"token {token}" if token else "Basic " + base64.b64encode(f"shop:{self.PASSWORD}".encode()).decode()
+        headers = {"Authorization": login, "Content-Type": "application/json"}
+        url, content = f"https://127.0.0.1:{self.port}/api/v1/{path}", body and json.dumps(body).encode()
+        request = urllib.request.Request(url, content, headers, method=method)
+        with urllib.request.urlopen(request, context=self.tls.context, timeout=120) as answer:
+            return json.loads(answer.read() or "null")
 
 
 class Samba(Provider):

@@ -7,6 +7,7 @@ internal import ServerProblems
 /// Converts the problems that the server reports about itself into findings of `coffer doctor`.
 enum ListedProblems {
   static let path: String = "sys/problems"
+  static let namespacePath: String = "sys/problems/mounts"
 
   /// Returns the problems of the node that `client` reaches, without their causes. They come from `sys/health`, which
   /// works without a token and without a leader.
@@ -62,7 +63,7 @@ enum ListedProblems {
     case .leasesIrrevocable, .leasesRetrying, .leaseQuotaLow, .leaseQuotaFull: "leases"
     case .nodeUnhealthy, .noLeader: "cluster"
     case .keys, .sealFailing, .emergencyAccess, .issuerExpiring, .secretsOverdue, .secretsExpiring, .migration: "status"
-    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified: "engines"
+    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified, .credentialRefused: "engines"
     case .filesNotApplied, .watcherSilent: "files"
     default: kind.rawValue
     }

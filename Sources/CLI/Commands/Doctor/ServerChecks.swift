@@ -40,7 +40,8 @@ struct ServerChecks {
       let server = DoctorFinding(
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
         advice: "coffer doctor -namespace=root")
-      return findings + warnings + [server] + leases() + mounts() + policies() + namespaces
+      let problems = check("engines", ListedProblems.namespacePath) { ListedProblems.findings(in: $0) }
+      return [findings, warnings, [server], problems, leases(), mounts(), policies(), namespaces].flatMap { $0 }
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
     // Without the right to ask, the list has the results of the server's regular checks.

@@ -30,6 +30,27 @@ package struct CopiedSecret {
     outgoing = FieldCopy.from(address, metadata: metadata)
   }
 
+  /// Whether the secret at one end of a copy has the matching mark. Whoever may write a secret's metadata can forge its
+  /// marks, so a mark counts only if the other end agrees.
+  /// - Throws: if that is unknown.
+  package static func confirms(_ copy: FieldCopy, at end: FieldAddress, area: String, _ client: APIClient)
+    throws(APIError) -> Bool
+  {
+    let client = client.withUntrustedPaths
+    do throws(APIError) {
+      guard try client.mount(of: end.secret)?.isVersioned == true else { return false }
+    } catch {
+      guard error.status == 403 else { throw error }
+      // The lookup answers a path without an engine like a forbidden one. A read tells them apart, and reaches no engine.
+      do throws(APIError) { _ = try client.stored(end.secret) } catch {
+        if error.status == 404, error.isFromServer { return false }
+      }
+      throw error
+    }
+    let secret = try CopiedSecret(end.secret, area: area, client)
+    return (end == copy.source ? secret.outgoing : secret.incoming).contains(copy)
+  }
+
   package static func locate(_ address: String, _ client: APIClient) throws(APIError) -> KVPath {
     guard let mount = try client.withUntrustedPaths.mount(of: address), mount.isVersioned,
       let key = address.after(prefix: mount.path)

@@ -92,6 +92,27 @@ struct ApplicationExpansion {
     }
   }
 
+  /// A copy is written with an administrator's token, too. So its source must be no secret of another application, and
+  /// no credential of a rotation, unless the application can read that anyway.
+  func checkCopies(of app: Application, _ rotations: [DeclaredRotation]) throws(ConfigurationFileError) {
+    let readable = secrets(app).map(\.address) + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" })
+    for source in app.copies.map(\.source.secret) where !readable.contains(source) {
+      if let owner = apps.values.first(where: { secrets($0).contains { $0.address == source } }) {
+        let isShared = owner.shares.contains { share in
+          share.with.contains(app.name)
+            && source == "\(value("kv_mount", owner))/\(defaults.value("shared_path", owner.name, name: share.name))"
+        }
+        if isShared { continue }
+        throw ConfigurationFileError(
+          "the application \"\(owner.name)\" does not share \(source) with \"\(app.name)\"", at: app.position)
+      }
+      if let rotation = rotations.first(where: { $0.inputs.contains { $0.path == source } }) {
+        throw ConfigurationFileError(
+          "\(source) cannot be copied: it authorizes the rotation \"\(rotation.name)\"", at: app.position)
+      }
+    }
+  }
+
   private func value(_ setting: String, _ app: Application) -> String { defaults.value(setting, app.name) }
 
   private func object(

@@ -129,6 +129,7 @@ package struct DeclaredConfiguration: Sendable {
         secrets.append(secret)
       }
     }
+    for app in applications { try expansion.checkCopies(of: app, rotations) }
     for index in objects.indices { objects[index].namespace = namespace }
     for index in secrets.indices { secrets[index].namespace = namespace }
     for index in rotations.indices { rotations[index].namespace = namespace }

@@ -1,4 +1,4 @@
-internal import JSONText
+package import JSONText
 package import Primitives
 
 /// A `rotation` block of a configuration file: the HTTP requests that replace a vendor's key in a KV secret.
@@ -18,7 +18,12 @@ package struct DeclaredRotation: Sendable {
   package internal(set) var host: String = ""
   package internal(set) var authorities: String = ""
   package internal(set) var interval: String = ""
-  package internal(set) var grace: TimeSpan = .minutes(10)
+  /// Nil for the default, which depends on who runs the rotation.
+  package internal(set) var grace: TimeSpan?
+  /// Whether the watch checks the stored value between rotations.
+  package internal(set) var verifies: Bool = true
+  /// The block as it is written, to detect changes.
+  package internal(set) var definition: JSONObject = [:]
   /// The fields for which Coffer generates a random value, which the `apply` step then sets at the vendor.
   package internal(set) var generated: [String] = []
   package internal(set) var steps: [Step: RequestTemplate] = [:]

@@ -80,6 +80,18 @@ package struct RequestTemplate: Sendable {
     patterns.flatMap(\.placeholders).filter { $0.source == source }.map(\.name)
   }
 
+  /// Whether the request looks like a login with a password, of which a few failed ones can lock an account.
+  package var sendsValueAsPassword: Bool {
+    let isBasicAuth = basicAuth.contains { $0.value.placeholders.contains { $0.source == .value } }
+    let labels = names(in: .value) + (headers + form).map(\.name) + Self.memberNames(in: json ?? .null)
+    return isBasicAuth || labels.contains { label in ["pass", "pwd"].contains { label.lowercased().contains($0) } }
+  }
+
+  private static func memberNames(in value: JSONValue) -> [String] {
+    (value.objectValue?.members ?? []).flatMap { [$0.name] + memberNames(in: $0.value) }
+      + (value.arrayValue ?? []).flatMap(memberNames)
+  }
+
   package func request(to host: String, _ lookup: TextPattern.Lookup) throws(ConfigurationFileError) -> OutboundRequest
   {
     // Refuse an empty value, `.` and `..` in the URL path: the request would go to the containing path or above it.

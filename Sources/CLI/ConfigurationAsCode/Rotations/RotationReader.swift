@@ -25,7 +25,11 @@ extension ApplicationReader {
   private func add(_ item: HCLItem, to rotation: inout DeclaredRotation) throws(ConfigurationFileError) {
     if item.key == "inputs" { return try addInputs(item, to: &rotation) }
     let value = try blocks.json(item)
+    rotation.definition[item.key] = value
     switch item.key {
+    case "verify":
+      guard let verifies = value.boolValue else { throw ConfigurationFileError("\"verify\" must be true or false") }
+      rotation.verifies = verifies
     case "secret": rotation.secret = try secretPath(text(value))
     case "ca_cert": rotation.authorities = try text(value)
     case "generate": rotation.generated = try texts(value)
@@ -41,8 +45,8 @@ extension ApplicationReader {
     default:
       guard let step = DeclaredRotation.Step(rawValue: item.key), let fields = value.objectValue else {
         throw ConfigurationFileError(
-          "a rotation has no field \"\(item.key)\". It has ca_cert, generate, grace, host, inputs, interval and secret, "
-            + "and the blocks apply, check, create, login and revoke")
+          "a rotation has no field \"\(item.key)\". It has ca_cert, generate, grace, host, inputs, interval, secret "
+            + "and verify, and the blocks apply, check, create, login and revoke")
       }
       rotation.steps[step] = try RequestTemplate(fields)
     }
@@ -57,6 +61,7 @@ extension ApplicationReader {
         // only what its application or namespace may, and local files and environment variables belong to neither.
         guard case .secret(let path, let key) = try blocks.reference(input) else { throw validationError }
         rotation.inputs.append((input.key, try secretPath(path), key))
+        rotation.definition["inputs." + input.key] = [.string(path), .string(key)]
       }
     default: throw validationError
     }

@@ -17,6 +17,7 @@ struct ChangeRun {
   /// The titles of objects that differ from the files after the changes.
   private(set) var stillDifferent: StringSet = []
   private(set) var failures: [Failure] = []
+  private(set) var warnings: [String] = []
   private let comparison: ServerComparison
   private var goesOn: Bool
 
@@ -131,12 +132,10 @@ struct ChangeRun {
   }
 
   /// A mark that stays only makes rotations careful. It is not a failure, because an application could forge one.
-  private func releaseCopies() {
-    for part in comparison.namespaces {
-      for secret in part.declared.secrets {
-        for copy in part.state.secrets[secret.title]?.copies ?? [] where !secret.copies.contains(copy) {
-          try? CopyRun.release(copy, comparison.client.forCopies(in: secret.namespace))
-        }
+  private mutating func releaseCopies() {
+    for (namespace, copy) in comparison.endedCopies {
+      do throws(APIError) { try CopyRun.release(copy, comparison.client.forCopies(in: namespace)) } catch {
+        warnings.append("\(namespace)\(copy.target) is still marked as a copy: \(error.summary)")
       }
     }
   }

@@ -18,7 +18,10 @@ struct ConfigurationRights {
     }
     if declaresBelow(PluginCatalog.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
     declared.require(forCopiesIn: declared.secretsWithCopies, makesChanges: makesChanges, &policy)
-    if makesChanges { requireReferences(&policy) }
+    if makesChanges { return requireReferences(&policy) }
+    for rotation in declared.tree.flatMap(\.rotations) {
+      policy.allow(.read, path: declared.dataPath(rotation.secret, in: rotation.namespace, area: "subkeys"))
+    }
   }
 
   private func declaresBelow(_ isWanted: (ObjectKind) -> Bool) -> Bool {
@@ -133,6 +136,7 @@ struct ConfigurationRights {
 extension DeclaredConfiguration {
   func require(for rotation: DeclaredRotation, _ policy: inout RequiredPolicy) {
     policy.allow(.create, .read, .update, path: dataPath(rotation.secret, in: rotation.namespace))
+    policy.allow(.read, .update, path: dataPath(rotation.secret, in: rotation.namespace, area: "rotation-journal"))
     for input in rotation.inputs { policy.allow(.read, path: dataPath(input.path, in: rotation.namespace)) }
     require(forCopiesIn: secrets(copying: rotation), makesChanges: true, &policy)
   }

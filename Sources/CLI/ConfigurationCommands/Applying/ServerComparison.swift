@@ -1,6 +1,7 @@
 package import Client
 package import CommandFramework
 package import ConfigurationAsCode
+internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
@@ -17,6 +18,8 @@ package struct ServerComparison {
   let secretChanges: [SecretChange]
   /// Only for commands. A watch leaves them to `CopyWatch`.
   private(set) var copyChanges: [CopyChange] = []
+  /// Only for commands. A watch leaves them to `RotationWatch`.
+  private var rotationChanges: [RotationChange] = []
 
   package init(
     _ declared: DeclaredConfiguration, _ client: APIClient, _ options: Comparison, warn: (String) -> Void
@@ -62,11 +65,26 @@ package struct ServerComparison {
       try ServerComparison(declared, client, options, warn: call.warn)
     }
     copyChanges = CopyChange.all(declared, client, warn: call.warn)
+    rotationChanges = RotationChange.all(declared, client, now: call.environment.clock.now(), warn: call.warn)
   }
 
   static let readingFailed = "Error reading the server's configuration"
 
   var undeclared: [ConfigurationObject] { namespaces.flatMap(\.undeclared) }
+
+  /// The copies that are marked on the server, but that the files no longer declare.
+  var endedCopies: [(namespace: String, copy: FieldCopy)] {
+    namespaces.flatMap { part in
+      part.declared.secrets.flatMap { secret in
+        (part.state.secrets[secret.title]?.copies ?? []).filter { !secret.copies.contains($0) }.map {
+          (secret.namespace, $0)
+        }
+      }
+    }
+  }
+
+  /// A rotation that is only due is no difference.
+  private var changedRotations: [RotationChange] { rotationChanges.filter { $0.difference != .none } }
 
   /// Nil if all declared namespaces were compared.
   var omission: String? { skipped.list.map { "Skipped the contents of these namespaces: \($0)" } }
@@ -74,11 +92,13 @@ package struct ServerComparison {
   /// Makes all changes, or none if one is refused. Stops at the first failure.
   package func apply(_ environment: CommandEnvironment) throws(CommandFailure) {
     try checkRefusals()
-    if let failure = try ChangeRun(self, environment, goesOn: false).failures.first {
+    let run = try ChangeRun(self, environment, goesOn: false)
+    if let failure = run.failures.first {
       throw .remote(
         "\(failure.text)\n\nChanges that were made stay. Correct the cause and repeat the command: it makes those "
           + "that are left.")
     }
+    for text in run.warnings + recordRotations() { environment.writeErrorBytes(Array("\(text)\n".utf8)) }
     let failures = CopyRun(declared.secretsWithCopies, client).failures
     // A sandbox lacks the sources that people enter.
     if options.fillsPlaceholders { for text in failures { environment.writeErrorBytes(Array("\(text)\n".utf8)) } }
@@ -86,7 +106,21 @@ package struct ServerComparison {
     if !left.isEmpty { throw .remote("\(left.joined(separator: ".\n")). All other changes were made.") }
   }
 
-  var isEmpty: Bool { changes.isEmpty && secretChanges.isEmpty && copyChanges.isEmpty }
+  /// Returns warnings. Only the rotation itself needs its journal, so a token without that right can still apply.
+  private func recordRotations() -> [String] {
+    changedRotations.compactMap { change in
+      do throws(APIError) { try change.record(client) } catch {
+        return
+          "The rotation \(change.rotation.title) is not recorded, so its secret cannot become overdue: \(error.summary)"
+      }
+      return nil
+    }
+  }
+
+  var count: Int {
+    changes.count + secretChanges.count + copyChanges.count + endedCopies.count + changedRotations.count
+  }
+  var isEmpty: Bool { count == 0 }
 
   /// Prints the changes.
   func printPlan(_ output: Output) {
@@ -96,13 +130,21 @@ package struct ServerComparison {
     if isEmpty { return output.line("No changes.") }
     let values = secretChanges.reduce(0) { $0 + $1.keys.count }
     let added = values == 0 ? "" : ", \(values) value\(values == 1 ? "" : "s") to add"
-    let copied = copyChanges.isEmpty ? "" : ", \(copyChanges.count) to copy"
-    output.line("\nPlan: \(ChangeText.summary(changes))\(added)\(copied).")
+    let others: [(count: Int, text: String)] = [
+      (copyChanges.count, "to copy"), (endedCopies.count, "to stop copying"),
+      (changedRotations.count, "to rotate regularly"),
+    ]
+    let rest = others.filter { $0.count > 0 }.map { ", \($0.count) \($0.text)" }.joined()
+    output.line("\nPlan: \(ChangeText.summary(changes))\(added)\(rest).")
   }
 
   func printSecrets(_ output: Output) {
     for change in secretChanges { for line in ChangeText.lines(change) { output.line(line) } }
     for line in copyChanges.flatMap(\.lines) { output.line(line) }
+    for (namespace, copy) in endedCopies {
+      output.line("- copy \(namespace)\(copy.target)\n    from \(copy.source); the field keeps its value")
+    }
+    for line in rotationChanges.flatMap(\.lines) { output.line(line) }
   }
 
   var json: JSONValue {
@@ -111,6 +153,10 @@ package struct ServerComparison {
       "values": .array(secretChanges.map { ["secret": .string($0.secret.title), "keys": .strings($0.keys)] }),
     ]
     if !copyChanges.isEmpty { json["copies"] = .array(copyChanges.map(\.json)) }
+    if !endedCopies.isEmpty {
+      json["ended_copies"] = .strings(endedCopies.map { $0.namespace + $0.copy.target.description })
+    }
+    if !rotationChanges.isEmpty { json["rotations"] = .array(rotationChanges.map(\.json)) }
     return .object(json)
   }
 

@@ -45,7 +45,7 @@ struct CopyChange {
     if target.incoming.contains(copy) { readers = nil }
     replacesOwnValue = readers != nil && target.fields?[copy.target.field] != nil
     let source = try CopiedSecret(copy.source.secret, area: area, client)
-    return try source.value(for: copy).sortedByName == target.fields?[copy.target.field]?.sortedByName
+    return try source.value(for: copy, client).sortedByName == target.fields?[copy.target.field]?.sortedByName
       && readers == nil && source.outgoing.contains(copy)
   }
 

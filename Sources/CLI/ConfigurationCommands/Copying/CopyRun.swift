@@ -33,11 +33,10 @@ struct CopyRun {
   /// Removes the custom metadata that marks one KV field as a copy of another, from both secrets, once the
   /// configuration files no longer declare the copy. The copied value stays.
   static func release(_ copy: FieldCopy, _ client: APIClient) throws(APIError) {
-    for (end, mark) in [(copy.source, copy.markOfSource), (copy.target, copy.markOfTarget)] {
-      do throws(APIError) { try set([mark.name: .null], at: CopiedSecret.locate(end.secret, client), client) } catch {
-        guard error.status == 404 else { throw error }
-      }
-    }
+    // The source's mark counts for nothing without the target's, and the source may not exist.
+    try set([copy.markOfTarget.name: .null], at: CopiedSecret.locate(copy.target.secret, client), client)
+    guard (try? CopiedSecret.confirms(copy, at: copy.source, area: "data", client)) != false else { return }
+    try? set([copy.markOfSource.name: .null], at: CopiedSecret.locate(copy.source.secret, client), client)
   }
 
   private mutating func update(_ secret: ApplicationSecret, _ client: APIClient) throws(APIError) {
@@ -82,7 +81,7 @@ struct CopyRun {
           sources[copy.source.secret] = try CopiedSecret(copy.source.secret, client)
         }
         guard let source = sources[copy.source.secret] else { continue }
-        let value = try source.value(for: copy)
+        let value = try source.value(for: copy, client)
         if !source.outgoing.contains(copy) {
           try set([copy.markOfSource.name: .string(copy.markOfSource.value)], at: source.path, client)
         }
@@ -98,12 +97,16 @@ struct CopyRun {
 }
 
 extension CopiedSecret {
-  func value(for copy: FieldCopy) throws(APIError) -> JSONValue {
-    if let first = incoming.first(where: { $0.target == copy.source }) {
+  func value(for copy: FieldCopy, _ client: APIClient) throws(APIError) -> JSONValue {
+    if let first = incoming.first(where: { $0.target == copy.source }),
+      (try? Self.confirms(first, at: first.source, area: "data", client)) != false
+    {
       throw .malformed("the source is a copy itself, of \(first.source)")
     }
     guard let fields else { throw .malformed(version > 0 ? "the source is deleted" : "the source does not exist") }
     guard let value = fields[copy.source.field] else { throw .malformed("the source has no such field") }
+    // An empty value is a placeholder or a mistake, and would replace a working one in every copy.
+    if value == "" { throw .malformed("the source is empty") }
     return value
   }
 }

@@ -18,7 +18,11 @@ final class CopyWatch: Sendable {
     /// The number of the current session of the thread that copies KV fields. A session is one login to the server with
     /// its event streams. Incrementing it ends the session.
     var session: Int = 0
+    /// Counts the changes of `secrets`.
+    var revision: Int = 0
     var isDue: Bool = false
+    /// The API paths that the streams have reported as changed. Nil if any secret may have changed.
+    var changedPaths: StringSet?
     /// Whether the thread that copies KV fields currently polls the server for changes, because an event stream could
     /// not be opened.
     var polls: Bool = false
@@ -54,6 +58,7 @@ final class CopyWatch: Sendable {
     let starts = state.update { state in
       if !state.secrets.elementsEqual(secrets, by: { $0.title == $1.title && $0.copies == $1.copies }) {
         state.secrets = secrets
+        state.revision += 1
         state.session = state.session + 1
         state.hasTried = secrets.isEmpty
       }
@@ -118,7 +123,7 @@ final class CopyWatch: Sendable {
   /// other fields until the session ends.
   /// - Parameter timeout: how long the session continues after a failure, which a new login may fix.
   private func serve(_ start: State, _ client: APIClient, timeout: TimeSpan) {
-    let streams = subscribe(start, client)
+    let (streams, paths) = subscribe(start, client)
     defer { for stream in streams { stream.stop() } }
     var end = Deadline(after: Self.sessionLength)
     var next = Deadline(after: Self.pollingInterval)
@@ -126,13 +131,21 @@ final class CopyWatch: Sendable {
     var isFirst = true
     while true {
       _ = state.wait(atMost: min(next, end).remaining) { $0.isDue || $0.session != start.session ? true : nil }
-      let isCurrent = state.update { state in
+      let (isCurrent, changed): (Bool, StringSet?) = state.update { state in
+        defer { state.changedPaths = [] }
         state.isDue = false
-        return state.session == start.session
+        let isNarrow = !isFirst && !state.polls && state.failures.isEmpty
+        return (
+          isFirst ? state.revision == start.revision : state.session == start.session,
+          isNarrow ? state.changedPaths : nil
+        )
       }
-      guard isCurrent || isFirst, !end.hasPassed else { return }
+      guard isCurrent, !end.hasPassed else { return }
       isFirst = false
-      let run = CopyRun(start.secrets, client)
+      let due = start.secrets.filter { secret in
+        changed.map { changed in paths[secret.title]?.contains { changed.contains($0) } ?? true } ?? true
+      }
+      let run = CopyRun(due, client)
       let polls = state.update { state in
         state.written = (state.written + run.written).withoutDuplicates()
         state.failures = run.failures
@@ -147,22 +160,34 @@ final class CopyWatch: Sendable {
     }
   }
 
-  private func subscribe(_ start: State, _ client: APIClient) -> [OpenWatch] {
-    start.secrets.map(\.namespace).withoutDuplicates().flatMap { namespace in
+  /// - Returns: the streams, and the watched paths that concern each secret, by its title.
+  private func subscribe(_ start: State, _ client: APIClient) -> ([OpenWatch], paths: StringMap<[String]>) {
+    var streams: [OpenWatch] = []
+    var pathsOfSecrets: StringMap<[String]> = [:]
+    for namespace in start.secrets.map(\.namespace).withoutDuplicates() {
       let client = client.forCopies(in: namespace)
-      let addresses = start.secrets.filter { $0.namespace == namespace }.flatMap(\.copies)
-        .flatMap { [$0.source.secret, $0.target.secret] }.withoutDuplicates()
-      let paths = addresses.compactMap { try? CopiedSecret.locate($0, client).api("data") }
-      if paths.count < addresses.count {
-        state.update {
-          $0.polls = true
-          $0.isDue = true
+      let secrets = start.secrets.filter { $0.namespace == namespace }
+      var located: StringMap<String> = [:]
+      for address in secrets.flatMap(Self.addresses).withoutDuplicates() {
+        located[address] = try? CopiedSecret.locate(address, client).api("data")
+        if located[address] == nil {
+          state.update {
+            $0.polls = true
+            $0.isDue = true
+          }
         }
       }
-      return stride(from: 0, to: paths.count, by: OpenWatch.maxPaths).map {
+      for secret in secrets { pathsOfSecrets[secret.title] = Self.addresses(secret).compactMap { located[$0] } }
+      let paths = located.values.sorted()
+      streams += stride(from: 0, to: paths.count, by: OpenWatch.maxPaths).map {
         open(Array(paths[$0...].prefix(OpenWatch.maxPaths)), client, session: start.session)
       }
     }
+    return (streams, pathsOfSecrets)
+  }
+
+  private static func addresses(_ secret: ApplicationSecret) -> [String] {
+    [secret.address] + secret.copies.map(\.source.secret)
   }
 
   private func open(_ paths: [String], _ client: APIClient, session: Int) -> OpenWatch {
@@ -177,7 +202,18 @@ final class CopyWatch: Sendable {
       var isConfirmed = false
       _ = try? client.raw(request) { bytes in
         for notice in watch.receive(bytes) {
-          if case .confirmed = notice { isConfirmed = true } else { state.update { $0.isDue = true } }
+          if case .confirmed = notice {
+            isConfirmed = true
+            continue
+          }
+          state.update { state in
+            state.isDue = true
+            if case .changed(let paths) = notice {
+              state.changedPaths?.formUnion(paths)
+            } else {
+              state.changedPaths = nil
+            }
+          }
         }
         return !watch.isOver
       }

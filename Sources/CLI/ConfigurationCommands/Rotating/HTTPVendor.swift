@@ -4,6 +4,7 @@ internal import Commands
 internal import ConfigurationAsCode
 internal import HTTPClientAPI
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 internal import Rotations
 
@@ -23,53 +24,40 @@ struct HTTPVendor: Vendor {
   private let rotation: DeclaredRotation
   private let call: Invocation
   private let client: APIClient
-  var checksFirst: Bool = true
+  private let runID: String
+  let traits: VendorTraits
 
-  init(_ rotation: DeclaredRotation, _ call: Invocation, _ client: APIClient) {
+  /// - Parameter client: from `DeclaredRotation.client`.
+  init(_ rotation: DeclaredRotation, _ call: Invocation, _ client: APIClient, runID: String) {
     self.rotation = rotation
     self.call = call
-    // Treat the secret paths from the configuration file as untrusted, so that a tenant's rotation cannot reach a
-    // secret of a parent namespace.
-    self.client = client.entering(rotation.namespace).withUntrustedPaths
+    self.client = client
+    self.runID = runID
+    let revokes = rotation.steps[.revoke] != nil
+    var traits = VendorTraits(
+      kind: rotation.generated.isEmpty ? .key(canRevoke: revokes) : .password,
+      check: rotation.steps[.check]?.sendsValueAsPassword == true ? .login : .request, revokes: revokes,
+      fields: rotation.fields)
+    traits.checkedFields = rotation.steps[.check]?.names(in: .value) ?? []
+    traits.revokedFields = rotation.steps[.revoke]?.names(in: .value) ?? []
+    traits.interval = TimeSpan(api: rotation.interval)
+    traits.forcingCommand = "coffer config rotate -force \(rotation.title)"
+    self.traits = traits
   }
 
-  func secretRotation() throws(CommandFailure) -> SecretRotation {
-    var run = SecretRotation(target: try KVPath(rotating: rotation.secret, call, client), client: client, call: call)
-    run.grace = rotation.grace
-    run.interval = rotation.interval
-    return run
-  }
+  private var fields: [String] { rotation.fields }
 
-  var kind: Rotation.Kind { rotation.generated.isEmpty ? .key(canRevoke: revokes) : .password }
-  var checks: Bool { true }
-  var revokes: Bool { rotation.steps[.revoke] != nil }
-  var fields: [String] { rotation.fields }
-
-  func prepare(secret: JSONObject) throws(CommandFailure) {
+  func prepare(secret: JSONObject) throws(RotationError) {
     let hasValue = fields.contains { secret[$0] != nil }
     let needed =
       rotation.steps.values.flatMap { $0.names(in: .secret) }
       + (hasValue ? rotation.steps[.revoke]?.names(in: .value) ?? [] : [])
     if let name = needed.sorted().first(where: { Self.text(secret[$0]) == nil }) {
-      throw .remote("Nothing was changed: the steps need the field \"\(name)\" of \(rotation.secret)")
+      throw .failed("Nothing was changed: the steps need the field \"\(name)\" of \(rotation.secret)")
     }
     do throws(ConfigurationFileError) { for each in rotation.inputs { _ = try input(each.name) } } catch {
-      throw .remote("Nothing was changed: \(error)")
+      throw .failed("Nothing was changed: \(error)")
     }
-    if checksFirst, !hasValue, !revokes {
-      throw .remote(
-        "Nothing was changed, because \(rotation.secret) has no \(fields.joined(separator: ", ")). If consumers have no "
-          + "value from another place, create the first one with: coffer config rotate -force \(rotation.title)")
-    }
-    // In a rotation without a revoke step, the new credential invalidates the old one at once, and a faulty check step
-    // would then keep the new one from consumers. So first try the check on the current credential.
-    guard checksFirst, hasValue, !revokes, case let verification = verify(secret, secret), verification != .works else {
-      return
-    }
-    guard verification.isWrong else { throw .remote("Nothing was changed: \(verification.reason)") }
-    throw .remote(
-      "Nothing was changed, because the current value fails the check: \(verification.reason). Correct the check, or replace a "
-        + "dead value with: coffer config rotate -force \(rotation.title)")
   }
 
   func makeValue(secret: JSONObject) -> NewValue {
@@ -86,9 +74,9 @@ struct HTTPVendor: Vendor {
 
   func apply(_ data: JSONObject, secret: JSONObject) -> ChangeResult { send(.apply, data, secret).result }
 
-  func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
+  func check(_ data: JSONObject, secret: JSONObject, as subject: CheckSubject) -> Verification {
     var verification = verify(data, secret)
-    for pause in Self.pausesOfCheck where (verification == .works) != isCandidate && data != secret {
+    for pause in Self.pausesOfCheck where subject == (verification == .works ? .old : .new) {
       call.environment.sleep(pause)
       verification = verify(data, secret)
     }
@@ -153,7 +141,7 @@ struct HTTPVendor: Vendor {
     let date = String(call.environment.clock.now().rfc3339.prefix(10))
     var sources: [TextPattern.Source: JSONObject] = [
       .value: data, .secret: secret,
-      .run: ["id": .string(Hex.encode(call.environment.random.bytes(4))), "date": .string(date)],
+      .run: ["id": .string(runID), "date": .string(date)],
     ]
     // Log in to the vendor for each request, because its token may expire during the grace period.
     if !template.names(in: .login).isEmpty { sources[.login] = try taken(.login, from: send(.login, [:], secret)) }

@@ -2,6 +2,7 @@ internal import Client
 internal import CommandFramework
 internal import Commands
 internal import ConfigurationAsCode
+internal import KVRotation
 internal import Primitives
 
 /// Runs the configuration files' secret rotations when they are due, as part of `config apply -watch`.
@@ -13,8 +14,6 @@ struct RotationWatch {
     var failures: Int = 0
     var unrecorded: String?
     var warnings: [String] = []
-    /// The last restore after which the stored value has worked.
-    var verifiedRestore: String?
   }
 
   /// The pauses after failed rotations. They grow long, because each attempt can create a key at the vendor.
@@ -22,6 +21,7 @@ struct RotationWatch {
   /// The longest time between two checks of a secret's rotation status, because a killed CLI command can leave a
   /// rotation unfinished at any time.
   private static let longestPause: TimeSpan = .hours(1)
+  private static let pauseWhileBusy: TimeSpan = .seconds(30)
 
   private var files: [SourceFile] = []
   private var visits: [Visit] = []
@@ -52,22 +52,22 @@ struct RotationWatch {
     visits[index].unrecorded = nil
     var isRecorded = false
     do throws(CommandFailure) {
-      let (next, published, restore) = try login.session { client throws(CommandFailure) in
-        let vendor = HTTPVendor(rotation, call, client)
-        var run = try vendor.secretRotation()
-        run.updateCopies = { [secrets = visits[index].copies] in CopyRun(secrets, client).failures }
-        run.warn = { warnings.append($0) }
-        run.didRecordError = { isRecorded = true }
-        let restore = client.lastRestoreID()
-        run.verifiesRestoredValue = restore != nil && restore != visits[index].verifiedRestore
-        var isVerified = false
-        run.didVerifyValue = { isVerified = true }
-        let (next, published) = try run.attend(with: vendor)
-        return (next, published, isVerified ? restore : nil)
+      let (next, published): (Timestamp, Int64?) = try login.session { client throws(CommandFailure) in
+        var (session, vendor) = try rotation.session(call, client, copies: visits[index].copies)
+        session.warn = { warnings.append($0) }
+        let watch = RotationMode.Watch(
+          grace: rotation.grace, verifies: rotation.verifies, restoreID: client.lastRestoreID() ?? "")
+        do throws(RotationSession.Failure) {
+          let run = try session.run(with: vendor, .watch(watch))
+          return (run.nextRun, run.publishedVersion)
+        } catch {
+          if error.error == .busy { return (call.environment.clock.now() + Self.pauseWhileBusy, nil) }
+          isRecorded = error.isReported
+          throw error.forCommand
+        }
       }
-      visits[index].verifiedRestore = restore ?? visits[index].verifiedRestore
       if let published {
-        reporter.tell(.info, "Rotated", "The rotation \(rotation.title) has published version \(published.new)")
+        reporter.tell(.info, "Rotated", "The rotation \(rotation.title) has published version \(published)")
       }
       visits[index].failures = 0
       visits[index].next = Deadline(after: max(.zero, min(next - call.environment.clock.now(), Self.longestPause)))

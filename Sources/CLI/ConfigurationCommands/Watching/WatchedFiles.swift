@@ -48,7 +48,7 @@ enum WatchedFiles {
   static func files(in configMap: KubernetesObject) throws(CommandFailure) -> [SourceFile] {
     func entries(_ member: String) -> [(key: String, text: String)] {
       (configMap[member]?.objectValue?.sorted.members ?? []).map { ($0.name, $0.value.stringValue ?? "") }
-        .filter { $0.key.hasSuffix(".hcl") && !$0.key.hasPrefix(".") }
+        .filter { $0.key.lowercased().hasSuffix(".hcl") && !$0.key.hasPrefix(".") }
     }
     // kubectl puts files there that are not UTF-8. Without them, their objects would look undeclared.
     if let binary = entries("binaryData").first {

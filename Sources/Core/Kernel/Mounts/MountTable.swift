@@ -203,6 +203,7 @@ package final class MountTable: Sendable {
       return self.dependencies.hasOtherNodes() && mount(accessor: accessor)?.isLeaving != true
     }
     context.lastRestore = dependencies.lastRestore
+    context.verifiesCredentials = dependencies.verifiesCredentials
     context.leaseData = { [store = dependencies.store] in
       try LeaseStore.data(below: current.withLock { $0.requestPath }, in: namespace, of: store)
     }

@@ -61,7 +61,7 @@ package final class Namespace: Sendable {
         lastRestore: {
           try RestoreRecord.stored(in: barrier).get().map { LastRestore(id: $0.id, isOriginalGone: $0.isOriginalGone) }
         },
-        mountsChanged: { events.bus.recheckAll() }))
+        verifiesCredentials: context.settings.verifiesCredentials, mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()
     policies = PolicyStore(
       of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)

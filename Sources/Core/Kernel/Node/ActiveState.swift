@@ -42,6 +42,7 @@ package final class ActiveState: Sendable {
   package let snapshotScheduler: SnapshotScheduler
   package let watchers: ConfigurationWatchers
   package let frozenSecrets: FrozenSecrets
+  let tenantProblems: TenantProblems = TenantProblems()
   let systemsCheck: BackgroundJob = BackgroundJob()
   package let since: Timestamp
   /// The time by which tokens and leases expire.

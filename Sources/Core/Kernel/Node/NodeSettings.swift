@@ -33,6 +33,8 @@ package struct NodeSettings: Sendable {
   package var dataFolder: String?
   /// New PKI mounts remove their expired certificates regularly.
   package var tidiesNewPKIMounts: Bool = false
+  /// Whether engines try the passwords of their static roles and connections once a day.
+  package var verifiesCredentials: Bool = true
   /// Why this node must not begin a cluster of its own. Empty if it may.
   package var initializationRefusal = ""
   /// The configuration has a stanza `initialize`.

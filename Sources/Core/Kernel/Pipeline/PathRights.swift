@@ -31,6 +31,8 @@ package struct PathRights: Sendable {
   package private(set) var isForAnyToken = false
   /// True if the route itself decides who may use it.
   package private(set) var hasOwnCheck: Bool = false
+  /// Whether a policy has to allow the request, beside the route's own check.
+  private(set) var needsRule: Bool = true
   /// True if the request moves to the namespace of its token or lease.
   package private(set) var followsObject: Bool = false
   package private(set) var needsSudo = false
@@ -62,6 +64,7 @@ package struct PathRights: Sendable {
     isOpen = route.isOpen(session.node.settings, state)
     hasOwnCheck = route.permits != nil
     followsObject = !route.traits.isDisjoint(with: [.followsCaller, .followsToken, .followsLease])
+    needsRule = !route.traits.contains(.noPolicy)
     isForAnyToken = route.traits.contains(.noPolicy) && !hasOwnCheck
     needsSudo = route.needsSudo(operation)
     distinguishesCreate = route.exists != nil

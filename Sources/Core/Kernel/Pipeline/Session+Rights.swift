@@ -14,7 +14,7 @@ extension Session {
     guard let acl = try callersACL() else { return false }
     let rights = PathRights(operation, path: path, parameters: parameters, acl: acl, in: self)
     if rights.isOpen || rights.isForAnyToken { return true }
-    if rights.hasOwnCheck { return !acl.denies(access, rights.path) }
+    if rights.hasOwnCheck, !rights.needsRule { return !acl.denies(access, rights.path) }
     let decision = acl.decide(
       access, path: rights.path, parameters: parameters, wrapTTL: nil, meaning: rights.meaning)
     return decision.isAllowed && (decision.hasSudo || !rights.needsSudo)

@@ -3,8 +3,7 @@ internal import Leases
 internal import Primitives
 internal import ServerProblems
 
-/// The problem checks that the leader runs for the whole cluster. They look only at the root namespace, because tenants
-/// are responsible for their own problems.
+/// The problem checks that the leader runs for the whole cluster. Below the root namespace, they look only at mounts.
 extension Node {
   /// How long a new leader keeps the problems of secrets engines, such as failed rotations, that it took over from the
   /// previous leader. Its own engines and its periodic scan of the stored data have not covered everything yet, so it
@@ -85,27 +84,12 @@ extension Node {
   }
 
   private func engineProblems(_ state: ActiveState, now: Timestamp) throws -> ProblemLedger.Finding {
-    let mounts = state.rootNamespace.mounts.all(.secret) + state.rootNamespace.mounts.all(.auth)
-    let problems = try mounts.filter(\.takesRequests).flatMap { mount in
-      try mount.engine.problems().map { problem in
-        let kind: ProblemKind =
-          switch problem.kind {
-          case .rotation: .rotationFailed
-          case .connection: .connectionFailed
-          case .unverified: .rotationUnverified
-          case .leftover: .rotationLeftover
-          case .conflict: .accountConflict
-          case .outdated: .credentialOutdated
-          case .unchecked: .credentialUnverified
-          }
-        let subject = mount.entry.requestPath + problem.name
-        return ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
-      }
-    }
+    let tenants = state.tenantProblems.examine(state.namespaces)
+    let problems = try state.rootNamespace.mountProblems() + tenants.problems
     let isTakenOver = problemList.problems { $0 == .engines }.contains {
       $0.since.map { $0 < state.since } == true
     }
-    return isTakenOver && now >= state.since && now - state.since < Self.settlingTime
+    return !tenants.isComplete || isTakenOver && now >= state.since && now - state.since < Self.settlingTime
       ? .partial(problems) : .complete(problems)
   }
 }

@@ -16,6 +16,10 @@ extension SystemEngine {
       "problems", traits: .aboutNode, summary: "The problems of the cluster and of all its nodes",
       [.read: { try problems($1) }]),
     Route(
+      "problems/mounts", traits: .everyNamespace,
+      summary: "The problems of the mounts in this namespace, such as failed rotations",
+      [.read: { try mountProblems($1) }]),
+    Route(
       "problems/check", traits: .keepsConfiguration, outbound: [.update],
       summary: "Try the seals and the snapshot folders now", help: "The list of problems then has the result.",
       [
@@ -61,6 +65,16 @@ extension SystemEngine {
       "problems": .array(problems), "advice": .array(advice),
       "accepted": .array(accepted.current(at: call.now).map(\.json)),
     ])
+  }
+
+  private static func mountProblems(_ call: Call) throws -> Reply {
+    let node = try call.session.node
+    let rows: [JSONValue] = try call.namespace.mountProblems().map { problem in
+      let fields =
+        problem.descriptionWithoutCause(node: node.problemList.name(of: problem)) + [("cause", problem.cause)]
+      return .object(JSONObject(fields.map { ($0.name, .string($0.value)) }))
+    }
+    return .data(["problems": .array(rows)])
   }
 
   private static func notify(_ call: Call) throws -> Reply {

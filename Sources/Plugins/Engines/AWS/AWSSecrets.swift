@@ -36,6 +36,7 @@ struct AWSMount: Engine {
   let creations: AccountCreations
   let rotations = PasswordRotations()
   let restored: RestoreVerification
+  let daily: DailyVerification
   var storage: StorageView { context.storage }
   var rootConfiguration: StoredRecord<RootConfiguration> { StoredRecord(storage, "config/root") }
   var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
@@ -48,12 +49,14 @@ struct AWSMount: Engine {
     self.aws = aws.limited(to: context.access)
     creations = AccountCreations(context)
     restored = RestoreVerification(context)
+    daily = DailyVerification(context)
   }
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
-      { try restored.run(self, rotations, now: now) }, { try creations.cleanUp(now: now, delete: deleteUser) },
+      { try restored.run(self, rotations, now: now) }, { try daily.run(self, rotations, now: now) },
+      { try creations.cleanUp(now: now, delete: deleteUser) },
       { try rotateDueKeys(now: now) },
     ]
     let times = tasks.map { task -> Timestamp? in
@@ -68,7 +71,8 @@ struct AWSMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + rotations.conflicts.problems(search: conflicts)
+    try rotations.problems(in: storage) + restored.problems + daily.problems
+      + rotations.conflicts.problems(search: conflicts)
   }
 
   func revoke(_ lease: LeaseRequest) throws {

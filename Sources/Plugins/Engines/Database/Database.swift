@@ -29,6 +29,7 @@ struct DatabaseMount: Engine {
   let rotating = Locked<StringSet>([])
   let unverifiedConnections: Locked<UnverifiedConnections> = Locked(UnverifiedConnections())
   let restored: RestoreVerification
+  let daily: DailyVerification
   /// Whether the connections are on the list for a check after a restore.
   let hasScheduledChecks: Locked<Bool> = Locked(false)
   var storage: StorageView { context.storage }
@@ -38,6 +39,7 @@ struct DatabaseMount: Engine {
     self.plugins = plugins
     creations = AccountCreations(context)
     restored = RestoreVerification(context)
+    daily = DailyVerification(context)
   }
 
   /// Prefixes of storage keys.
@@ -56,7 +58,8 @@ struct DatabaseMount: Engine {
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
     let parts = [
-      finishRootRotations, verifyRestoredPasswords, cleanUpCreations, rotateStaticRoles, retryFailedConnections,
+      finishRootRotations, verifyRestoredPasswords, cleanUpCreations, rotateStaticRoles, verifyPasswordsDaily,
+      retryFailedConnections,
     ]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {

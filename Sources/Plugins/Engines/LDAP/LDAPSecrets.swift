@@ -35,6 +35,7 @@ struct LDAPMount: Engine {
   let nextIdentification: Locked<Timestamp?> = Locked(Timestamp(seconds: 0))
   let creations: AccountCreations
   let restored: RestoreVerification
+  let daily: DailyVerification
   var storage: StorageView { context.storage }
   var accounts: StoredCollection<ManagedAccount> { StoredCollection(storage, Folder.accounts) }
   var library: StoredCollection<LibrarySet> { StoredCollection(storage, Folder.library) }
@@ -46,6 +47,7 @@ struct LDAPMount: Engine {
     bindAccount = BindAccount(context: context, configurationKey: Configuration.key)
     creations = AccountCreations(context)
     restored = RestoreVerification(context, longestPause: .minutes(5))
+    daily = DailyVerification(context)
   }
 
   /// Prefixes of storage keys.
@@ -62,7 +64,8 @@ struct LDAPMount: Engine {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
       { try bindAccount.finishRotation(now: now) { try rotationSetup(isBackground: true) } },
-      { try restored.run(self, rotations, now: now) }, { try identifyStoredAccounts(now: now) },
+      { try restored.run(self, rotations, now: now) }, { try daily.run(self, rotations, now: now) },
+      { try identifyStoredAccounts(now: now) },
       { try creations.cleanUp(now: now, delete: cleanUp) }, { try rotateDueAccounts(now: now) },
     ]
     let times = tasks.map { task -> Timestamp? in
@@ -79,7 +82,8 @@ struct LDAPMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + rotations.conflicts.problems(search: conflicts)
+    try rotations.problems(in: storage) + restored.problems + daily.problems
+      + rotations.conflicts.problems(search: conflicts)
   }
 
   // MARK: Leases

@@ -60,6 +60,8 @@ package struct MountContext: Sendable {
   package var leaseData: @Sendable () throws -> [JSONObject] = { [] }
   /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
   package var lastRestore: @Sendable () throws -> LastRestore? = { nil }
+  /// Whether the engine tries its stored credentials once a day.
+  package var verifiesCredentials: Bool = false
 
   package init(
     path: @escaping @Sendable () -> String, accessor: String, uuid: String, type: String, storage: StorageView,

@@ -12,6 +12,8 @@ package struct EngineProblem: Sendable, Equatable {
     case outdated
     /// A restored credential could not be tried yet.
     case unchecked
+    /// The other system has refused a credential in the daily check.
+    case refused
   }
 
   package let kind: Kind

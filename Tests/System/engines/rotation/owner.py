@@ -12,7 +12,7 @@ from server.configuration.administrator import Administrator
 def example(name, port, authority, changes=None):
     text = (ROOT / f"Deploy/Rotations/{name}.hcl").read_text()
     text = re.sub(r"host +=.*", f'host = "127.0.0.1:{port}"\nca_cert = <<EOT\n{Path(authority).read_text()}EOT', text)
-    for old, new in ({'"10m"': '"0s"'} | (changes or {})).items():
+    for old, new in ({"  interval =": '  grace = "0s"\n  interval ='} | (changes or {})).items():
         text = text.replace(old, new)
     return text
 

@@ -58,9 +58,27 @@ def test_plan_apply_and_removal(owner):
     change(owner, "second")
     owner.run("config plan", variables=planner, says=["Unknown"])
     owner.save("apps.hcl", DEFAULTS + app("a") + app("b", None))
-    owner.run("config apply")
+    owner.run("config apply", says=["- copy secret/b/config#KEY"])
+    owner.run("config apply", says=["No changes"])
+    change(owner, "")
+    owner.run("config apply", status=2, says=["the source is empty"])
     assert copies(owner) == {"sk-first", "second"}
     assert list(owner.read("secret/metadata/shop/openai")["custom_metadata"]) == ["copied_to:secret/a/config#KEY"]
+
+
+def test_a_copy_from_another_application_needs_its_share(owner, tmp_path):
+    sharing = 'app "a" {\nservice_accounts = []\nshare "api" { with = ["b"] }\n}\n'
+    with Vendor(tmp_path) as vendor:
+        prepare(owner, vendor)
+    for name, source, error in (
+        ("b", "secret/a/config#KEY", "does not share"),
+        ("c", "secret/a/api#KEY", "does not share"),
+        ("b", "secret/rotators/openai#token", "authorizes the rotation"),
+    ):
+        owner.save("apps.hcl", DEFAULTS + sharing + app("b", None) * (name != "b") + app(name, source))
+        owner.run("config plan", status=1, says=[error])
+    owner.save("apps.hcl", DEFAULTS + sharing + app("b", "secret/a/api#KEY"))
+    owner.run("config plan", says=["+ copy"])
 
 
 def test_refusals(owner):

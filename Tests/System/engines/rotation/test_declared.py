@@ -48,7 +48,7 @@ def test_an_example_leaves_one_key_with_the_printed_policy(owner, vendor, name):
 
 @pytest.mark.parametrize("rounds", [3, pytest.param(20, marks=pytest.mark.long)])
 def test_no_call_fails_while_the_watch_rotates(owner, vendor, rounds):
-    prepare(owner, vendor, changes={'"90d"': '"1s"', '"10m"': '"5s"'})
+    prepare(owner, vendor, changes={'"90d"': '"1s"', '"0s"': '"5s"'})
     seen, read_at = [], 0
 
     def call():
@@ -66,7 +66,7 @@ def test_no_call_fails_while_the_watch_rotates(owner, vendor, rounds):
     assert "sk-" not in first.log + second.log and "RotationFailed" not in first.log + second.log
 
 
-@pytest.mark.parametrize(("name", "steps"), [("openai", 4), ("authentik", 3)])
+@pytest.mark.parametrize(("name", "steps"), [("openai", 7), ("authentik", 5)])
 def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, vendor, name, steps):
     server = servers.prepare(dev=True)
     clock = Clock(server)
@@ -86,10 +86,11 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
             assert run.process.wait(60) == -9
         # Ends the lock.
         clock.shift(11 * step)
-        assert (name, step) == ("authentik", 1) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
+        # These requests only check.
+        assert step <= 2 or (name, step) == ("authentik", 5) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
         owner.run(f"config rotate {name}")
         value = owner.value(f"shop/{name}")
-        if (name, step) == ("openai", 1):
+        if (name, step) == ("openai", 3):
             assert owner.problems() == ["rotation_leftover:secret/shop/openai"]
             (lost,) = set(vendor.keys) - {value["id"]}
             del vendor.keys[lost]
@@ -114,11 +115,13 @@ def test_the_watch_reports_a_revoked_key_that_a_restore_has_brought_back(servers
 
 def test_a_lost_key_causes_an_event_and_no_second_request(owner, vendor):
     prepare(owner, vendor)
-    vendor.after = lambda *_: None
+    vendor.after = lambda method, status: None if method == "POST" else status
     with contextlib.closing(Lines(owner.server.port, owner.token, 60).subscribe("rotation/leftover")) as events:
         owner.run("config rotate openai", status=2, says=["was lost"])
         assert b"secret/metadata/shop/openai" in eventually(events.line, "the event comes")
-    assert len(vendor.requests) == 1 and owner.version("shop/openai") == 1
+    (created,) = (json.loads(body)["name"] for method, _, body in vendor.requests if method == "POST")
+    owner.run("kv rotation-status secret/shop/openai", says=[f"(run {created[-8:]})"])
+    assert owner.version("shop/openai") == 1
 
 
 def test_mistakes_lose_nothing(owner, vendor):
@@ -145,15 +148,15 @@ def test_values_are_escaped_and_redirects_are_not_followed(owner, vendor):
     text = '../"a&b=?#\r\nX: y'
     prepare(owner, vendor, changes={"PROJECT": "{{secret.other}}", "shop-{{run.date}}-{{run.id}}": "{{secret.other}}"})
     owner.write("secret/data/shop/openai", data={"other": text})
-    vendor.after = lambda *_: 307
+    vendor.after = lambda method, status: 307 if method == "POST" else status
     owner.run("config rotate openai", status=2, says=["status 307"])
-    ((_, path, body),) = vendor.requests
+    _, (_, path, body) = vendor.requests
     assert urllib.parse.unquote(path.split("/")[4]) == text == json.loads(body)["name"]
     owner.write("secret/data/rotators/openai", data={"token": text})
     owner.run("config rotate openai", status=2, says=["{{input.admin}} cannot stand"])
     owner.write("secret/data/shop/openai", data={"other": ".."})
     owner.run("config rotate openai", status=2, says=["{{secret.other}} cannot stand"])
-    assert len(vendor.requests) == 1
+    assert [method for method, *_ in vendor.requests].count("POST") == 1
 
 
 def test_a_rotation_reaches_only_the_secrets_of_its_owner(owner, vendor):

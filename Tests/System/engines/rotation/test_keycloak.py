@@ -8,7 +8,37 @@ from harness.providers import Keycloak
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
-SHOP = {"id": "CLIENT-UUID", "clientId": "shop", "secret": "first", "redirectUris": ["https://shop.test/*"]}
+AUTHORIZATION = {
+    "policyEnforcementMode": "PERMISSIVE",
+    "decisionStrategy": "AFFIRMATIVE",
+    "allowRemoteResourceManagement": True,
+    "resources": [{"name": "orders", "uris": ["/orders/*"]}],
+    "policies": [
+        {"name": "self", "type": "client", "config": {"clients": '["shop"]'}},
+        {"name": "may", "type": "resource", "config": {"resources": '["orders"]', "applyPolicies": '["self"]'}},
+    ],
+}
+SHOP = {
+    "id": "CLIENT-UUID",
+    "clientId": "shop",
+    "secret": "first",
+    "name": "The Shop",
+    "description": "sells",
+    **dict.fromkeys(("rootUrl", "baseUrl", "adminUrl"), "https://shop.test"),
+    "redirectUris": ["https://shop.test/*"],
+    "webOrigins": ["https://shop.test"],
+    **dict.fromkeys(("alwaysDisplayInConsole", "consentRequired", "surrogateAuthRequired", "frontchannelLogout"), True),
+    **dict.fromkeys(("implicitFlowEnabled", "directAccessGrantsEnabled", "authorizationServicesEnabled"), True),
+    "standardFlowEnabled": False,
+    "fullScopeAllowed": False,
+    "notBefore": 1000,
+    "nodeReRegistrationTimeout": 60,
+    "defaultClientScopes": ["email"],
+    "optionalClientScopes": ["phone"],
+    "attributes": {"pkce.code.challenge.method": "S256", "access.token.lifespan": "77"},
+    "protocolMappers": [{"name": "sub", "protocol": "openid-connect", "protocolMapper": "oidc-sub-mapper"}],
+    "authorizationSettings": AUTHORIZATION,
+}
 REALM = {
     "realm": "home",
     "enabled": True,
@@ -30,7 +60,10 @@ def test_only_the_client_secret_changes(owner, tmp_path_factory):
         def settings():
             client = keycloak.administer("realms/home/clients/CLIENT-UUID")
             account = keycloak.administer("realms/home/clients/CLIENT-UUID/service-account-user")
-            return client | {"secret": "", "attributes": {}}, account["id"]
+            rules = keycloak.administer("realms/home/clients/CLIENT-UUID/authz/resource-server/settings")
+            client["attributes"].pop("client.secret.creation.time", None)
+            assert client["frontchannelLogout"] and {"self", "may"} <= {each["name"] for each in rules["policies"]}
+            return client | {"secret": ""}, account, rules
 
         keycloak.administer("realms", REALM)
         before = settings()

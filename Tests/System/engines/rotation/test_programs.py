@@ -53,7 +53,9 @@ def test_a_value_that_a_failed_check_may_have_set_stays_recorded_and_hidden(owne
         'path "secret/*" { capabilities = ["read", "list"] }': 403,
         'path "secret/*" { capabilities = ["update"] }': 403,
         'path "secret/data/other" { capabilities = ["read", "update"] }': 403,
-        'path "secret/data/app" { capabilities = ["read", "update"] }': 200,
+        'path "secret/data/app" { capabilities = ["read", "update"] }': 403,
+        'path "secret/rotation-journal/app" { capabilities = ["read", "update"] }': 403,
+        'path "secret/+/app" { capabilities = ["read", "update"] }': 200,
     }.items():
         owner.write("sys/policies/acl/some", policy=policy)
         client = owner.login("auth/token/create", policies=["some"])
@@ -71,7 +73,9 @@ def test_a_lost_answer_of_apply_is_finished(owner):
     command = "kv rotate -field=key -apply=./apply -check=./check secret/app -- "
     owner.run(command + "echo first")
     assert owner.value("app")["key"] == "first"
-    owner.run(command.replace("./check", "./typo") + "echo set", status=2)
+    mistaken = command.replace("./check", "./typo")
+    owner.run(mistaken + "echo set", status=2, says=["Nothing was changed"])
+    owner.run(mistaken.replace("rotate", "rotate -force") + "echo set", status=2)
     owner.run(command + "echo further", says=["Finished an earlier rotation"])
     assert owner.value("app")["key"] == "set" and owner.problems() == []
 
@@ -98,6 +102,18 @@ def test_an_emergency_does_not_wait_for_a_grace_period(owner, keys):
         eventually(lambda: owner.read("secret/rotation-status/app")["stage"] == "published", "the grace period begins")
         owner.run(ROTATE.replace("kv rotate", "emergency revoke").replace("-grace=0s", ""))
     assert keys() == [owner.value("app")["key"]]
+
+
+def test_an_emergency_says_that_the_journal_keeps_a_key_that_it_cannot_revoke(owner, keys):
+    owner.run(f"audit enable file file_path={owner.folder}/audit.log")
+    owner.run(ROTATE)
+    marks = {"copy_of:key": "gone/x;touch pwned;y#f", "copied_to:gone/y;touch pwned#f": "key"}
+    owner.write("secret/metadata/app", custom_metadata=marks)
+    owner.run(ROTATE)
+    says = ["keeps a destroyed value", "may still be valid"]
+    assert "gone" not in owner.run("emergency revoke -field=key secret/app -- echo new", status=2, says=says).stderr
+    owner.run("kv rotation-status -values secret/app", says=keys())
+    assert owner.value("app")["key"] == "new"
 
 
 def test_mistaken_scripts_are_reported(owner):

@@ -27,7 +27,8 @@ import Testing
     #expect(status == 0 && fixture.errors.contains("no journal"), "\(fixture.errors)")
     #expect(fixture.body(4) == #"{"data":{"key":"new","user":"shop"},"options":{"cas":4}}"#)
     let check = #"-c try {"key":"new","user":"shop"}"#
-    #expect(steps == [check, check, #"-c end {"key":"old","user":"shop"}"#, check])
+    #expect(
+      steps == [#"-c try {"key":"old","user":"shop"}"#, check, check, #"-c end {"key":"old","user":"shop"}"#, check])
   }
 
   @Test func listsOverdueSecrets() {
@@ -43,7 +44,8 @@ import Testing
     fixture.onPreflight("secret/app")
     #expect(fixture.run("kv", "rotate", "-output-policy", "-field=key", "secret/app", "--", "make") == 0)
     #expect(
-      fixture.output == "path \"secret/data/app\" {\n  capabilities = [\"create\", \"read\", \"update\"]\n}\n",
+      fixture.output == "path \"secret/data/app\" {\n  capabilities = [\"create\", \"read\", \"update\"]\n}\n\n"
+        + "path \"secret/rotation-journal/app\" {\n  capabilities = [\"read\", \"update\"]\n}\n",
       "\(fixture.output)")
     fixture.on(
       "GET /v1/sys/internal/ui/mounts", 200,

@@ -1,6 +1,7 @@
 internal import Client
 internal import CommandFramework
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 
 struct KVRotateCommand: Command {
@@ -24,7 +25,8 @@ struct KVRotateCommand: Command {
   private let mount = KVFlags.mount
   private let grace: Flag<TimeSpan> = Flag(
     "grace", default: .seconds(10), "Time for consumers to switch before -revoke runs.")
-  var flags: [any AnyFlag] { [mount, grace] + ProgramVendor.flags }
+  private let force: Flag<Bool> = Flag("force", "With -apply, rotate also if the current value fails the check.")
+  var flags: [any AnyFlag] { [mount, grace, force] + ProgramVendor.flags }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -34,10 +36,10 @@ struct KVRotateCommand: Command {
     let target = try KVPath(rotating: call.argument(0), mount: call[mount], call, client)
     try call.showPolicy { policy in
       policy.allow(.create, .read, .update, path: target.api("data"))
+      policy.allow(.read, .update, path: target.api("rotation-journal"))
     }
-    var rotation = SecretRotation(target: target, client: client, call: call)
-    rotation.grace = call[grace]
-    let versions = try rotation.rotate(with: vendor)
-    output.data(["path": .string(target.api("data")), "version": .int(versions.new)])
+    let rotation = try RotationSession(target: target, client: client, call: call)
+      .rotate(with: vendor, .command(grace: call[grace], isForced: call[force]))
+    output.data(["path": .string(target.api("data")), "version": .int(rotation.publishedVersion ?? rotation.version)])
   }
 }

@@ -1,6 +1,7 @@
 internal import Client
 internal import CommandFramework
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 
 struct KVRotationStatusCommand: Command {
@@ -16,10 +17,10 @@ struct KVRotationStatusCommand: Command {
   let argumentKinds: [ArgumentKind] = [.secret]
   let sharedFlags: SharedFlags = [.client, .format]
   private let values: Flag<Bool> = Flag(
-    "values", "Also print the recorded values. Needs read and update on the secret.")
+    "values", "Also print the recorded values. Needs read and update on the secret, and read on its journal.")
   var flags: [any AnyFlag] { [KVFlags.mount, values] }
 
-  static func status(
+  private static func status(
     of target: KVPath, _ call: Invocation, _ client: APIClient, area: String = "rotation-status"
   ) throws(CommandFailure) -> JSONObject {
     try call.attempt("Error reading \(target.api(area))") { () throws(APIError) in
@@ -33,15 +34,20 @@ struct KVRotationStatusCommand: Command {
     let target = try KVPath(rotating: call.argument(0), mount: call[KVFlags.mount], call, client)
     try call.showPolicy { policy in
       policy.allow(.read, path: target.api("data"))
-      if call[values] { policy.allow(.update, path: target.api("data")) }
+      guard call[values] else { return }
+      policy.allow(.update, path: target.api("data"))
+      policy.allow(.read, path: target.api("rotation-journal"))
     }
     var status = try Self.status(of: target, call, client)
     if status["rotated"] == nil, status["last_attempt"]?.isNull != false, status["stage"] == "" {
       throw .remote("No value found at \(target.api("data"))")
     }
     if call[values] {
-      status = status.with(
-        try Self.status(of: target, call, client, area: "rotation-journal")["journal"]?.objectValue ?? [:])
+      let journal = try Self.status(of: target, call, client, area: "rotation-journal")["journal"]?.objectValue ?? [:]
+      // The others are the rotation's memory of the stored value, which must not be mistaken for a leftover.
+      for name in ["stage", "needs_check", "new", "old", "grace_end", "kept", "lost"] where journal[name] != nil {
+        status[name] = journal[name]
+      }
     }
     output.data(status)
   }
@@ -67,15 +73,22 @@ struct KVRotationForgetCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let client = try call.client()
     let target = try KVPath(rotating: call.argument(0), mount: call[KVFlags.mount], call, client)
-    try call.showPolicy { $0.allow(.read, .update, path: target.api("data")) }
-    guard let lock = try JournalLock(call, client, target, force: false) else {
-      throw .remote("This server keeps no journal of rotations, or the token may not read and update the secret")
+    try call.showPolicy { policy in
+      for area in ["data", "rotation-journal"] { policy.allow(.read, .update, path: target.api(area)) }
     }
+    let lock: JournalLock?
+    do throws(RotationError) { lock = try JournalLock(call, client, target, force: false) } catch {
+      throw .remote(error.description)
+    }
+    guard let lock else { throw .remote(JournalLock.absence(target)) }
     defer { lock.release() }
-    if !call[force], try lock.read().stage != nil {
+    if !call[force], try call.attempt("Error reading the journal", lock.read)["stage"] != nil {
       throw .remote("A rotation is unfinished. Run it again, or give it up with -force")
     }
-    try lock.write(["journal": [:], "error": "", "leftover": "", "interval": ""])
+    let isWritten = try call.attempt("Error writing the journal") { () throws(APIError) in
+      try lock.write(["journal": [:], "error": "", "leftover": "", "interval": "", "declaration": ""])
+    }
+    guard isWritten else { throw .remote(RotationError.busy.description) }
     call.print("Success! Deleted the journal (if it existed) of: \(target.api("data"))")
   }
 }

@@ -1,5 +1,6 @@
 package import CommandFramework
 package import JSONText
+package import KVRotation
 internal import Primitives
 package import Rotations
 
@@ -16,22 +17,30 @@ package struct ProgramVendor: Vendor {
   package static var flags: [any AnyFlag] { [field, apply, check, revoke] }
 
   private let call: Invocation
+  package let traits: VendorTraits
 
   package init(_ call: Invocation) throws(CommandFailure) {
     self.call = call
-    if kind == .password, !checks { throw .local("-apply needs -check, which proves the new value") }
+    let (applies, checks, revokes) = (!call[Self.apply].isEmpty, !call[Self.check].isEmpty, !call[Self.revoke].isEmpty)
+    if applies, !checks { throw .local("-apply needs -check, which proves the new value") }
+    var traits = VendorTraits(
+      kind: applies ? .password : .key(canRevoke: revokes), check: applies ? .login : checks ? .program : .absent,
+      revokes: revokes, fields: call[Self.field].isEmpty ? [] : [call[Self.field]])
+    if checks {
+      traits.checkedFields = traits.fields
+      traits.revokedFields = traits.fields
+    }
+    traits.forcingCommand = "coffer kv rotate -force …"
+    self.traits = traits
   }
 
-  package var kind: Rotation.Kind { call[Self.apply].isEmpty ? .key(canRevoke: revokes) : .password }
-  package var checks: Bool { !call[Self.check].isEmpty }
-  package var revokes: Bool { !call[Self.revoke].isEmpty }
-  package var fields: [String] { call[Self.field].isEmpty ? [] : [call[Self.field]] }
-
-  package func prepare(secret: JSONObject) throws(CommandFailure) {
+  package func prepare(secret: JSONObject) throws(RotationError) {
     // A password rotation (`-apply`) needs an existing value in the KV secret. After a typo in the path or field, the
     // new password would be stored in the wrong place, and consumers would keep one that no longer works.
-    guard kind == .password, secret.isEmpty || fields.contains(where: { secret[$0] == nil }) else { return }
-    throw .remote("Nothing was changed: -apply replaces a value, but there is none. Check the path and -field")
+    guard traits.kind == .password, secret.isEmpty || traits.fields.contains(where: { secret[$0] == nil }) else {
+      return
+    }
+    throw .failed("Nothing was changed: -apply replaces a value, but there is none. Check the path and -field")
   }
 
   package func makeValue(secret: JSONObject) -> NewValue {
@@ -43,7 +52,7 @@ package struct ProgramVendor: Vendor {
     case .success(let text): output = text.trimmingWhitespace()
     }
     if output.isEmpty { return .failed(.refused("The command printed nothing, so the secret was not changed")) }
-    if let field = fields.first { return .made([field: .string(output)]) }
+    if let field = traits.fields.first { return .made([field: .string(output)]) }
     guard let object = (try? JSONParser.parse(Array(output.utf8)))?.objectValue, !object.isEmpty else {
       return .unreadable(
         reason: "The command did not print a JSON object. Use -field to store its output in a field", response: output)
@@ -55,22 +64,21 @@ package struct ProgramVendor: Vendor {
     succeeds(Self.apply, data) ? .accepted : .unknown("the command of -apply failed")
   }
 
-  package func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
-    // In a rotation without `-apply`, the user's `-check` command may itself put the credential that it gets into
-    // effect, so it must not get an old one.
-    guard isCandidate || kind == .password else { return .impossible }
-    return !checks || succeeds(Self.check, data) ? .works : .wrong("the check of the new value failed")
+  package func check(_ data: JSONObject, secret: JSONObject, as subject: CheckSubject) -> Verification {
+    if succeeds(Self.check, data, isQuiet: subject == .old || subject == .other) { return .works }
+    return .wrong(subject == .new ? "the check of the new value failed" : "the command of -check failed")
   }
 
   package func revoke(_ data: JSONObject, secret: JSONObject) -> ChangeResult {
     succeeds(Self.revoke, data) ? .accepted : .unknown("the command of -revoke failed")
   }
 
-  private func succeeds(_ flag: Flag<String>, _ data: JSONObject) -> Bool {
+  private func succeeds(_ flag: Flag<String>, _ data: JSONObject, isQuiet: Bool = false) -> Bool {
     guard case .failure(let error) = call.environment.runWords(["/bin/sh", "-c", call[flag]], JSONText(data).string)
     else {
       return true
     }
+    if isQuiet { return false }
     let values = data.members.compactMap(\.value.stringValue).filter { $0.utf8.count >= 8 }
     call.warn(values.reduce(error.description) { $0.replacing($1, with: "***") })
     return false

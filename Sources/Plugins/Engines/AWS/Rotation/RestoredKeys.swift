@@ -3,8 +3,8 @@ internal import ManagedAccounts
 internal import Primitives
 internal import Rotations
 
-/// Tries the engine's own access key and those of the static roles after a restore.
-extension AWSMount: RestorableCredentials {
+/// Tries the engine's own access key and those of the static roles after a restore, and daily.
+extension AWSMount: StoredCredentials {
   func credentialNames() throws -> [String] { try staticRoles.names() + [Self.rootName] }
 
   func report(ofCredential name: String) throws -> RotationReport? {

@@ -148,7 +148,7 @@ private struct StaticPassword: RotationTarget {
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.rotationIntents[name].key)
       try mount.report(ofRole: name).set(
-        [.rotation: nil, .outdated: nil, .unverified: unverifiedReason], in: &transaction)
+        [.rotation: nil, .outdated: nil, .refused: nil, .unverified: unverifiedReason], in: &transaction)
       return role.due
     }
     mount.restored.settle(name)

@@ -6,15 +6,19 @@ internal import StorageAPI
 
 /// The routes for the journal and the status of a KV secret's rotation.
 ///
-/// Access follows the caller's capabilities on the secret itself. So a policy with `read` on a whole mount reveals no
-/// unverified key from a journal, and a policy that can replace a secret needs no further rule to rotate it.
+/// The status is open to whoever may see the secret. The journal decides which keys a rotation revokes, so it needs a
+/// rule of its own. It also needs `read` and `update` on the data, so that `read` on a whole mount reveals no key.
 extension VersionedSecrets {
   private enum JournalFields {
     static let runner: Field<String> = .string("runner", "A random ID of the client that rotates.", required: true)
-    static let lock: Field<String> = .string("lock", "take, force or release. Empty for a runner that has the lock.")
+    static let lock: Field<String> = .string(
+      "lock",
+      "take, force or release. Empty for a runner that has the lock, and none to set only interval, fields and declaration."
+    )
     static let journal: Field<JSONObject> = .object("journal", "Replaces the journal.")
     static let fields: Field<[String]> = .strings("fields", "The fields that the rotation replaces.")
     static let interval: Field<String> = .string("interval", "The time between rotations.")
+    static let declaration: Field<String> = .string("declaration", "A digest of the block that declares the rotation.")
     static let error: Field<String> = .string("error", "Why the attempt has failed. Empty if it has not.")
     static let leftover: Field<String> = .string("leftover", "Which unused keys may be valid. Empty for none.")
   }
@@ -25,16 +29,17 @@ extension VersionedSecrets {
   static let statusRoute: Route<VersionedSecrets> = Route(
     "rotation-status/{path...}", traits: [.hidden, .noPolicy], fields: [Fields.path.description],
     summary: "When a secret was rotated, when it is due, and why the last attempt has failed",
-    help: "Needs read on the secret's data or metadata.",
-    permits: { try may(.read, "data/", $0) || may(.read, "metadata/", $0) },
+    help: "Needs read on the secret's data, subkeys or metadata.",
+    permits: { call in try ["data/", "subkeys/", "metadata/"].contains { try may(.read, $0, call) } },
     [.read: upgradeFirst { engine, call in try engine.readStatus(call) }])
 
   static let journalRoute: Route<VersionedSecrets> = Route(
-    "rotation-journal/{path...}", traits: [.hidden, .noPolicy, .keepsConfiguration],
+    "rotation-journal/{path...}", traits: [.hidden, .keepsConfiguration],
     fields: [Fields.path.description, JournalFields.journal.description, JournalFields.fields.description]
-      + [JournalFields.runner, JournalFields.lock, JournalFields.interval, JournalFields.error, JournalFields.leftover]
-      .map(\.description),
-    summary: "The values of an unfinished rotation, and its lock", help: "Needs read and update on the secret's data.",
+      + [JournalFields.runner, JournalFields.lock, JournalFields.interval, JournalFields.declaration].map(\.description)
+      + [JournalFields.error.description, JournalFields.leftover.description],
+    summary: "The values of an unfinished rotation, and its lock",
+    help: "Also needs read and update on the secret's data.",
     permits: { try may(.read, "data/", $0) && may(.update, "data/", $0) },
     [
       .read: upgradeFirst { engine, call in
@@ -55,6 +60,10 @@ extension VersionedSecrets {
     let metadata = try storage.get(Self.metadataKey(key)).map { try Self.metadata($0.bytes) }
     var status =
       try metadata.flatMap { try schedule(of: key, $0, now: call.now, state: state) }?.json ?? [:]
+    // A secret that was created after the declaration has no mark yet, so the search for overdue secrets would miss it.
+    let isDeclared = metadata?.hasRotationState ?? true
+    status["declared_interval"] = .string(isDeclared ? state.interval : "")
+    status["declaration"] = .string(state.declaration)
     status["stage"] = .string(state.stage)
     status["last_attempt"] = state.lastAttempt.map { .string($0.rfc3339) } ?? JSONValue.null
     status["last_error"] = .string(try rotationReport(key).reason(.rotation) ?? "")
@@ -67,26 +76,34 @@ extension VersionedSecrets {
     let runner = try call[JournalFields.runner] ?? ""
     let lock = try call[JournalFields.lock] ?? ""
     guard (1...64).contains(runner.utf8.count) else { throw EngineError.invalid("runner must have 1 to 64 characters") }
-    guard ["", "take", "force", "release"].contains(lock) else {
-      throw EngineError.invalid("lock must be take, force or release")
+    guard ["", "take", "force", "release", "none"].contains(lock) else {
+      throw EngineError.invalid("lock must be take, force, release or none")
     }
     let report = rotationReport(key)
     var wasReleased = false
     var news: [EngineProblem.Kind] = []
+    var version: Int64 = 0
     let state = try storage.transaction { transaction in
+      let metadata = try self.metadata(key, &transaction)
+      version = metadata?.current ?? 0
       var state = try rotationState(key).get(in: &transaction) ?? RotationState()
       news = []
       // A lock that expires much later than a new one would was written while the clock was ahead, and is ignored.
       let isLocked = state.lockedUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
-      guard state.runner == runner || lock == "force" || lock == "take" && !isLocked else { return state }
-      wasReleased = state.lockedUntil == nil
-      state.runner = runner
-      state.lockedUntil = lock == "release" ? nil : call.now + Self.lockTime
-      state.journal = try call[JournalFields.journal] ?? state.journal
+      guard state.runner == runner || lock == "force" || lock == "none" || lock == "take" && !isLocked else {
+        return state
+      }
+      if lock != "none" {
+        wasReleased = state.lockedUntil == nil
+        state.runner = runner
+        state.lockedUntil = lock == "release" ? nil : call.now + Self.lockTime
+        state.journal = try call[JournalFields.journal] ?? state.journal
+      }
       state.fields = try call[JournalFields.fields] ?? state.fields
       state.interval = try call[JournalFields.interval] ?? state.interval
+      state.declaration = try call[JournalFields.declaration] ?? state.declaration
       for (field, kind) in [(JournalFields.error, EngineProblem.Kind.rotation), (JournalFields.leftover, .leftover)] {
-        guard let sent = try call[field] else { continue }
+        guard lock != "none", let sent = try call[field] else { continue }
         let text = String(decoding: sent.utf8.prefix(Self.longestReason).map { max($0, 0x20) }, as: UTF8.self)
         if kind == .rotation { state.lastAttempt = call.now }
         if try !text.isEmpty && (kind == .rotation || report.reason(kind) != text) { news.append(kind) }
@@ -94,7 +111,7 @@ extension VersionedSecrets {
       }
       rotationState(key).put(state, in: &transaction)
       try report.expectStep(by: state.nextStep, in: &transaction)
-      if var metadata = try metadata(key, &transaction), !metadata.hasRotationState {
+      if var metadata, !metadata.hasRotationState {
         metadata.hasRotationState = true
         transaction.put(Self.metadataKey(key), metadata.encoded)
       }
@@ -103,7 +120,7 @@ extension VersionedSecrets {
     news.forEach(report.announce)
     return .data([
       "has_lock": .bool(state.runner == runner), "was_released": .bool(wasReleased),
-      "held_until": .string(state.lockedUntil?.rfc3339 ?? ""),
+      "held_until": .string(state.lockedUntil?.rfc3339 ?? ""), "current_version": .int(version),
     ])
   }
 }

@@ -12,6 +12,8 @@ struct RotationState: Record {
   /// overrides both.
   var fields: [String] = []
   var interval: String = ""
+  /// A digest of the block that declares the rotation, by which `config plan` sees a change.
+  var declaration: String = ""
   /// When and in which version each of the KV secret's most recent values first appeared, so that a value restored by a
   /// rollback keeps its original age.
   var origins: [ValueOrigin] = []
@@ -25,6 +27,7 @@ struct RotationState: Record {
   static let schema: RecordSchema<Self> = RecordSchema("the state of a rotation") { state in
     state.state(\.fields, "fields")
     state.state(\.interval, "interval")
+    state.state(\.declaration, "declaration")
     state.state(\.origins, "origins")
     state.state(\.journal, "journal")
     state.state(\.runner, "runner")

@@ -76,7 +76,8 @@ extension VersionedSecrets {
     return origin
   }
 
-  private func json(_ key: String, _ number: Int64, _ metadata: KeyMetadata) throws -> [UInt8]? {
+  /// The data of a version. Nil if it is destroyed.
+  func json(_ key: String, _ number: Int64, _ metadata: KeyMetadata) throws -> [UInt8]? {
     guard let state = metadata[number], let stored = try storage.get(Self.versionKey(key, number)) else { return nil }
     return (try? VersionRecord.json(stored.bytes, created: state.created)).map(Array.init)
   }

@@ -21,8 +21,10 @@ extension VersionedSecrets {
   }
 
   func destroyVersions(_ call: Call) throws -> Reply {
-    try change(call, "destroy", field: "destroyed_versions", missing: "no version number provided") {
+    var warning: String?
+    let reply = try change(call, "destroy", field: "destroyed_versions", missing: "no version number provided") {
       metadata, numbers, transaction, key in
+      warning = try removeFromJournal(versions: numbers, key: key, metadata, &transaction)
       var isChanged = false
       for number in numbers where metadata.destroy(number) {
         transaction.delete(Self.versionKey(key, number))
@@ -30,6 +32,8 @@ extension VersionedSecrets {
       }
       return isChanged
     }
+    guard let warning, let event = reply.event else { return reply }
+    return .warning(warning).reporting(event)
   }
 
   /// Changes a key's metadata with `body`. Stores the result if `body` returns true.

@@ -5,8 +5,8 @@ internal import ManagedAccounts
 internal import Primitives
 internal import Rotations
 
-/// Tries the engine's own login and the passwords of the managed accounts after a restore.
-extension LDAPMount: RestorableCredentials {
+/// Tries the engine's own login and the passwords of the managed accounts after a restore, and daily.
+extension LDAPMount: StoredCredentials {
   /// Stands for the engine's own login among the IDs of accounts.
   private static let ownLogin: String = "config"
 

@@ -1,0 +1,66 @@
+internal import EngineAPI
+internal import Primitives
+package import ServerProblems
+
+extension Namespace {
+  /// The problems that the engines of this namespace report. Their subjects begin with the namespace's path.
+  package func mountProblems() throws -> [ServerProblem] {
+    try (mounts.all(.secret) + mounts.all(.auth)).filter(\.takesRequests).flatMap { mount in
+      try mount.engine.problems().map { problem in
+        let kind = ProblemKind(problem.kind)
+        let subject = path.description + mount.entry.requestPath + problem.name
+        return ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
+      }
+    }
+  }
+}
+
+/// Collects the mounts' problems of the namespaces below the root, a few namespaces at each examination.
+final class TenantProblems: Sendable {
+  private struct State {
+    var remaining: [NamespaceID] = []
+    var problems: [NamespaceID: [ServerProblem]] = [:]
+    var hasSeenAll: Bool = false
+  }
+
+  private static let namespacesPerExamination: Int = 200
+  /// So that one tenant cannot fill the server's list. The namespace's own `doctor` shows all.
+  private static let maxPerNamespace: Int = 3
+
+  private let state: Locked<State> = Locked(State())
+
+  /// Only one thread calls it at a time.
+  /// - Returns: all known problems, and whether each namespace has been examined.
+  func examine(_ namespaces: NamespaceTree) -> (problems: [ServerProblem], isComplete: Bool) {
+    guard namespaces.isInUse else { return ([], true) }
+    var state = self.state.withLock { $0 }
+    if state.remaining.isEmpty { state.remaining = namespaces.ids.filter { !$0.isRoot } }
+    for _ in 0..<Self.namespacesPerExamination {
+      guard let id = state.remaining.popLast() else { break }
+      // A namespace that cannot be read keeps its problems, and does not hide those of the others.
+      guard let problems = try? namespaces.namespace(id)?.mountProblems() else { continue }
+      let sorted = problems.filter { $0.kind.severity == .failure } + problems.filter { $0.kind.severity != .failure }
+      state.problems[id] = sorted.isEmpty ? nil : Array(sorted.prefix(Self.maxPerNamespace))
+    }
+    state.problems = state.problems.filter { namespaces.path(of: $0.key) != nil }
+    state.hasSeenAll = state.hasSeenAll || state.remaining.isEmpty
+    self.state.withLock { [state] in $0 = state }
+    return (state.problems.values.joined().sorted { $0.id < $1.id }, state.hasSeenAll)
+  }
+}
+
+extension ProblemKind {
+  fileprivate init(_ kind: EngineProblem.Kind) {
+    self =
+      switch kind {
+      case .rotation: .rotationFailed
+      case .connection: .connectionFailed
+      case .unverified: .rotationUnverified
+      case .leftover: .rotationLeftover
+      case .conflict: .accountConflict
+      case .outdated: .credentialOutdated
+      case .unchecked: .credentialUnverified
+      case .refused: .credentialRefused
+      }
+  }
+}

@@ -130,7 +130,7 @@ let sdk = Folder(
     Module("FieldCopies"),
     Module("IdentityTemplates"),
     Module("IdentityTokens", imports: ["Cryptography", "IdentityTemplates", "JOSE"]),
-    Module("KVRotation", imports: ["Rotations"], tests: []),
+    Module("KVRotation", imports: ["Rotations"]),
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
     Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "Rotations", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),

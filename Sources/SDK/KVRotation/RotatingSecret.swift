@@ -39,11 +39,11 @@ struct RotatingSecret: RotationTarget {
   }
 
   func check(_ value: JSONObject, as subject: CheckSubject) -> Verification {
-    if state.vendor.check == .absent || state.vendor.check == .program, subject == .old || subject == .other {
-      return .impossible
+    switch (state.vendor.check, subject) {
+    case (.absent, .old), (.absent, .other), (.program, .old), (.program, .other): .impossible
+    case (.absent, _): .works
+    default: vendor.check(state.data.with(value), secret: state.data, as: subject)
     }
-    return state.vendor.check == .absent
-      ? .works : vendor.check(state.data.with(value), secret: state.data, as: subject)
   }
 
   private func value(_ value: Rotation.Value) -> JSONObject { value == .new ? state.journal.new : state.journal.old }
@@ -100,6 +100,7 @@ struct RotatingSecret: RotationTarget {
   }
 
   mutating func chooseAgain() throws {
+    if let objection = state.objectionToFurtherValue { throw RotationError.failed(objection) }
     state.journal.keep(state.journal.new)
     let result = create()
     if result != .accepted { throw RotationError.failed(result.reason) }
@@ -118,7 +119,8 @@ struct RotatingSecret: RotationTarget {
 
   mutating func verify(_ which: Rotation.Value) -> Verification {
     if value(which).hasOnlyNulls || state.journal.needsCheck && state.vendor.check == .absent { return .impossible }
-    return check(value(which), as: which == .new && state.journal.stage == .recorded ? .new : .old)
+    let shouldWork = which == .new && state.journal.stage == .recorded
+    return check(value(which), as: shouldWork ? .new : .old)
   }
 
   /// Merges the new value into the secret's newest version with check-and-set. Reading the secret back decides on
@@ -194,7 +196,10 @@ struct RotatingSecret: RotationTarget {
     }
     hasRevoked = true
     state.revoking = value
-    return vendor.revoke(state.data.with(value), secret: state.data)
+    let result = vendor.revoke(state.data.with(value), secret: state.data)
+    // Some vendors refuse to revoke a key twice. As after "not found", the key's check decides.
+    if case .refused(let reason) = result { return .notFound(reason) }
+    return result
   }
 
   /// Checks that the key that consumers get still works after another was revoked: a faulty step can hit it, too.

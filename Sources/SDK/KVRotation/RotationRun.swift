@@ -11,7 +11,7 @@ struct RotationRun {
     case warn(String)
     /// Gives up the unfinished rotation.
     case setAside
-    /// Records a publication that an earlier run did not record: secret and journal are separate writes.
+    /// Checks and records a publication that an earlier run did not record: secret and journal are separate writes.
     case notePublication
     /// Lets the vendor refuse a secret that lacks what its steps need.
     case prepare
@@ -43,9 +43,6 @@ struct RotationRun {
     case verifying
   }
 
-  /// With this many leftovers and lost keys, a watch creates no further key, and only a person can.
-  private static let maxLeftovers: Int = 3
-
   private var phase: Phase = .resuming
   private var steps: [Step] = []
 
@@ -71,7 +68,9 @@ struct RotationRun {
   // MARK: Results of steps
 
   mutating func notedPublication(_ state: RotationState, now: Timestamp) {
-    if state.journal.stage == nil { resumed(.rotated, state, now: now) } else { steps = [.advance] }
+    guard state.journal.stage == nil else { return steps = [.advance] }
+    let isVerified = state.storedVerification == .works
+    resumed(isVerified ? .rotated : .unverified("it fails its check"), state, now: now)
   }
 
   /// - Parameter hasLostResponse: whether it is unknown if the vendor has set the new password.
@@ -142,8 +141,9 @@ struct RotationRun {
       conclude(outcome, state, now: now)
       return steps.insert(warning, at: 0)
     }
-    begin(state)
-    steps = [warning] + (outcome.isUnfinished ? [.setAside] : outcome == .rotated ? [.clearFailure] : []) + steps
+    // The command was asked for a new value, and the resumed one may be old by now.
+    begin(state, givingUp: outcome.isUnfinished)
+    steps = [warning] + (outcome == .rotated ? [.clearFailure] : []) + steps
   }
 
   /// Decides what a run does when no rotation is unfinished.
@@ -151,13 +151,13 @@ struct RotationRun {
     if state.mode.watch == nil { return begin(state) }
     guard state.isRotationDue(at: now) else { return verifyIfDue(state, now: now) }
     if state.secret.number > 0, state.data.isEmpty { return fail("The newest version of the secret is deleted") }
-    guard state.journal.lost.count + state.journal.kept.count < Self.maxLeftovers else {
-      return fail("No further key is created, because \(state.journal.leftover)")
-    }
+    if let objection = state.objectionToFurtherValue { return fail(objection) }
     begin(state)
   }
 
-  private mutating func begin(_ state: RotationState) {
+  /// - Parameter givingUp: whether an unfinished rotation has to make way. That comes after all checks, because it may
+  ///   have the only value that works.
+  private mutating func begin(_ state: RotationState, givingUp: Bool = false) {
     phase = .rotating(isRepeated: false)
     let vendor = state.vendor
     steps = [.prepare]
@@ -170,7 +170,7 @@ struct RotationRun {
     if vendor.followsValues {
       steps += (state.hasValue ? [.checkStored] : []) + [.checkVanished] + Self.randomCheck(state) + [.adopt]
     }
-    steps += (vendor.kind == .password ? [.generate] : []) + [.advance]
+    steps += (givingUp ? [.setAside] : []) + (vendor.kind == .password ? [.generate] : []) + [.advance]
   }
 
   private static func randomCheck(_ state: RotationState) -> [Step] {

@@ -12,6 +12,7 @@ struct RotationState {
     case leave
   }
 
+  private static let maxLeftovers: Int = 3
   private static let timeBetweenChecks: TimeSpan = .hours(24)
 
   let vendor: VendorTraits
@@ -26,7 +27,7 @@ struct RotationState {
   var replaced: JSONObject = [:]
   /// The number of the version with the new value, if this run has published it or has found it unrecorded.
   var publishedVersion: Int64?
-  /// The value of the last request for a revocation.
+  /// The value of the last request for a revocation. `Rotation` finishes after that only if the key is proven dead.
   var revoking: JSONObject?
 
   var data: JSONObject { secret.data }
@@ -74,6 +75,12 @@ struct RotationState {
     return all.filter { journal.origin(of: $0) == .own } + all.filter { journal.origin(of: $0) != .own }
   }
 
+  /// A revocation gets a leftover merged into the secret. So it must replace all rotated fields, or it could name the key
+  /// in use. That matters for a program whose fields are not named, when rotations of other fields share the journal.
+  var revocableLeftovers: [JSONObject] {
+    vendor.revokes ? leftovers.filter { value in replaced.names.allSatisfy { value[$0] != nil } } : []
+  }
+
   /// Whether the stored value has passed its check, and is not yet the rotation's own.
   func canAdopt(_ value: JSONObject) -> Bool {
     guard storedVerification == .works, vendor.followsValues, !value.hasOnlyNulls else { return false }
@@ -113,6 +120,12 @@ struct RotationState {
   }
 
   // MARK: The new value
+
+  /// With too many leftovers and lost keys, a watch makes no further value, and only a person can.
+  var objectionToFurtherValue: String? {
+    guard mode.watch != nil, journal.lost.count + journal.kept.count >= Self.maxLeftovers else { return nil }
+    return "No further key is created, because \(journal.leftover)"
+  }
 
   /// Returns why a new value is refused.
   func objection(to value: JSONObject) -> String? {
@@ -204,6 +217,6 @@ struct RotationState {
   /// Whether the published key is checked again before the old one is revoked. Time has passed since its first check,
   /// and the old key may be the last one that works.
   var rechecksBeforeRevocation: Bool {
-    journal.stage == .published && !mode.isUrgent && (publishedVersion == nil || grace > .zero)
+    journal.stage == .published && !mode.isUrgent && (storedVerification != .works || grace > .zero)
   }
 }

@@ -98,7 +98,8 @@ package struct SecretRotation {
     case .prepare: try secret.vendor.prepare(secret: state.data)
     case .setAside: try change { $0.state.setAside() }
     case .notePublication:
-      try change { $0.state.notePublication(isVerified: true) }
+      let isVerified = secret.check([:], as: .stored) == .works
+      try change { $0.state.notePublication(isVerified: isVerified) }
       run.notedPublication(state, now: secret.now)
     case .checkStored:
       secret.state.storedVerification = secret.check([:], as: .stored)
@@ -139,8 +140,7 @@ package struct SecretRotation {
   private var noValue: RotationError? { state.vendor.isDeclared ? nil : secret.reasonForNoValue.map { .noValue($0) } }
 
   private mutating func revokeLeftovers() throws(RotationError) {
-    for value in state.leftovers {
-      guard state.vendor.revokes else { continue }
+    for value in state.revocableLeftovers {
       if try secret.claim(value), try secret.revoke(value).confirmsRevocation(secret.check(value, as: .old)) {
         secret.state.journal.drop(value)
       }

@@ -7,7 +7,7 @@ package protocol RotationTarget {
   mutating func record(_ stage: Rotation.Stage) throws
   mutating func verify(_ value: Rotation.Value) throws -> Verification
   /// Gives consumers the new credential. The same write must empty the journal, or set its stage to `published` if the
-  /// old credential is still to be revoked.
+  /// old credential is still to be revoked. A target that needs two writes must detect a crash between them.
   mutating func publish(unverifiedReason: String?) throws
   /// Empties the journal, which ends the rotation.
   mutating func forget() throws

@@ -76,7 +76,9 @@ struct HTTPVendor: Vendor {
 
   func check(_ data: JSONObject, secret: JSONObject, as subject: CheckSubject) -> Verification {
     var verification = verify(data, secret)
-    for pause in Self.pausesOfCheck where subject == (verification == .works ? .old : .new) {
+    for pause in Self.pausesOfCheck {
+      let isSurprising = subject == .new && verification != .works || subject == .old && verification == .works
+      guard isSurprising else { break }
       call.environment.sleep(pause)
       verification = verify(data, secret)
     }

@@ -80,6 +80,27 @@ def test_a_lost_answer_of_apply_is_finished(owner):
     assert owner.value("app")["key"] == "set" and owner.problems() == []
 
 
+def test_an_outage_does_not_give_up_the_only_password_that_works(owner):
+    owner.script("apply", '[ ! -e away ]; rm keys/*; touch "keys/$(jq -r .key)" away; false')
+    owner.script("check", '[ ! -e away ]; test -e "keys/$(jq -r .key)"')
+    command = "kv rotate -field=key -apply=./apply -check=./check secret/app -- echo "
+    for value in ("set", "further"):
+        owner.run(command + value, status=2)
+    (owner.folder / "away").unlink()
+    owner.script("apply", "true")
+    owner.run(command + "further", says=["Finished an earlier rotation"])
+    assert owner.value("app")["key"] == "set" and owner.problems() == []
+
+
+def test_a_leftover_of_other_fields_is_not_revoked_with_the_key_in_use(owner, keys):
+    owner.run("kv rotate -field=user -revoke=false -grace=0s secret/app -- echo other", status=2)
+    owner.script("new", """printf '{"key":"%s"}' "$(basename "$(mktemp keys/key-XXXXXXXX)")" """)
+    owner.script("revoke", 'jq -r .key >> revoked; [ "$(tail -n1 revoked)" = old ]')
+    owner.run("kv rotate -field=key secret/app -- false", status=1)
+    owner.run("kv rotate -revoke=./revoke -grace=0s secret/app -- ./new")
+    assert (owner.folder / "revoked").read_text() == "old\n" and owner.problems() == ["rotation_leftover:secret/app"]
+
+
 def test_two_runs_create_one_key_and_a_rollback_keeps_its_key(owner, keys):
     with owner.start(ROTATE.replace("0s", "1h")):
         eventually(lambda: owner.read("secret/rotation-status/app")["stage"] == "published", "the grace period begins")

@@ -165,7 +165,7 @@ struct RotationRun {
       let text =
         "Nothing was changed, because the secret has no \(vendor.fields.joined(separator: ", ")). If consumers have no "
         + "value from another place, create the first one with: \(vendor.forcingCommand)"
-      return steps.append(.fail(.failed(text)))
+      return fail(text)
     }
     if vendor.followsValues {
       steps += (state.hasValue ? [.checkStored] : []) + [.checkVanished] + Self.randomCheck(state) + [.adopt]
@@ -209,5 +209,8 @@ struct RotationRun {
     }
   }
 
-  private mutating func fail(_ text: String) { steps = [.fail(.failed(text))] }
+  /// A run that cannot rotate still reports the keys that the secret has lost.
+  private mutating func fail(_ text: String) {
+    steps = (phase == .verifying ? [] : [.checkVanished]) + [.fail(.failed(text))]
+  }
 }

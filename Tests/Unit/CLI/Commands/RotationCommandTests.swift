@@ -44,7 +44,7 @@ import Testing
     fixture.onPreflight("secret/app")
     #expect(fixture.run("kv", "rotate", "-output-policy", "-field=key", "secret/app", "--", "make") == 0)
     #expect(
-      fixture.output == "path \"secret/data/app\" {\n  capabilities = [\"create\", \"read\", \"update\"]\n}\n\n"
+      fixture.output == "path \"secret/data/app\" {\n  capabilities = [\"create\", \"read\", \"update\"]\n}\n"
         + "path \"secret/rotation-journal/app\" {\n  capabilities = [\"read\", \"update\"]\n}\n",
       "\(fixture.output)")
     fixture.on(

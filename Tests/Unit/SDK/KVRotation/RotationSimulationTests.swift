@@ -9,7 +9,7 @@ struct RotationSimulationTests {
   private struct History {
     let world: RotationWorld
     let random: RandomSource
-    var snapshot: (server: RotationWorld.Server, accountable: Set<String>)?
+    var snapshot: (server: RotationWorld.Server, accountable: StringSet)?
     var events: [String] = []
 
     func number(_ limit: Int) -> Int { Int(random.bytes(1)[0]) % limit }

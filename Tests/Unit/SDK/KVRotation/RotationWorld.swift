@@ -21,9 +21,9 @@ final class RotationWorld: Vendor, RotationStore {
   var server = Server()
   var restoreID = ""
   /// The valid keys, by ID.
-  var keys = ["first": "key-first", "foreign": "key-foreign"]
+  var keys: StringMap<String> = ["first": "key-first", "foreign": "key-foreign"]
   /// The IDs of the keys that a rotation has created or replaced, and so has to account for.
-  var accountable: Set<String> = []
+  var accountable: StringSet = []
   var violations: [String] = []
   var checks: [String] = []
   var acceptsAnyKey = false
@@ -136,7 +136,7 @@ final class RotationWorld: Vendor, RotationStore {
 
   func write(_ new: JSONObject, after version: Int64) throws(RotationError) -> String? {
     try stored {
-      accountable.formUnion(keys.filter { $0.value == data["key"]?.stringValue }.keys)
+      accountable.formUnion(keys.filter { $0.value == data["key"]?.stringValue }.keys.sorted())
       server.versions.append(new)
       server.isDue = false
     }

@@ -62,7 +62,7 @@ struct SecretRotationTests {
     #expect(world.run(.leak(isForced: true)) == nil && world.keys.count == 2)
     for check in [VendorTraits.Check.login, .program] {
       let world = RotationWorld(check: check)
-      #expect(world.run(command) != nil && Set(world.checks) == ["key-first", "key-1"])
+      #expect(world.run(command) != nil && StringSet(world.checks) == ["key-first", "key-1"])
     }
   }
 

@@ -8,6 +8,8 @@ internal import ResourceDefinitions
 /// annotation, because the schema of the status belongs to the External Secrets Operator.
 final class ExternalSecretRestart: RestartRecord {
   static let targetsAnnotation: String = "coffer.dev/rollout-restart-targets"
+  /// The attempt's memory has the hash of the data that the resource has delivered last.
+  static let deliveryKey: String = "delivered data"
 
   private let resource: ExternalSecret
   private let attempt: Attempt
@@ -64,10 +66,9 @@ final class ExternalSecretRestart: RestartRecord {
     var current = digest(hash)
     if [.merge, .createOrMerge].contains(resource.target.creationPolicy) {
       // Other resources restart the workloads for their own keys. Coffer 0.3.0 has recorded the hash of all.
-      guard live.isIntact else { return try restart.performIfDue() }
-      let own = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name)).data
+      guard let own = hashOfOwnKeys(in: live) else { return try restart.performIfDue() }
       let ofAllKeys = current
-      current = digest(DataHash.ofData(live.secretData.filter { own.contains($0.key) }))
+      current = digest(own)
       if stored == ofAllKeys, stored != current, !attempt.hasInheritedRendering {
         state["data"] = .string(current)
         try write(.string(JSONText(state).string))
@@ -79,6 +80,15 @@ final class ExternalSecretRestart: RestartRecord {
     // Coffer 0.3.0 always owes a restart for a Secret whose keys vary, because each rendering announces one.
     let hasChanged = !attempt.hasInheritedRendering && (key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash)
     try store(restart: hasChanged ? restart.announce(current) : nil)
+  }
+
+  /// Nil if it is not known. The Secret tells it only while nobody has edited it, so the last delivery counts, unless the
+  /// resource does not sync when the operator starts.
+  private func hashOfOwnKeys(in live: KubernetesObject) -> String? {
+    if let delivered = attempt.memory[Self.deliveryKey] { return delivered }
+    guard !resource.followsStores, live.isIntact else { return nil }
+    let own = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name)).data
+    return DataHash.ofData(live.secretData.filter { own.contains($0.key) })
   }
 
   /// Returns a keyed digest of the Secret's hash, so that readers of the ExternalSecret cannot test guessed values.

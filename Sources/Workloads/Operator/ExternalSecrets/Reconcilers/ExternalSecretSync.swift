@@ -233,7 +233,10 @@ struct ExternalSecretSync {
       }
     case .create, .replace: delivery.hasChanged = true
     }
-    if !delivery.binding.isEmpty { try writer.origin.confirm(writer.name) }
+    if !delivery.binding.isEmpty {
+      attempt.memory[ExternalSecretRestart.deliveryKey] = DataHash.ofData(contents.data)
+      try writer.origin.confirm(writer.name)
+    }
     if !delivery.hasChanged { try attempt.revokeUndelivered() }
     if delivery.hasChanged, let renewal = record.renewal { attempt.lookAgain(at: renewal) }
     return delivery

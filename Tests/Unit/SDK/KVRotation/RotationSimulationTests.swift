@@ -61,9 +61,9 @@ struct RotationSimulationTests {
       }
     }
 
-    /// What is wrong after a watch has had three days without faults.
+    /// What is wrong after a watch has had a week without faults.
     func verdict() -> [String] {
-      for _ in 0..<3 {
+      for _ in 0..<7 {
         world.pass(.hours(25))
         world.watch()
       }
@@ -81,7 +81,7 @@ struct RotationSimulationTests {
   }
 
   @Test(arguments: [true, false]) func noKeyStaysValidUnreportedAndNoForeignKeyIsRevoked(revokes: Bool) {
-    for seed in 0..<UInt64(getenv("COFFER_ALL_ROUNDS") == nil ? 1500 : 100_000) {
+    for seed in 0..<UInt64(getenv("COFFER_ALL_ROUNDS") == nil ? 700 : 100_000) {
       var history = History(world: RotationWorld(revokes: revokes), random: .seeded(seed))
       if seed % 4 == 0 { history.plantJournal() }
       for _ in 0..<2 + history.number(14) { history.step() }

@@ -11,8 +11,9 @@ struct ConfigRotateCommand: Command {
   let synopsis: String = "Run a declared rotation now"
   let usage: String = "NAME [FOLDER | FILE...]"
   let details: String = """
-    Finishes an interrupted run of the block rotation "NAME", and then replaces its key. The command
-    waits for the grace period. In a namespace or an application, the name is like team/shop/NAME.
+    Finishes an interrupted run of the block rotation "NAME", and then replaces its key, unless that
+    run has published a password or a key with copies. The command waits for the grace period. In a
+    namespace or an application, the name is like team/shop/NAME.
 
         $ coffer config rotate openai
         $ coffer config rotate -leaked openai rotations/
@@ -42,7 +43,8 @@ struct ConfigRotateCommand: Command {
       output.data([
         "secret": .string(rotation.namespace + rotation.secret), "version": .int(run.publishedVersion ?? run.version),
       ])
-      if call[leaked], run.hasLeftInitialValue {
+      // Any leftover can be the leaked key, as when the command is repeated.
+      if call[leaked], run.hasLeftovers {
         throw .remote(
           "The new value is published, but the leaked one may still work. Revoke it at the vendor. See: "
             + session.statusCommand)

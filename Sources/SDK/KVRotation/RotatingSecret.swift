@@ -31,7 +31,7 @@ struct RotatingSecret: RotationTarget {
 
   var now: Timestamp { environment.clock.now() }
 
-  var history: [JSONObject] { state.needsHistory ? store.readVersions(before: state.secret.number) : [] }
+  var history: [JSONObject] { state.needsHistory ? store.readVersions(after: 0, before: state.secret.number) : [] }
 
   /// Saves the journal, which also proves that this run still has the lock.
   func save() throws(RotationError) {
@@ -120,7 +120,10 @@ struct RotatingSecret: RotationTarget {
   mutating func verify(_ which: Rotation.Value) -> Verification {
     if value(which).hasOnlyNulls || state.journal.needsCheck && state.vendor.check == .absent { return .impossible }
     let shouldWork = which == .new && state.journal.stage == .recorded
-    return check(value(which), as: shouldWork ? .new : .old)
+    let verification = check(value(which), as: shouldWork ? .new : .old)
+    // A new value that lacks a permission is of no use, although it is valid.
+    if shouldWork, case .denied(let reason) = verification { return .wrong(reason) }
+    return verification
   }
 
   /// Merges the new value into the secret's newest version with check-and-set. Reading the secret back decides on

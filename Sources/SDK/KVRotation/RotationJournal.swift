@@ -45,6 +45,8 @@ package struct RotationJournal {
   /// The `{{run.id}}` of the unfinished rotation, by which a person finds a lost key at the vendor.
   var runID: String = ""
   var lastCheck: Check?
+  /// The secret's version that a rotation has published last.
+  var lastVersion: Int64 = 0
 
   package init() {}
 
@@ -62,6 +64,7 @@ package struct RotationJournal {
     graceEnd = time(json["grace_end"])
     kept = objects("kept")
     lost = objects("lost")
+    lastVersion = json["last_version"]?.int64Value ?? 0
     runID = json["run"]?.stringValue ?? ""
     lastCheck = json["last_check"].map {
       Check(
@@ -76,7 +79,7 @@ package struct RotationJournal {
 
   package var json: JSONObject {
     var object: JSONObject = [
-      "version": .int(Self.formatVersion), "kept": .array(kept.map { .object($0) }),
+      "version": .int(Self.formatVersion), "last_version": .int(lastVersion), "kept": .array(kept.map { .object($0) }),
       "lost": .array(lost.map { .object($0) }),
       "known": .array(known.map { ["value": .object($0.value), "origin": .string($0.origin.rawValue)] }),
     ]
@@ -108,6 +111,9 @@ package struct RotationJournal {
     ]
     return parts.compactMap(\.self).joined(separator: "; ")
   }
+
+  /// Whether it has a key that may be valid, and that only a rotation or a person would revoke.
+  package var hasUnrevokedKeys: Bool { !kept.isEmpty || known.contains { $0.origin != .observed } }
 
   /// A value that the journal does not know counts as observed.
   func origin(of value: JSONObject) -> Origin {

@@ -18,6 +18,8 @@ struct RotationRun {
     case checkStored
     /// Tries the known values that the secret has lost. Those that may be valid become leftovers.
     case checkVanished
+    /// Tries the values that people have stored and replaced since the last rotation. Valid ones become leftovers.
+    case checkEarlierVersions
     /// Tests the check itself, with a value that cannot be valid.
     case checkRandom
     case adopt
@@ -94,7 +96,7 @@ struct RotationRun {
     }
     if verification == .works || state.mode.isForced { return }
     // The check can be repeated and `create` cannot, so an outage has to show here.
-    guard verification.isWrong else { return fail("Nothing was changed: \(verification.reason)") }
+    guard verification.isRefusal else { return fail("Nothing was changed: \(verification.reason)") }
     // Without a revocation, the new value ends the old one at once. A faulty check would then keep it from consumers.
     if !state.vendor.revokes {
       fail(
@@ -120,7 +122,7 @@ struct RotationRun {
       steps = previous?.hasFailed == true ? [.clearFailure] : []
       return
     }
-    guard verification.isWrong else { return fail("The stored value could not be checked: \(verification.reason)") }
+    guard verification.isRefusal else { return fail("The stored value could not be checked: \(verification.reason)") }
     let isRestored = state.mode.watch?.restoreID != previous?.restoreID ?? ""
     fail(
       isRestored
@@ -169,6 +171,7 @@ struct RotationRun {
     }
     if vendor.followsValues {
       steps += (state.hasValue ? [.checkStored] : []) + [.checkVanished] + Self.randomCheck(state) + [.adopt]
+      if vendor.check == .request { steps.append(.checkEarlierVersions) }
     }
     steps += (givingUp ? [.setAside] : []) + (vendor.kind == .password ? [.generate] : []) + [.advance]
   }

@@ -50,7 +50,7 @@ struct RotationState {
   mutating func noteCheck(at now: Timestamp) {
     let works = storedVerification == .works
     journal.lastCheck = RotationJournal.Check(
-      time: works || storedVerification?.isWrong == true ? now : nil, version: secret.number,
+      time: works || storedVerification?.isRefusal == true ? now : nil, version: secret.number,
       restoreID: mode.watch?.restoreID ?? "", hasFailed: !works)
   }
 
@@ -66,6 +66,15 @@ struct RotationState {
     journal.known.map(\.value).filter { value in
       vendor.concerns(value) && !isInUse(value) && !journal.isKept(value) && !journal.new.holds(value)
         && !journal.old.holds(value)
+    }
+  }
+
+  /// The values of earlier versions whose keys the journal does not know.
+  func unknownValues(in history: [JSONObject]) -> [JSONObject] {
+    let seen = journal.known.map(\.value) + journal.kept + [data]
+    return history.map { $0.value(of: vendor.fields) }.filter { value in
+      let key = value.value(of: vendor.checkedFields)
+      return !key.hasOnlyNulls && !seen.contains { $0.holds(key) }
     }
   }
 
@@ -166,6 +175,7 @@ struct RotationState {
 
   mutating func notePublication(isVerified: Bool) {
     publishedVersion = secret.number
+    journal.lastVersion = secret.number
     replaced = journal.old
     storedVerification = isVerified ? .works : nil
     journal.lastCheck?.hasFailed = false

@@ -50,6 +50,7 @@ package struct SecretRotation {
   package var version: Int64 { state.secret.number }
   /// Nil if this run has published nothing.
   package var publishedVersion: Int64? { state.publishedVersion }
+  package var hasLeftovers: Bool { !state.leftovers.isEmpty }
   /// Whether a value that the secret had before the run is a leftover now.
   package var hasLeftInitialValue: Bool { state.leftovers.contains { initialData.holds($0) } }
 
@@ -109,6 +110,7 @@ package struct SecretRotation {
       run.checkedRandom(secret.check(value, as: .other), state)
     case .checkVanished: try change { $0.tryUnused($0.state.vanishedValues, as: .old) }
     case .checkLeftovers: try change { $0.tryUnused($0.state.leftovers, as: .other) }
+    case .checkEarlierVersions: try change { $0.tryEarlierVersions() }
     case .adopt: try change { $0.adopt() }
     case .generate: if secret.create() != .accepted { throw noValue ?? .failed("No new value was chosen") }
     case .advance:
@@ -155,6 +157,11 @@ extension RotatingSecret {
     let mayTry = state.mode.watch?.verifies != false || state.publishedVersion != nil
     for value in values { state.noteUnused(value, mayTry ? check(value, as: subject) : .impossible) }
     for value in state.journal.kept where state.data.holds(value) { state.journal.release(value) }
+  }
+
+  fileprivate mutating func tryEarlierVersions() {
+    let history = store.readVersions(after: state.journal.lastVersion, before: state.secret.number)
+    for value in state.unknownValues(in: history) where !check(value, as: .other).isWrong { state.journal.keep(value) }
   }
 
   fileprivate mutating func adopt() {

@@ -51,5 +51,5 @@ package enum Verification: Sendable, Equatable {
   }
 
   package var isWrong: Bool { if case .wrong = self { true } else { false } }
-  var isRefusal: Bool { if case .denied = self { true } else { isWrong } }
+  package var isRefusal: Bool { if case .denied = self { true } else { isWrong } }
 }

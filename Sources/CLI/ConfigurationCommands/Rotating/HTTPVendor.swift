@@ -15,6 +15,7 @@ struct HTTPVendor: Vendor {
     var body: [UInt8] = []
     /// Whether the vendor has rejected the credential of the request.
     var isDenial: Bool = false
+    var isForbidden: Bool = false
   }
 
   /// The pauses between repeated checks of a key, because vendors need a moment to propagate a new or revoked one.
@@ -61,9 +62,7 @@ struct HTTPVendor: Vendor {
   }
 
   func makeValue(secret: JSONObject) -> NewValue {
-    guard rotation.generated.isEmpty else {
-      return .made(JSONObject(fields.map { ($0, .string(call.environment.random.base62(Self.generatedLength))) }))
-    }
+    guard rotation.generated.isEmpty else { return .made(randomValue()) }
     let response = send(.create, [:], secret)
     guard response.result == .accepted else { return .failed(response.result) }
     do throws(ConfigurationFileError) { return .made(try taken(.create, from: response)) } catch {
@@ -94,8 +93,17 @@ struct HTTPVendor: Vendor {
 
   private func verify(_ data: JSONObject, _ secret: JSONObject) -> Verification {
     let response = send(.check, data, secret)
-    return response.result == .accepted
-      ? .works : response.isDenial ? .wrong(response.result.reason) : .untried(response.result.reason)
+    if response.result == .accepted { return .works }
+    guard response.isDenial else { return .untried(response.result.reason) }
+    // Status 403 can mean that a valid key lacks a permission. It does if the vendor answers a random key differently.
+    guard response.isForbidden, traits.check == .request else { return .wrong(response.result.reason) }
+    let other = send(.check, data.with(randomValue()), secret)
+    if other.isForbidden || !other.isDenial { return .wrong(response.result.reason) }
+    return .denied(response.result.reason + ", so the key may lack a permission")
+  }
+
+  private func randomValue() -> JSONObject {
+    JSONObject(fields.map { ($0, .string(call.environment.random.base62(Self.generatedLength))) })
   }
 
   // MARK: Requests
@@ -133,7 +141,10 @@ struct HTTPVendor: Vendor {
     case 404, 410: return VendorResponse(result: .notFound(text))
     case 408, 429, 503: return VendorResponse(result: .unavailable(text))
     case 303, 500...: return VendorResponse(result: .unknown(text))
-    default: return VendorResponse(result: .refused(text), isDenial: [400, 401, 403].contains(response.status))
+    default:
+      return VendorResponse(
+        result: .refused(text), isDenial: [400, 401, 403].contains(response.status), isForbidden: response.status == 403
+      )
     }
   }
 

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import Primitives
 
-/// What the caller of this process has chosen for signals, as `nohup` does. `coffer exec` passes that on to its program.
+/// What the caller of this process has chosen for signals, as `nohup` does. `coffer exec` passes it on to its program.
 package struct InheritedSignals: Sendable {
   /// Read it before anything changes the handling of a signal.
   package static let atStart: InheritedSignals = InheritedSignals()

@@ -87,7 +87,9 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
         # Ends the lock.
         clock.shift(11 * step)
         # These requests only check.
-        assert step <= 2 or (name, step) == ("authentik", 5) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
+        assert (
+            step <= 2 or (name, step) == ("authentik", 5) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
+        )
         owner.run(f"config rotate {name}")
         value = owner.value(f"shop/{name}")
         if (name, step) == ("openai", 3):

@@ -56,6 +56,19 @@ def test_a_leak_fails_while_the_key_works(owner, vendor):
     assert [key for key in vendor.keys.values() if key in journal] == ["sk-first"]
 
 
+def test_keys_that_lack_a_permission_or_were_replaced_by_hand_are_leftovers(owner, vendor):
+    prepare(owner, vendor)
+    vendor.keys["second"] = "sk-second"
+    vendor.forbidden.add("sk-second")
+    owner.run(f"kv patch {SECRET} id=second key=sk-second")
+    for _ in range(2):
+        owner.run("config rotate -leaked openai", status=2, says=["may still work"])
+    owner.run(f"kv rotation-status -values {SECRET}", says=["sk-first", "sk-second"])
+    del vendor.keys["first"], vendor.keys["second"]
+    owner.run("config rotate -leaked openai")
+    owner.run(f"kv metadata delete {SECRET}", says=["keys stay valid"])
+
+
 def test_plan_shows_rotations_and_one_without_a_watch_becomes_late(servers, tmp_path, vendor):
     server = servers.prepare(dev=True)
     clock = Clock(server)

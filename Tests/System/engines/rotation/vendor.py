@@ -26,6 +26,8 @@ class Handler(MockHandler):
         keys, token = self.server.keys, self.headers.get("Authorization", "").removeprefix("Bearer ")
         if self.path in CHECKS:
             key = token or urllib.parse.parse_qs(body)["client_secret"][0]
+            if key in self.server.forbidden & set(keys.values()):
+                return 403, {}
             return (200, {"result": {"status": "active"}}) if key in list(keys.values()) else (401, {"error": key})
         if token != "admin-token":
             return 403, {}
@@ -45,7 +47,7 @@ class Vendor(MockServer):
         self.certificate = ServerCertificate(folder, ["127.0.0.1"])
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(self.certificate.certificate, self.certificate.key)
-        super().__init__(Handler, tls=context, keys={"first": "sk-first"}, requests=[])
+        super().__init__(Handler, tls=context, keys={"first": "sk-first"}, forbidden=set(), requests=[])
 
     def after(self, _method, status):
         """Tests replace it. Returns the status of a request that has taken effect, or None to lose the answer."""

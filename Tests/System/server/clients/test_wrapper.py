@@ -140,5 +140,7 @@ def test_the_program_behaves_as_without_exec(binary, environment, tmp_path, case
     wrapper = [binary, "exec", "-env=KEY=secret/wrapped#key"]
     prefixes = {"bare": [], "exec": [*wrapper, "--"], "redact": [*wrapper, "-redact", "--"]}
     with contextlib.ExitStack() as processes:
-        results = {name: case(Run(prefix, environment, tmp_path / name, processes)) for name, prefix in prefixes.items()}
+        results = {
+            name: case(Run(prefix, environment, tmp_path / name, processes)) for name, prefix in prefixes.items()
+        }
     assert results == dict.fromkeys(prefixes, results["bare"])

@@ -38,7 +38,7 @@ struct RotationSimulationTests {
       case 0, 1: world.run(.command(grace: .minutes(10), isForced: number(4) == 0))
       case 2:
         let leaked = world.data["key"]?.stringValue ?? ""
-        if world.run(.leak(isForced: false))?.hasLeftInitialValue == false, world.keys.values.contains(leaked) {
+        if world.run(.leak(isForced: false))?.hasLeftovers == false, world.keys.values.contains(leaked) {
           world.violations.append("a leak was called repaired")
         }
       case 3..<8:

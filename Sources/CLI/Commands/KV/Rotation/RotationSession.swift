@@ -38,7 +38,11 @@ package struct RotationSession {
   }
 
   /// The command that prints the leftovers.
-  package var statusCommand: String { "coffer kv rotation-status -values \(PlainText.shellWord(target.address))" }
+  package var statusCommand: String {
+    let namespace = client.configuration.namespace
+    let flag = namespace.isEmpty ? "" : " -namespace=" + PlainText.shellWord(namespace)
+    return "coffer kv rotation-status\(flag) -values \(PlainText.shellWord(target.address))"
+  }
 
   /// Returns the finished run.
   package func rotate(with vendor: any Vendor, _ mode: RotationMode) throws(CommandFailure) -> SecretRotation {

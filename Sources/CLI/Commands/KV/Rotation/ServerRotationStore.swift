@@ -76,8 +76,8 @@ final class ServerRotationStore: RotationStore {
       copiedFields: FieldCopy.from(title, metadata: metadata).map(\.source.field))
   }
 
-  func readVersions(before version: Int64) -> [JSONObject] {
-    stride(from: version - 1, to: max(0, version - 1 - Self.versionsToRead), by: -1).compactMap { number in
+  func readVersions(after first: Int64, before version: Int64) -> [JSONObject] {
+    stride(from: version - 1, to: max(first, version - 1 - Self.versionsToRead), by: -1).compactMap { number in
       let query = [(name: "version", value: String(number))]
       let stored = try? patiently { () throws(APIError) in try client.stored(dataPath, query: query) }
       return stored?.data?["data"]?.objectValue

@@ -5,6 +5,19 @@ internal import Primitives
 internal import StorageAPI
 
 extension VersionedSecrets {
+  /// Deletes what the rotations of a secret have recorded.
+  /// - Returns: a warning if that forgets a key.
+  func deleteRotationState(_ key: String, _ transaction: inout Transaction) throws -> [String] {
+    // A damaged state must not keep the secret from being deleted.
+    let stored = (try? rotationState(key).get(in: &transaction))?.journal
+    transaction.delete(rotationState(key).key)
+    rotationReport(key).delete(in: &transaction)
+    guard stored.flatMap({ try? RotationJournal(.object($0)) })?.hasUnrevokedKeys == true else { return [] }
+    return [
+      "The journal of the secret's rotation is deleted, too. Its keys stay valid until you revoke them at their vendor."
+    ]
+  }
+
   /// Removes the values of versions that are about to be destroyed from the rotation's journal.
   /// - Returns: a warning if the journal has to keep one.
   func removeFromJournal(

@@ -119,11 +119,8 @@ extension VersionedSecrets {
       guard let metadata = try metadata(key, &transaction) else { return .none }
       for number in metadata.numbers { transaction.delete(Self.versionKey(key, number)) }
       transaction.delete(Self.metadataKey(key))
-      if metadata.hasRotationState {
-        transaction.delete(rotationState(key).key)
-        rotationReport(key).delete(in: &transaction)
-      }
-      return .none.reporting(Self.event("metadata-delete", "metadata", key))
+      let warnings = metadata.hasRotationState ? try deleteRotationState(key, &transaction) : []
+      return .warnings(warnings).reporting(Self.event("metadata-delete", "metadata", key))
     }
   }
 

@@ -84,8 +84,9 @@ struct RotationState {
     return all.filter { journal.origin(of: $0) == .own } + all.filter { journal.origin(of: $0) != .own }
   }
 
-  /// A revocation gets a leftover merged into the secret. So it must replace all rotated fields, or it could name the key
-  /// in use. That matters for a program whose fields are not named, when rotations of other fields share the journal.
+  /// A revocation gets a leftover merged into the secret. So it must replace all rotated fields, or it could name the
+  /// key in use. That matters for a program whose fields are not named, when rotations of other fields share the
+  /// journal.
   var revocableLeftovers: [JSONObject] {
     vendor.revokes ? leftovers.filter { value in replaced.names.allSatisfy { value[$0] != nil } } : []
   }
@@ -101,9 +102,9 @@ struct RotationState {
 
   /// Makes the stored value the rotation's own, so that it is revoked when it is replaced.
   ///
-  /// A check that does not use the key's ID proves nothing about it, and a writer of the secret could have put in the ID
-  /// of any key. Such a value is adopted only while the rotation knows no key of its own, and only if no earlier version
-  /// has the same key with another ID.
+  /// A check that does not use the key's ID proves nothing about it, and a writer of the secret could have put in the
+  /// ID of any key. Such a value is adopted only while the rotation knows no key of its own, and only if no earlier
+  /// version has the same key with another ID.
   mutating func adopt(_ value: JSONObject, history: [JSONObject]) {
     guard canAdopt(value) else { return }
     let knowsOwnKey = journal.known.contains { $0.origin == .own && $0.value.names.contains { value[$0] != nil } }
@@ -142,8 +143,8 @@ struct RotationState {
     guard mode != .emergency, vendor.fields.isEmpty, vendor.revokes || vendor.kind == .password, !data.isEmpty else {
       return nil
     }
-    // If a program's new key were stored in a misnamed field, the check would test the old key and pass, and the old key
-    // would then be revoked.
+    // If a program's new key were stored in a misnamed field, the check would test the old key and pass, and the old
+    // key would then be revoked.
     return value.names.first { data[$0] == nil }.map {
       "The secret has no field \(JSONText(.string($0)).string). Correct the command, or add the field first"
     }

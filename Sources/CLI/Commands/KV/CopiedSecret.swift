@@ -41,7 +41,8 @@ package struct CopiedSecret {
       guard try client.mount(of: end.secret)?.isVersioned == true else { return false }
     } catch {
       guard error.status == 403 else { throw error }
-      // The lookup answers a path without an engine like a forbidden one. A read tells them apart, and reaches no engine.
+      // The lookup answers a path without an engine like a forbidden one. A read tells them apart, and reaches no
+      // engine.
       do throws(APIError) { _ = try client.stored(end.secret) } catch {
         if error.status == 404, error.isFromServer { return false }
       }

@@ -1,6 +1,7 @@
 """`rotation` blocks, with the shipped examples."""
 
 import contextlib
+import itertools
 import json
 import time
 import urllib.parse
@@ -13,7 +14,7 @@ from harness.subscribers import Lines
 from harness.waiting import eventually
 
 from .owner import Owner
-from .vendor import Vendor
+from .vendor import CHECKS, Vendor
 
 FIELDS = {"openai": "key", "cloudflare": "token", "authentik": "client_secret"}
 
@@ -66,7 +67,7 @@ def test_no_call_fails_while_the_watch_rotates(owner, vendor, rounds):
     assert "sk-" not in first.log + second.log and "RotationFailed" not in first.log + second.log
 
 
-@pytest.mark.parametrize(("name", "steps"), [("openai", 7), ("authentik", 5)])
+@pytest.mark.parametrize(("name", "steps"), [("openai", 5), ("authentik", 3)])
 def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, vendor, name, steps):
     server = servers.prepare(dev=True)
     clock = Clock(server)
@@ -78,7 +79,9 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
         runs = []
 
         def kill(_, status, step=step, runs=runs):
-            return eventually(lambda: runs, "it runs")[0].process.kill() if len(vendor.requests) == step else status
+            # The checks before the first change leave nothing to finish.
+            sent = list(itertools.dropwhile(lambda request: request[1] in CHECKS, vendor.requests))
+            return eventually(lambda: runs, "it runs")[0].process.kill() if len(sent) == step else status
 
         vendor.after = kill
         with owner.start(f"config rotate {name}") as run:
@@ -86,13 +89,11 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
             assert run.process.wait(60) == -9
         # Ends the lock.
         clock.shift(11 * step)
-        # These requests only check.
-        assert (
-            step <= 2 or (name, step) == ("authentik", 5) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
-        )
+        # The last request of Authentik's example tries the old secret, after the rotation has ended.
+        assert (name, step) == ("authentik", 3) or owner.problems() == [f"rotation_failed:secret/shop/{name}"]
         owner.run(f"config rotate {name}")
         value = owner.value(f"shop/{name}")
-        if (name, step) == ("openai", 3):
+        if (name, step) == ("openai", 1):
             assert owner.problems() == ["rotation_leftover:secret/shop/openai"]
             (lost,) = set(vendor.keys) - {value["id"]}
             del vendor.keys[lost]
@@ -152,7 +153,7 @@ def test_values_are_escaped_and_redirects_are_not_followed(owner, vendor):
     owner.write("secret/data/shop/openai", data={"other": text})
     vendor.after = lambda method, status: 307 if method == "POST" else status
     owner.run("config rotate openai", status=2, says=["status 307"])
-    _, (_, path, body) = vendor.requests
+    ((_, path, body),) = (request for request in vendor.requests if request[1] not in CHECKS)
     assert urllib.parse.unquote(path.split("/")[4]) == text == json.loads(body)["name"]
     owner.write("secret/data/rotators/openai", data={"token": text})
     owner.run("config rotate openai", status=2, says=["{{input.admin}} cannot stand"])

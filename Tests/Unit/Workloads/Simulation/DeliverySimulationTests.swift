@@ -5,8 +5,8 @@ import Testing
 /// Kubernetes API server. The invariants are:
 ///
 /// 1. If a resource is ready, its Secret has a current and valid credential. A change may take five seconds, a minute
-///    if streams stay shut, or the refresh interval if the server sends no event for it. The same is true of the agent's
-///    files.
+///    if streams stay shut, or the refresh interval if the server sends no event for it. The same is true of the
+/// agent's files.
 /// 2. No value that exists nowhere else is lost, and no credential is revoked while pods use it.
 /// 3. Each change of content restarts a workload once, and nothing else does. Each write, new credential and hold is
 ///    justified by a user's action or an expiry.
@@ -17,9 +17,11 @@ import Testing
 
   /// The seeds of the simulated histories. `COFFER_HISTORIES` sets their number, and `COFFER_FIRST_HISTORY` the first
   /// seed.
-  private static let seeds: Range<UInt64> = {
+  private static let seeds: [UInt64] = {
     let first = setting("COFFER_FIRST_HISTORY") ?? 0
-    return first..<first + (setting("COFFER_HISTORIES") ?? (getenv("COFFER_ALL_ROUNDS") == nil ? 100 : 10_000))
+    let count = setting("COFFER_HISTORIES") ?? (getenv("COFFER_ALL_ROUNDS") == nil ? 100 : 10_000)
+    // In this one, two logins of one identity have a token each when the operator starts.
+    return Array(first..<first + count) + (first + count <= 826 ? [826] : [])
   }()
 
   @Test(arguments: seeds)

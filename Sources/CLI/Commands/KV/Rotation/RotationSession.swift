@@ -40,8 +40,8 @@ package struct RotationSession {
   /// The command that prints the leftovers.
   package var statusCommand: String {
     let namespace = client.configuration.namespace
-    let flag = namespace.isEmpty ? "" : " -namespace=" + PlainText.shellWord(namespace)
-    return "coffer kv rotation-status\(flag) -values \(PlainText.shellWord(target.address))"
+    let flag = namespace.isEmpty ? "" : "-namespace=\(PlainText.shellWord(namespace)) "
+    return "coffer kv rotation-status -values \(flag)\(PlainText.shellWord(target.address))"
   }
 
   /// Returns the finished run.

@@ -4,7 +4,8 @@ internal import Primitives
 internal import Reconciliation
 internal import SecretMemory
 
-/// Makes the contents of an ExternalSecret's Secret from its sources, so that they stay the same until an input changes.
+/// Makes the contents of an ExternalSecret's Secret from its sources, so that they stay the same until an input
+/// changes.
 struct ContentRendering {
   private let resource: ExternalSecret
   private let object: KubernetesObject

@@ -82,8 +82,8 @@ final class ExternalSecretRestart: RestartRecord {
     try store(restart: hasChanged ? restart.announce(current) : nil)
   }
 
-  /// Nil if it is not known. The Secret tells it only while nobody has edited it, so the last delivery counts, unless the
-  /// resource does not sync when the operator starts.
+  /// Nil if it is not known. The Secret tells it only while nobody has edited it, so the last delivery counts, unless
+  /// the resource does not sync when the operator starts.
   private func hashOfOwnKeys(in live: KubernetesObject) -> String? {
     if let delivered = attempt.memory[Self.deliveryKey] { return delivered }
     guard !resource.followsStores, live.isIntact else { return nil }

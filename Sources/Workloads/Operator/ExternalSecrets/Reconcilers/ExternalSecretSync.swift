@@ -77,8 +77,8 @@ struct ExternalSecretSync {
     return Outcome(.refresh(attempt.within(resource.refreshInterval)))
   }
 
-  /// The server cannot confirm that a search (`dataFrom.find`) would find nothing new, or that a template in a ConfigMap
-  /// is the same. So they are read again at each interval.
+  /// The server cannot confirm that a search (`dataFrom.find`) would find nothing new, or that a template in a
+  /// ConfigMap is the same. So they are read again at each interval.
   private var hasUnwatchedInputs: Bool { resource.searchesStores || resource.target.template?.files.isEmpty == false }
 
   /// Whether only an edit makes the resource read its stores again, so that no refresh would notice a restore.

@@ -96,7 +96,8 @@ package struct FanOutReconciler: Reconciler {
     if let present, !isOwned(present, by: owner) { return false }
     var child = present ?? KubernetesObject(childType, name)
     child["spec"] = .object(fanOut.childSpec)
-    // The External Secrets Operator spells the same spec in its own way. A new generation would replace generated values.
+    // The External Secrets Operator spells the same spec in its own way. A new generation would replace generated
+    // values.
     if let present, isEquivalent(child, present) { child["spec"] = present["spec"] }
     child.labels = fanOut.childLabels
     child.annotations = fanOut.childAnnotations

@@ -2,8 +2,8 @@ internal import Primitives
 
 /// Limits the repairs of a Secret that need a new credential, as when another tool keeps changing the Secret.
 ///
-/// `RestartBrake` cannot help here: the workloads have to restart for each new credential, because nobody renews the old
-/// one. So the repair itself waits, and the workloads keep the credential that they have.
+/// `RestartBrake` cannot help here: the workloads have to restart for each new credential, because nobody renews the
+/// old one. So the repair itself waits, and the workloads keep the credential that they have.
 package struct RepairLimit {
   private static let key: String = "repair times"
 

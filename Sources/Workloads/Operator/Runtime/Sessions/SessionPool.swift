@@ -62,14 +62,16 @@ final class SessionPool: Sendable {
   private func session(_ settings: LoginSettings) -> (session: LoginSession, hasInheritedLeases: Bool) {
     let id = settings.id
     let now = clock.now()
+    let hasOwnToken = tokens.hasOwnToken(id)
     return state.withLock { state in
       state.lastUse[id] = now
       state.connections[settings.connection.address] = settings.connection
       if let session = state.sessions[id] { return (session, false) }
       let session = LoginSession(
         settings, id: id, client: client, credentials: credentials, clock: clock, random: random)
-      // A new timeout or CA must not replace the token, because its leases would end with it.
-      let peers = state.sessions.values.filter { $0.identity == session.identity && $0.current != nil }
+      // A new timeout or CA must not replace the token, because its leases would end with it. Nor must a peer's token
+      // replace the one that the last leader has stored for this login.
+      let peers = state.sessions.values.filter { !hasOwnToken && $0.identity == session.identity && $0.current != nil }
       let holder = peers.first { state.stored[$0.id] != nil }
       if let peer = holder ?? peers.first { session.inherit(from: peer) }
       state.sessions[id] = session

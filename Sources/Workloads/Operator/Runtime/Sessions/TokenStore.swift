@@ -50,6 +50,8 @@ final class TokenStore: Sendable {
     found.withLock { found in (found[login] ?? found.values.first { $0.identity == identity })?.token }
   }
 
+  func hasOwnToken(_ login: String) -> Bool { found.withLock { $0[login] != nil } }
+
   /// A login goes on with a token of the last leader.
   func adopt(_ token: SecretBytes, as login: String, identity: String) {
     let own = found.withLock { $0.removeValue(forKey: login) }

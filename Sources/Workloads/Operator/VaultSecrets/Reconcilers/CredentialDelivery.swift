@@ -46,8 +46,8 @@ struct CredentialDelivery {
 
   /// Adopts the data that another operator delivered to the Secret. That operator's digest cannot be verified, so the
   /// Secret counts as intact.
-  /// - Parameter login: the one with which this operator checks and revokes the credential from now on. Nil for a lease,
-  ///   which stays that of the other operator's login.
+  /// - Parameter login: the one with which this operator checks and revokes the credential from now on. Nil for a
+  ///   lease, which stays that of the other operator's login.
   func adopt(
     with login: LoginSettings?, if isRight: (StringMap<[UInt8]>) -> Bool = { _ in true }
   ) throws(Interruption) {

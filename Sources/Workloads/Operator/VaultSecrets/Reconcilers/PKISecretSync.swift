@@ -48,8 +48,8 @@ struct PKISecretSync {
     return try delivery.reason { () throws(Interruption) in try inspect(request) }
   }
 
-  /// Whether the role's certificates have a lease, so that one of another operator is revoked when that operator's login
-  /// ends. Its status does not tell. If the login may not read the role, only a further certificate does.
+  /// Whether the role's certificates have a lease, so that one of another operator is revoked when that operator's
+  /// login ends. Its status does not tell. If the login may not read the role, only a further certificate does.
   private func generatesLeases(_ request: ServerRequest) throws(Interruption) -> Bool {
     let path = "\(spec.text("mount").trimming("/"))/roles/\(spec.text("role"))"
     var question = ServerRequest(request.login, "GET", path).inNamespace(request.namespace)

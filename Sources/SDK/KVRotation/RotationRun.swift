@@ -5,7 +5,8 @@ internal import Rotations
 /// The state machine of one run. It resumes the unfinished rotation, decides whether a new one begins, and tidies up.
 /// The step `advance` hands over to `Rotation`, the state machine that creates, publishes and revokes one value.
 ///
-/// It has no I/O: `SecretRotation` performs each step, and reports the result. docs/internals/rotation.md draws both.
+/// It has no I/O: `SecretRotation` performs each step, and reports the result. docs/internals/rotation-states.md
+/// draws both machines.
 struct RotationRun {
   enum Step: Equatable {
     case warn(String)
@@ -70,7 +71,10 @@ struct RotationRun {
   // MARK: Results of steps
 
   mutating func notedPublication(_ state: RotationState, now: Timestamp) {
-    guard state.journal.stage == nil else { return steps = [.advance] }
+    guard state.journal.stage == nil else {
+      steps = [.advance]
+      return
+    }
     let isVerified = state.storedVerification == .works
     resumed(isVerified ? .rotated : .unverified("it fails its check"), state, now: now)
   }

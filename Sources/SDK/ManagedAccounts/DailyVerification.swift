@@ -52,7 +52,8 @@ package final class DailyVerification: Sendable {
     if now >= last + Self.interval || last.isAhead(of: now) {
       last = try begin(at: now, credentials)
       try beginRound()
-      (state.pending, state.nextAttempt) = (try credentials.credentialNames(), now)
+      state.pending = try credentials.credentialNames()
+      state.nextAttempt = now
     }
     state.last = last
     if let next = state.nextAttempt, next <= now {

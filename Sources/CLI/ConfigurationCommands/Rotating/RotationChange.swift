@@ -42,7 +42,8 @@ struct RotationChange {
   private init(_ rotation: DeclaredRotation, status: JSONObject, now: Timestamp) {
     func time(_ name: String) -> Timestamp? { status[name]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
     self.rotation = rotation
-    let (interval, digest) = (status["declared_interval"]?.stringValue ?? "", status["declaration"]?.stringValue ?? "")
+    let interval = status["declared_interval"]?.stringValue ?? ""
+    let digest = status["declaration"]?.stringValue ?? ""
     // Version 0.3.0 has recorded only the interval.
     let isSame = digest.isEmpty ? interval == rotation.interval : digest == rotation.digest
     difference = interval.isEmpty ? .new : isSame ? .none : .changed

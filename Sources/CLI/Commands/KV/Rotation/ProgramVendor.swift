@@ -21,7 +21,9 @@ package struct ProgramVendor: Vendor {
 
   package init(_ call: Invocation) throws(CommandFailure) {
     self.call = call
-    let (applies, checks, revokes) = (!call[Self.apply].isEmpty, !call[Self.check].isEmpty, !call[Self.revoke].isEmpty)
+    let applies = !call[Self.apply].isEmpty
+    let checks = !call[Self.check].isEmpty
+    let revokes = !call[Self.revoke].isEmpty
     if applies, !checks { throw .local("-apply needs -check, which proves the new value") }
     var traits = VendorTraits(
       kind: applies ? .password : .key(canRevoke: revokes), check: applies ? .login : checks ? .program : .absent,

@@ -14,7 +14,7 @@ final class ServerRotationStore: RotationStore {
   private let lock: JournalLock?
   /// How long the run still waits for a server that is away, as in an election or a restart. It may have the only copy
   /// of a new key, or a password that consumers need at once.
-  private var secondsOfPatience: Int = 300
+  private var secondsUntilTimeout: Int = 300
 
   init(_ session: RotationSession, _ lock: JournalLock?) {
     self.session = session
@@ -25,20 +25,20 @@ final class ServerRotationStore: RotationStore {
   private var client: APIClient { session.client }
   private var dataPath: String { session.target.api("data") }
 
-  private func patiently<R>(_ request: () throws(APIError) -> R) throws(APIError) -> R {
+  private func retrying<R>(_ request: () throws(APIError) -> R) throws(APIError) -> R {
     while true {
       do throws(APIError) { return try request() } catch {
         var isTransient = error.status.map { $0 >= 500 || $0 == 429 } ?? false
         if case .unreachable = error { isTransient = true }
-        guard isTransient, secondsOfPatience > 0 else { throw error }
-        secondsOfPatience -= 1
+        guard isTransient, secondsUntilTimeout > 0 else { throw error }
+        secondsUntilTimeout -= 1
         session.call.environment.sleep(.seconds(1))
       }
     }
   }
 
   private func attempt<R>(_ action: String, _ request: () throws(APIError) -> R) throws(RotationError) -> R {
-    do throws(APIError) { return try patiently(request) } catch { throw .store("Error \(action): \(error)") }
+    do throws(APIError) { return try retrying(request) } catch { throw .store("Error \(action): \(error)") }
   }
 
   // MARK: The journal
@@ -79,14 +79,14 @@ final class ServerRotationStore: RotationStore {
   func readVersions(after first: Int64, before version: Int64) -> [JSONObject] {
     stride(from: version - 1, to: max(first, version - 1 - Self.versionsToRead), by: -1).compactMap { number in
       let query = [(name: "version", value: String(number))]
-      let stored = try? patiently { () throws(APIError) in try client.stored(dataPath, query: query) }
+      let stored = try? retrying { () throws(APIError) in try client.stored(dataPath, query: query) }
       return stored?.data?["data"]?.objectValue
     }
   }
 
   func write(_ data: JSONObject, after version: Int64) throws(RotationError) -> String? {
     let body: JSONObject = ["data": .object(data), "options": ["cas": .int(version)]]
-    do throws(APIError) { _ = try patiently { () throws(APIError) in try client.put(dataPath, body) } } catch {
+    do throws(APIError) { _ = try retrying { () throws(APIError) in try client.put(dataPath, body) } } catch {
       if case .needsApproval = error { throw .store("\(error)") }
       return "Error writing data to \(dataPath): \(error.summary)"
     }

@@ -23,7 +23,9 @@ class Run:
         folder.mkdir()
 
     def start(self, script, before=(), **options):
-        process = subprocess.Popen([*before, *self.prefix, "sh", "-c", script], **self.options | options)
+        # Tests that a shell has started in the background inherit ignored signals.
+        command = ["env", "--default-signal", *before, *self.prefix, "sh", "-c", script]
+        process = subprocess.Popen(command, **self.options | options)
         self.processes.callback(self.kill, process)
         if "> pid" in script:
             eventually(lambda: (self.folder / "pid").read_text(), "the program runs", tolerate=OSError)

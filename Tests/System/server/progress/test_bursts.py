@@ -4,6 +4,7 @@ import collections
 import contextlib
 import json
 import re
+import select
 import socket
 import subprocess
 import threading
@@ -110,8 +111,9 @@ def test_slow_senders_keep_nobody_out(servers):
         root.write("kv/beside-unauthenticated", value="x" * 500_000)
         slow = [stack.enter_context(begin_slow_write(server, server.root)) for _ in range(4)]
         root.write("kv/beside-own", value="x" * 60_000)
-        # The first sender has a reservation, for which the last one waits.
-        response = slow[0].recv(4096)
+        # One sender waits for the reservation of another. The server's threads take their connections in any order.
+        displaced, _, _ = select.select(slow, [], [], 60)
+        response = displaced[0].recv(4096)
         assert response.startswith(b"HTTP/1.1 503 ") and b"Retry-After: 1\r\n" in response
     eventually(lambda: root.answer("POST", "kv/after", {"value": "x" * 500_000}).status == 204, "the budget is free")
 

@@ -412,7 +412,8 @@ let cli = Folder(
       imports: [
         "AccessPolicy", "Archive", "AuditSearch", "AWSClient", "AWSSignature", "Client", "CommandFramework",
         "Cryptography", "EngineAPI", "EnvironmentText", "FieldCopies", "HCL", "HTTPClientAPI", "IdentityTemplates",
-        "KubernetesClient", "KVRotation", "ResourceDefinitions", "Rotations", "ServerProblems", "X509", "YAML",
+        "KubernetesClient", "KVRotation", "ResourceDefinitions", "Rotations", "ServerProblems", "WorkloadStatus",
+        "X509", "YAML",
       ],
       tests: ["ArchiveFixture", "CheckoutFixture", "CommandTable"]),
     Module(

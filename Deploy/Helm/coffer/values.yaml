@@ -316,7 +316,8 @@ server:
   authDelegator:
     enabled: true
   # Lets the server list pods, workloads, Events and the operator's resources in all namespaces, but no Secrets. The web
-  # interface then shows what is out of sync. "-": if this release has an operator for the whole cluster.
+  # interface then shows what is out of sync, and failed deliveries become problems. "-": if this release has an operator
+  # for the whole cluster.
   workloadStatus: "-"
   serviceAccount:
     create: true

@@ -17,15 +17,12 @@ package enum NotificationFormat: String, Sendable, CaseIterable {
     }
   }
 
-  package func message(_ change: ProblemLedger.Change, node: String) -> Message {
-    let problem = change.problem
-    let kind = change.problem.kind
-    let state = change.hasEnded ? "ended" : kind.severity.rawValue
-    let text = "[\(state)] \(problem.id) on \(node): \(kind.summary)"
+  package func message(_ content: ProblemMessage, node: String, _ installation: Installation, now: Timestamp) -> Message
+  {
+    let change = content.first
     return message(
-      change.hasEnded ? text : "\(text)\nRemedy: \(kind.remedy)",
-      isUrgent: !change.hasEnded && kind.severity == .failure,
-      fields: [("event", change.hasEnded ? "end" : "begin")] + problem.descriptionWithoutCause(node: node))
+      content.text(node: node, installation, now: now), isUrgent: content.isUrgent,
+      fields: [("event", change.hasEnded ? "end" : "begin")] + change.problem.descriptionWithoutCause(node: node))
   }
 
   package func test(node: String) -> Message {

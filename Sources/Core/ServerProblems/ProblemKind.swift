@@ -53,6 +53,12 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case credentialOutdated = "credential_outdated"
   case credentialUnverified = "credential_unverified"
   case credentialRefused = "credential_refused"
+  case credentialExpiring = "credential_expiring"
+  case roleFailing = "role_failing"
+  case emergencyLogin = "emergency_login"
+  case deliveryFailing = "delivery_failing"
+  case operatorSilent = "operator_silent"
+  case problemsOmitted = "problems_omitted"
 
   /// Whether a problem of this kind makes a node unhealthy. An unhealthy leader hands leadership over to a healthy
   /// node.
@@ -64,6 +70,9 @@ package enum ProblemKind: String, Sendable, CaseIterable {
     default: false
     }
   }
+
+  /// Whether the owner is told without the usual delay. Whoever has used an emergency access could delete it meanwhile.
+  var isToldAtOnce: Bool { self == .emergencyLogin }
 
   /// How many seconds a problem of this kind must last before it is listed. Each start and each election briefly leaves
   /// nodes sealed, leaderless or unhealthy.

@@ -4,14 +4,15 @@ package import Primitives
 /// Tracks the problems of a server, and which of them its owner has been notified of.
 ///
 /// A problem is listed once it has outlasted the grace period of its kind. It ends only when the check that found it
-/// runs completely and does not find it again. If the owner was notified of a problem, its entry stays after the end
-/// until the notification of that end is delivered too.
+/// has looked at the same thing, and does not find it again. If the owner was notified of a problem, its entry stays
+/// after the end until the notification of that end is delivered too.
 package struct ProblemLedger: Sendable {
   package enum Finding: Sendable {
     case complete([ServerProblem])
-    /// A check for server problems could not see everything, as on a sealed node, so the problems that it found earlier
-    /// do not end.
+    /// The check could not see everything, as on a sealed node, so none of the problems that it found earlier ends.
     case partial([ServerProblem])
+    /// Of the problems that the check found earlier, only those can end that it has looked at.
+    case limited([ServerProblem], hasSeen: @Sendable (ServerProblem) -> Bool)
     case failed(String)
   }
 
@@ -19,130 +20,201 @@ package struct ProblemLedger: Sendable {
     package let problem: ServerProblem
     package let hasEnded: Bool
     package let check: ProblemCheck
+    let comesAndGoes: Bool
+    /// Whether it has ended only because it became a worse problem.
+    let isReplaced: Bool
   }
 
-  private struct Entry {
-    let check: ProblemCheck
-    var problem: ServerProblem
-    /// The uptime at which the problem began, which setting the system clock does not affect. Nil for a problem that
-    /// was loaded from storage.
-    var began: TimeSpan?
-    var isListed: Bool = false
-    var isTold: Bool = false
-    /// Whether the problem is over. Its entry is kept until the server's owner has been notified of the end.
-    var hasEnded: Bool = false
+  private struct Key: Hashable {
+    let kind: ProblemKind
+    let subject: ByteKey
+    let node: ByteKey
 
-    var change: Change { Change(problem: problem, hasEnded: hasEnded, check: check) }
-
-    func hasLasted(_ time: TimeSpan, at uptime: TimeSpan) -> Bool {
-      began.map { uptime.nanoseconds - $0.nanoseconds >= time.nanoseconds } ?? true
+    init(_ problem: ServerProblem) {
+      kind = problem.kind
+      subject = ByteKey(problem.subject)
+      node = ByteKey(problem.node)
     }
   }
 
-  /// The maximum number of problems for each check. It limits the size of heartbeats and stored records, and the number
-  /// of notifications.
-  private static let maxProblems: Int = 20
+  /// For all scopes of one kind and limit together. It limits the size of stored records.
+  private static let maxOfKind: Int = 200
   private static let longestCause: Int = 1000
   /// How long a problem must last before it is worth storing. A blocked audit device is stored at once, because after a
   /// restart only a request would reveal it again.
   private static let timeUntilStored: TimeSpan = .minutes(1)
 
-  private var entries: [Entry] = []
+  private var entries: [ProblemEntry] = []
 
   package init() {}
 
   /// Returns the current problems that the selected checks have found, oldest first.
   package func problems(of isWanted: (ProblemCheck) -> Bool = { _ in true }) -> [ServerProblem] {
-    entries.filter { $0.isListed && !$0.hasEnded && isWanted($0.check) }.map(\.problem)
+    entries.filter { $0.isOpen && isWanted($0.check) }.map(\.problem)
   }
 
   package mutating func record(
     _ finding: Finding, of check: ProblemCheck, now: Timestamp, uptime: TimeSpan
   ) -> [Change] {
-    let (found, ends): ([ServerProblem], (ServerProblem) -> Bool) =
+    let (all, hasSeen): ([ServerProblem], (ServerProblem) -> Bool) =
       switch finding {
-      case .complete(let found): (Self.merged(found), { _ in true })
-      case .partial(let found): (Self.merged(found), { $0.kind == .checkFailed })
-      case .failed(let error): (Self.merged([ServerProblem(.checkFailed, error, of: check.rawValue)]), { _ in false })
+      case .complete(let found): (found, { _ in true })
+      case .partial(let found): (found, { $0.kind == .checkFailed })
+      case .limited(let found, let hasSeen): (found, { $0.kind == .checkFailed || hasSeen($0) })
+      case .failed(let error): ([ServerProblem(.checkFailed, error, of: check.rawValue)], { _ in false })
       }
-    var changes: [Change] = []
-    var ended: [Entry] = []
-    for index in entries.indices where entries[index].check == check && !entries[index].hasEnded {
+    let found = admitted(Self.merged(all), of: check, hasSeen)
+    splitGroups(into: found, of: check, now: now)
+    let keys = Set(found.map(Key.init))
+    var ended: [Int] = []
+    var places: [Key: Int] = [:]
+    for index in entries.indices where entries[index].check == check {
       let problem = entries[index].problem
-      guard ends(problem), !found.contains(where: problem.isSame) else { continue }
-      entries[index].hasEnded = true
-      guard entries[index].isListed else { continue }
-      changes.append(entries[index].change)
-      ended.append(entries[index])
+      places[Key(problem)] = index
+      guard !entries[index].hasEnded, !keys.contains(Key(problem)), hasSeen(problem) else { continue }
+      entries[index].end(at: uptime)
+      if entries[index].isListed { ended.append(index) }
     }
-    entries.removeAll { $0.hasEnded && !$0.isTold }
-    return found.compactMap { problem in
-      // A server problem that replaces another one about the same thing, such as one certificate, inherits its start
-      // time. Otherwise the delay before its notification would begin again, and a problem that gets worse would look
+    var changes: [Change] = []
+    for problem in found {
+      let index: Int = places[Key(problem)] ?? entries.count
+      if index == entries.count {
+        var new = problem
+        new.since = nil
+        entries.append(ProblemEntry(check: check, problem: new, lasted: .zero, updated: uptime, changed: uptime))
+      }
+      let wasOpen = entries[index].isOpen
+      entries[index].noteFound(problem, now: now, uptime: uptime)
+      guard entries[index].isOpen, !wasOpen else { continue }
+      // A problem that replaces another one about the same thing, such as one certificate, inherits its time.
+      // Otherwise the delay before its notification would begin again, and a problem that gets worse would look
       // resolved meanwhile.
-      let earlier = problem.kind.graceSeconds > 0 ? nil : ended.first { $0.problem.subject == problem.subject }
-      return note(problem, of: check, began: earlier.map(\.began) ?? uptime, now: now, uptime: uptime)
-    } + changes
-  }
-
-  private mutating func note(
-    _ problem: ServerProblem, of check: ProblemCheck, began: TimeSpan?, now: Timestamp, uptime: TimeSpan
-  ) -> Change? {
-    let known: Int? = entries.firstIndex { $0.check == check && $0.problem.isSame(as: problem) }
-    if known == nil { entries.append(Entry(check: check, problem: problem, began: began)) }
-    let index: Int = known ?? entries.count - 1
-    var entry = entries[index]
-    let wasShown = entry.isListed && !entry.hasEnded
-    entry.problem.cause = problem.cause
-    // Never keep a problem's start time in the future: the clock may have been ahead when it was recorded.
-    entry.problem.since = min(entry.problem.since ?? now, now)
-    entry.hasEnded = false
-    entry.isListed = entry.hasLasted(.seconds(problem.kind.graceSeconds), at: uptime)
-    entries[index] = entry
-    return entry.isListed && !wasShown ? entry.change : nil
+      if problem.kind.graceSeconds == 0,
+        let earlier = ended.first(where: { entries[$0].problem.subject == problem.subject })
+      {
+        entries[index].lasted = max(entries[index].lasted, entries[earlier].lasted)
+        entries[earlier].isReplaced =
+          entries[earlier].problem.kind.severity == .warning && problem.kind.severity == .failure
+      }
+      changes.append(entries[index].change)
+    }
+    changes += ended.map { entries[$0].change }
+    entries.removeAll { $0.isForgotten(at: uptime) }
+    return changes
   }
 
   /// Merges the problems that have the same ID by joining their causes, and puts failures before warnings.
   private static func merged(_ found: [ServerProblem]) -> [ServerProblem] {
     var merged: [ServerProblem] = []
+    var places: [Key: Int] = [:]
     for problem in found.filter({ $0.kind.severity == .failure }) + found.filter({ $0.kind.severity != .failure }) {
-      if let index = merged.firstIndex(where: problem.isSame) {
-        merged[index].cause += "; " + problem.cause
-      } else if merged.count < maxProblems {
-        merged.append(problem)
-      }
-    }
-    for index in merged.indices {
+      let index: Int = places[Key(problem)] ?? merged.count
+      places[Key(problem)] = index
+      if index == merged.count { merged.append(problem) } else { merged[index].cause += "; " + problem.cause }
       merged[index].cause = String(decoding: merged[index].cause.utf8.prefix(longestCause), as: UTF8.self)
     }
     return merged
   }
 
+  /// Keeps the list to its limits. A listed problem keeps its place, and `problemsOmitted` counts the new ones that
+  /// get none.
+  private func admitted(
+    _ found: [ServerProblem], of check: ProblemCheck, _ hasSeen: (ServerProblem) -> Bool
+  ) -> [ServerProblem] {
+    let open = entries.filter { $0.check == check && !$0.hasEnded }.map(\.problem)
+    let (openKeys, foundKeys): (Set<Key>, Set<Key>) = (Set(open.map(Key.init)), Set(found.map(Key.init)))
+    var inScope: [ProblemKind: [ServerProblem.Scope: Int]] = [:]
+    var ofLimit: [ProblemKind: [Int: Int]] = [:]
+    func count(_ problem: ServerProblem) {
+      inScope[problem.kind, default: [:]][problem.scope, default: 0] += 1
+      ofLimit[problem.kind, default: [:]][problem.scope.limit, default: 0] += 1
+    }
+    found.filter { openKeys.contains(Key($0)) }.forEach(count)
+    open.filter { !foundKeys.contains(Key($0)) && !hasSeen($0) }.forEach(count)
+    var omitted: [ProblemKind: (count: Int64, areConsequences: Bool)] = [:]
+    let admitted = found.filter { problem in
+      if openKeys.contains(Key(problem)) { return true }
+      guard inScope[problem.kind]?[problem.scope] ?? 0 < problem.scope.limit,
+        ofLimit[problem.kind]?[problem.scope.limit] ?? 0 < Self.maxOfKind
+      else {
+        let known = omitted[problem.kind] ?? (0, true)
+        omitted[problem.kind] = (known.count + 1, known.areConsequences && problem.isConsequence)
+        return false
+      }
+      count(problem)
+      return true
+    }
+    return admitted
+      + omitted.sorted { $0.key.rawValue < $1.key.rawValue }.map { kind, rest in
+        let cause = "the list leaves out \(rest.count) more: \(kind.summary)"
+        var problem = ServerProblem(.problemsOmitted, cause, of: kind.rawValue)
+        problem.count = rest.count
+        problem.isConsequence = rest.areConsequences
+        return problem
+      }
+  }
+
+  /// Replaces an entry that an earlier release has stored for a whole group with one for each of its problems. So an
+  /// upgrade sends nothing, and the group's acceptance covers only those that had arisen at its time.
+  private mutating func splitGroups(into found: [ServerProblem], of check: ProblemCheck, now: Timestamp) {
+    entries = entries.flatMap { group -> [ProblemEntry] in
+      guard group.check == check, group.changed == nil, !group.hasEnded else { return [group] }
+      let id = group.problem.id
+      guard id == group.problem.groupID, !found.contains(where: { $0.id == id }) else { return [group] }
+      let members = found.filter { $0.groupID == id }
+      if members.isEmpty { return [group] }
+      return members.map { member in
+        var entry = group
+        entry.problem = member
+        entry.problem.since = max(
+          group.problem.since ?? now, member.since ?? (members.count > 1 ? now : Timestamp(seconds: 0)))
+        return entry
+      }
+    }
+  }
+
   // MARK: Messages
 
-  /// Returns the next beginning or end of a problem that the owner should be notified of. Each node notifies about its
-  /// own problems, so the leader leaves out those of other nodes.
-  package func nextMessage(delay: TimeSpan, uptime: TimeSpan) -> Change? {
+  /// Returns the beginnings, and then the ends, that the owner should be notified of. Each node notifies about its own
+  /// problems, so the leader leaves out those of other nodes.
+  package func dueMessages(delay: TimeSpan, uptime: TimeSpan) -> [Change] {
     let due = entries.filter { entry in
-      guard entry.isListed, entry.problem.node.isEmpty, entry.problem.kind != .notificationFailed else { return false }
-      return entry.hasEnded || !entry.isTold && entry.hasLasted(delay, at: uptime)
+      guard entry.problem.node.isEmpty, entry.problem.kind != .notificationFailed else { return false }
+      if entry.hasEnded { return entry.isTold && !entry.mayReturn(within: delay, at: uptime) }
+      return entry.isListed && !entry.isTold && !entry.problem.isConsequence
+        && (entry.problem.kind.isToldAtOnce || entry.confirmed(at: uptime) >= delay)
     }
-    return (due.first { !$0.hasEnded } ?? due.first)?.change
+    return (due.filter { !$0.hasEnded } + due.filter(\.hasEnded)).map(\.change)
+  }
+
+  /// Whether a problem would be due for its message if this check confirmed it now.
+  package func awaits(_ check: ProblemCheck, delay: TimeSpan, uptime: TimeSpan) -> Bool {
+    entries.contains {
+      $0.check == check && $0.isOpen && !$0.isTold && $0.confirmed(at: uptime) < delay && $0.lasted(at: uptime) >= delay
+    }
   }
 
   /// Records that a notification was delivered. Its problem may have ended or returned while it was being sent.
   package mutating func noteDelivery(of message: Change) {
-    if let index = entries.firstIndex(where: { $0.check == message.check && $0.problem.isSame(as: message.problem) }) {
-      entries[index].isTold = !message.hasEnded
-    } else if !message.hasEnded {
-      entries.append(
-        Entry(check: message.check, problem: message.problem, began: nil, isListed: true, isTold: true, hasEnded: true))
+    guard
+      let index = entries.firstIndex(where: { $0.check == message.check && Key($0.problem) == Key(message.problem) })
+    else {
+      if message.hasEnded { return }
+      return entries.append(
+        ProblemEntry(
+          check: message.check, problem: message.problem, lasted: .zero, isListed: true, isTold: true, hasEnded: true))
     }
-    entries.removeAll { $0.hasEnded && !$0.isTold }
+    entries[index].isTold = !message.hasEnded
+    if message.hasEnded, entries[index].hasEnded { entries.remove(at: index) }
   }
 
+  /// Returns the problems that keep the heartbeat back: those whose times add up to `delay`, also between their ends
+  /// and their returns.
   package func problems(olderThan delay: TimeSpan, uptime: TimeSpan) -> [ServerProblem] {
-    entries.filter { $0.isListed && !$0.hasEnded && $0.hasLasted(delay, at: uptime) }.map(\.problem)
+    entries.filter { entry in
+      guard entry.isOpen || entry.mayReturn(within: delay, at: uptime) else { return false }
+      return entry.isTold || entry.lasted(at: uptime) >= delay
+    }.map(\.problem)
   }
 
   // MARK: Restarts and changes of the leader
@@ -151,8 +223,10 @@ package struct ProblemLedger: Sendable {
   /// often and must not appear in a file outside the barrier.
   package func stored(ofCluster: Bool, uptime: TimeSpan) -> [JSONValue] {
     entries.compactMap { entry in
-      guard entry.check.isOfCluster == ofCluster, entry.isListed, entry.problem.node.isEmpty,
-        entry.isTold || entry.problem.kind == .auditBlocked || entry.hasLasted(Self.timeUntilStored, at: uptime)
+      guard entry.check.isOfCluster == ofCluster, entry.isListed || entry.isTold, entry.problem.node.isEmpty,
+        entry.isTold
+          || !entry.hasEnded
+            && (entry.problem.kind == .auditBlocked || entry.lasted(at: uptime) >= Self.timeUntilStored)
       else { return nil }
       var problem = entry.problem
       problem.cause = ""
@@ -173,8 +247,8 @@ package struct ProblemLedger: Sendable {
       else { continue }
       problem.cause = problem.kind.summary
       entries.append(
-        Entry(
-          check: check, problem: problem, began: nil, isListed: true, isTold: record["told"] == true,
+        ProblemEntry(
+          check: check, problem: problem, lasted: ProblemEntry.longest, isListed: true, isTold: record["told"] == true,
           hasEnded: record["ended"] == true))
     }
   }

@@ -14,6 +14,9 @@ extension ProblemKind {
   package var summary: String { texts.summary }
   package var remedy: String { "\(texts.remedy) (docs/operate/runbooks.md#\(texts.runbook))" }
 
+  /// The remedy without its runbook, and the runbook's title in lower case.
+  var remedyParts: (text: String, runbook: String) { (texts.remedy, texts.runbook.replacing("-", with: " ")) }
+
   private var texts: (severity: ProblemSeverity, summary: String, remedy: String, runbook: String) {
     switch self {
     case .stopped:
@@ -48,7 +51,12 @@ extension ProblemKind {
       )
     case .peerUnreachable:
       (.warning, "the node cannot reach another node", "start that node, or mend the network", "lost-quorum")
-    case .noLeader: (.failure, "the node has no leader", "start and unseal the other nodes", "lost-quorum")
+    case .noLeader:
+      (
+        .failure, "the node has no leader",
+        "start and unseal the other nodes; if their volumes are lost, recover the cluster as the runbook says",
+        "lost-quorum"
+      )
     case .notInitialized:
       (
         .failure, "the server waits before it initializes itself", "`coffer status` says for what",
@@ -104,7 +112,7 @@ extension ProblemKind {
     case .keys: (.warning, "seals or unseal keys need attention", "`coffer status` says what to do", "other-problems")
     case .emergencyAccess:
       (
-        .warning, "an emergency access was used, is blocked, or ends",
+        .warning, "an emergency access is blocked, expires soon, or has expired",
         "`coffer emergency list` names it; replace or delete it", "emergency-access-was-used"
       )
     case .snapshotFailed:
@@ -137,11 +145,20 @@ extension ProblemKind {
         "too-many-leases"
       )
     case .issuerExpiring:
-      (.warning, "a PKI issuer needs a successor", "create one, and make it the default", "an-expiring-issuer")
+      (
+        .warning, "a PKI issuer expires soon, or has expired", "create a successor, and make it the default",
+        "an-expiring-issuer"
+      )
     case .secretsOverdue:
-      (.warning, "secrets are overdue for rotation", "`coffer kv stale` lists them", "overdue-secrets")
+      (
+        .warning, "a secret is overdue for rotation", "replace its value; `coffer kv stale` lists all such secrets",
+        "overdue-secrets"
+      )
     case .secretsExpiring:
-      (.warning, "secrets expire soon, or have expired", "`coffer kv stale` lists them", "overdue-secrets")
+      (
+        .warning, "a secret expires soon, or has expired",
+        "replace its value; `coffer kv stale` lists all such secrets", "overdue-secrets"
+      )
     case .rotationFailed:
       (
         .failure, "the rotation of a password or key has failed", "start the other system, or correct the account",
@@ -158,7 +175,8 @@ extension ProblemKind {
       (.failure, "roles collide on one account", "give each role an account of its own", "a-rotation-that-fails")
     case .connectionFailed:
       (
-        .failure, "the server cannot log in to a database", "start it, or correct the connection",
+        .failure, "another system does not work for a mount, so its logins or credentials fail",
+        "start that system, or correct the mount's configuration",
         "a-system-that-does-not-answer"
       )
     case .filesNotApplied:
@@ -193,7 +211,7 @@ extension ProblemKind {
       )
     case .secretsFrozen:
       (
-        .warning, "Kubernetes Secrets are held, because they may have the last copy of a value",
+        .warning, "a Kubernetes Secret is held, because it may have the last copy of a value",
         "run `coffer kubernetes import-secrets` or `release-secrets`", "after-a-restore"
       )
     case .credentialOutdated:
@@ -205,6 +223,37 @@ extension ProblemKind {
       (
         .failure, "a stored password or key no longer works", "set it in the other system again, or call `rotate-role`",
         "a-rotation-that-fails"
+      )
+    case .credentialExpiring:
+      (
+        .warning, "a credential that a mount uses expires soon, or has expired",
+        "write a new one to the mount's configuration", "a-system-that-does-not-answer"
+      )
+    case .roleFailing:
+      (
+        .failure, "a role can no longer issue credentials",
+        "correct the role, or what blocks it in the other system, such as lost rights", "a-system-that-does-not-answer"
+      )
+    case .emergencyLogin:
+      (
+        .failure, "somebody has logged in with an emergency access",
+        "find out who it was; then replace or delete the access that `coffer emergency list` shows",
+        "emergency-access-was-used"
+      )
+    case .deliveryFailing:
+      (
+        .warning, "a Kubernetes resource that was ready no longer delivers its secret",
+        "remove the cause that `coffer kubernetes status` names", "a-secret-out-of-sync"
+      )
+    case .operatorSilent:
+      (
+        .failure, "the Kubernetes operator does not run, so no Secret is updated",
+        "start it, or delete its Lease coffer-operator if it is uninstalled", "a-missing-operator"
+      )
+    case .problemsOmitted:
+      (
+        .warning, "there are more problems than the list has room for",
+        "repair the listed ones, and the next ones appear", "other-problems"
       )
     case .credentialUnverified:
       (

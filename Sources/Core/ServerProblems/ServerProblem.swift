@@ -11,7 +11,24 @@ package struct ServerProblem: Sendable, Equatable {
   package var cause: String
   /// The name of the node that has the problem. Empty unless the leader reports another node's problem.
   package var node: String = ""
+  /// When the list first had it. A check sets it only if the stored data tells when the problem arose.
   package var since: Timestamp?
+  /// Whether another problem may be its cause. The owner then hears only of that one.
+  package var isConsequence: Bool = false
+  package var scope: Scope = Scope()
+  /// For `problemsOmitted`: how many they are.
+  var count: Int64 = 0
+
+  /// The problems of one kind that share a limit, so that one mount or tenant cannot crowd out the others.
+  package struct Scope: Sendable, Hashable {
+    let name: ByteKey
+    let limit: Int
+
+    package init(_ name: String = "", limit: Int = 20) {
+      self.name = ByteKey(name)
+      self.limit = limit
+    }
+  }
 
   package init(_ kind: ProblemKind, _ cause: String, of subject: String = "") {
     self.kind = kind
@@ -22,8 +39,17 @@ package struct ServerProblem: Sendable, Equatable {
   /// The problem's ID, by which people refer to it and filter it. It stays the same for as long as the problem lasts.
   package var id: String { subject.isEmpty ? kind.rawValue : kind.rawValue + ":" + subject }
 
-  func isSame(as other: ServerProblem) -> Bool {
-    kind == other.kind && subject == other.subject && node == other.node
+  /// The ID under which people can accept this problem together with all like it that exist at that time. Release 0.3.0
+  /// stored problems and acceptances under these IDs.
+  package var groupID: String {
+    switch kind {
+    case .issuerExpiring, .secretsOverdue, .secretsExpiring, .keys, .sealFailing, .emergencyAccess, .secretsFrozen,
+      .leasesRetrying, .leasesIrrevocable, .peerUnreachable, .deliveryFailing:
+      kind.rawValue
+    case .snapshotFolder: kind.rawValue + ":" + subject.prefix { $0 != "/" }
+    case .problemsOmitted: subject
+    default: id
+    }
   }
 
   /// Decodes a problem from JSON. Returns nil if its kind is one that only a newer release knows.
@@ -31,11 +57,13 @@ package struct ServerProblem: Sendable, Equatable {
     guard let kind = json["kind"]?.stringValue.flatMap(ProblemKind.init) else { return nil }
     self.init(kind, json["cause"]?.stringValue ?? "", of: json["subject"]?.stringValue ?? "")
     since = json["since"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+    count = json["count"]?.int64Value ?? 0
   }
 
   package var json: JSONValue {
     var json: JSONObject = ["kind": .string(kind.rawValue), "cause": .string(cause)]
     if !subject.isEmpty { json["subject"] = .string(subject) }
+    if count > 0 { json["count"] = .int(count) }
     json["since"] = since.map { .string($0.rfc3339) }
     return .object(json)
   }

@@ -38,7 +38,8 @@ struct DevelopmentServer {
     // The data is lost when the process ends, and there is no data folder for the operator's socket.
     settings.allowsUnauthenticatedRootGeneration = true
     var shown = configuration(host, port, settings, certificate)
-    shown.namespaceNetworks = namespaceNetworks()
+    let configured = configuredSettings()
+    shown.namespaceNetworks = configured?.networks
     settings.namespaceNetworks = shown.namespaceNetworks ?? .default
     settings.sanitizedConfiguration = shown.sanitized
     let tls = certificate.map { TLSSettings(certificateFile: $0.certificateFile, keyFile: $0.keyFile) }
@@ -53,6 +54,7 @@ struct DevelopmentServer {
       ("Listener 1", "tcp (addr: \"\(address)\", tls: \"\(tls == nil ? "disabled" : "enabled")\")"),
       ("Log Level", plan.log.level.rawValue), ("Storage", "inmem"), ("Version", "Coffer v\(Version.number)"),
     ]
+    plan.notifications = configured?.notifications
     let files = call.environment.files
     plan.cleanUp = { certificate?.removeTemporaryFiles(files) }
     plan.prepare = { node, printLine in try prepare(node, address: apiAddress, certificate: certificate, printLine) }
@@ -60,10 +62,9 @@ struct DevelopmentServer {
   }
 
   /// Scripts pass `-config` with an empty folder, so an error does not stop the server.
-  private func namespaceNetworks() -> AllowedNetworks? {
-    let paths = call[ServerCommand.config]
-    if paths.isEmpty { return nil }
-    do throws(ConfigurationError) { return try ConfigurationReader().namespaceNetworks(paths: paths) } catch {
+  private func configuredSettings() -> (networks: AllowedNetworks?, notifications: NotificationConfiguration?)? {
+    let reader = ConfigurationReader(environment: call.environment.variables)
+    do throws(ConfigurationError) { return try reader.developmentSettings(paths: call[ServerCommand.config]) } catch {
       call.warn("-config has no effect: \(error)")
       return nil
     }

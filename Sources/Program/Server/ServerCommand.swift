@@ -4,6 +4,7 @@ internal import HTTPClient
 internal import Primitives
 internal import ServerConfiguration
 internal import ServerLogging
+internal import ServerProblems
 
 /// `coffer server`: runs a server until a signal stops it.
 struct ServerCommand: Command {
@@ -125,6 +126,8 @@ struct ServerCommand: Command {
       }
       plan.shutdownTimeout = timeout
     }
+    plan.installation = Installation(
+      variables: call.environment.variables, initializesItself: plan.settings.initializesItself)
     plan.kubernetes = try ClusterSurvey.access(variables: call.environment.variables)
     try ServerProcess(plan, http: http).run { call.print($0) }
   }

@@ -11,6 +11,7 @@ internal import SealAPI
 internal import ServerConfiguration
 internal import ServerLogging
 internal import ServerMetrics
+internal import ServerProblems
 internal import ServiceRegistration
 internal import SnapshotStorageAPI
 internal import StorageAPI
@@ -87,6 +88,7 @@ struct ServerPlan {
   /// Nil if requests are not traced.
   var tracing: TracingSettings?
   var notifications: NotificationConfiguration?
+  var installation: Installation = Installation(variables: [:], initializesItself: false)
   var auditFiles = AuditFileSettings()
   var locksMemory = MemoryLocking.disabled
   /// How long the server may take to hand over to another node and to finish its requests.

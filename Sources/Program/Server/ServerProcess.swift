@@ -61,7 +61,7 @@ struct ServerProcess {
     composition.tracer = tracer
     composition.migrationSource = opened.migrationSource
     composition.misreadKeys = { try $0.type == Transit.type.name ? Transit.misreadKeys(in: $1) : [] }
-    let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, http: http) }
+    let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, plan.installation, http: http) }
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)
     let node = try Node(composition, settings: plan.settings)
@@ -101,7 +101,8 @@ struct ServerProcess {
     let certificates = CertificateFiles(server, managed: plan.certificate, log: log.logger("http")) { !node.isSealed }
     certificates.start()
     let problems = ProblemWatch(
-      node: node, process: ProcessChecks(plan, node: node, server: server, control: control), notifier: notifier)
+      node: node, process: ProcessChecks(plan, node: node, server: server, control: control),
+      delivery: DeliveryCheck(plan.settings.isDrill ? nil : plan.kubernetes, http: http), notifier: notifier)
     problems.start()
     printLine("==> Coffer server started! Log data will stream in below:\n")
     startup?.finish()

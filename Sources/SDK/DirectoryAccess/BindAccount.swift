@@ -21,6 +21,7 @@ package final class BindAccount: Sendable {
   private let configurationKey: String
   /// Allows one rotation at a time.
   private let rotation = FiberMutex(())
+  private let brake: Locked<BindBrake> = Locked(BindBrake())
 
   package init(context: MountContext, configurationKey: String) {
     self.context = context
@@ -73,6 +74,7 @@ package final class BindAccount: Sendable {
 
   /// For a configuration that is deleted, or gets another password.
   package func forgetRotation(in transaction: inout Transaction) throws {
+    brake.withLock { $0.release() }
     transaction.delete(Self.pendingPasswordKey)
     try report.set([.rotation: nil], in: &transaction)
   }
@@ -122,6 +124,25 @@ package final class BindAccount: Sendable {
   @discardableResult
   package func bind(
     _ session: any DirectorySession, as account: DirectoryAccount
+  ) throws(LDAPError) -> DirectoryAccount {
+    let passwords = [account.password] + (try pendingPassword().map { [$0] } ?? [])
+    let now = context.clock.now()
+    guard brake.withLock({ $0.permits(account.name, passwords, now: now) }) else {
+      throw LDAPError(
+        .invalidCredentials, "the directory has refused the password of binddn; write bindpass to retry now")
+    }
+    do throws(LDAPError) {
+      let bound = try tryPasswords(session, of: account)
+      brake.withLock { $0.release() }
+      return bound
+    } catch {
+      if error.kind == .invalidCredentials { brake.withLock { $0.noteRefusal(account.name, passwords, now: now) } }
+      throw error
+    }
+  }
+
+  private func tryPasswords(
+    _ session: any DirectorySession, of account: DirectoryAccount
   ) throws(LDAPError) -> DirectoryAccount {
     do throws(LDAPError) {
       try session.bind(account, password: account.password)

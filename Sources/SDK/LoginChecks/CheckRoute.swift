@@ -23,6 +23,11 @@ package enum CheckRoute {
     return text
   }
 
+  /// The result of a probe that consists of these checks.
+  package static func probeResult(_ findings: [Finding]) -> ProbeResult {
+    findings.first { $0.result == .failed }.map { .fails("\($0.name): \($0.found)") } ?? .works
+  }
+
   /// - Parameter lockoutName: the name under which failed logins count, and the mount's accessor. The command line
   ///   looks for it among the locked users.
   package static func reply(_ findings: [Finding], lockoutName: String? = nil, accessor: String = "") -> Reply {

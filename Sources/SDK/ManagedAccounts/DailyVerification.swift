@@ -22,7 +22,6 @@ package final class DailyVerification: Sendable {
     /// The credentials of that round that could not be tried yet.
     var pending: [String] = []
     var nextAttempt: Timestamp?
-    var problems: [EngineProblem] = []
   }
 
   private static let interval: TimeSpan = .hours(24)
@@ -37,31 +36,24 @@ package final class DailyVerification: Sendable {
     schedule = StoredRecord(context.storage, "daily-verification")
   }
 
-  /// The failures of other systems, or of the engine's own login, that have kept credentials from being tried.
-  package var problems: [EngineProblem] { state.withLock { $0.problems } }
-
   /// Tries the credentials that are due. Returns when to call it again.
-  /// - Parameter beginRound: starts the engine's other daily checks.
   package func run(
-    _ credentials: some StoredCredentials, _ rotations: PasswordRotations, now: Timestamp,
-    beginRound: () throws -> Void = {}
+    _ credentials: some StoredCredentials, _ rotations: PasswordRotations, now: Timestamp
   ) throws -> Timestamp? {
     guard context.verifiesCredentials else { return nil }
     var state = self.state.withLock { $0 }
     var last = try state.last ?? schedule.get()?.last ?? begin(at: now, credentials)
     if now >= last + Self.interval || last.isAhead(of: now) {
       last = try begin(at: now, credentials)
-      try beginRound()
       state.pending = try credentials.credentialNames()
       state.nextAttempt = now
     }
     state.last = last
     if let next = state.nextAttempt, next <= now {
-      var failures: StringMap<EngineProblem> = [:]
+      var failures: StringSet = []
       state.pending.removeAll { name in
         rotations.withExclusiveAccess(to: name, timeout: .zero) { verify(name, credentials, &failures) } ?? true
       }
-      state.problems = failures.values.sorted { $0.name < $1.name }
       state.nextAttempt = state.pending.isEmpty ? nil : context.clock.now() + Self.pauseAfterFailure
     }
     self.state.withLock { [state] in $0 = state }
@@ -75,8 +67,8 @@ package final class DailyVerification: Sendable {
   }
 
   /// Returns false if the credential has to be tried again.
-  /// - Parameter failures: those of this attempt, by system.
-  private func verify(_ name: String, _ credentials: some StoredCredentials, _ failures: inout StringMap<EngineProblem>)
+  /// - Parameter failures: the systems that have failed in this attempt.
+  private func verify(_ name: String, _ credentials: some StoredCredentials, _ failures: inout StringSet)
     -> Bool
   {
     do {
@@ -85,7 +77,7 @@ package final class DailyVerification: Sendable {
         try [.unverified, .rotation, .outdated].allSatisfy({ try report.reason($0) == nil })
       else { return true }
       let system = try credentials.system(ofCredential: name)
-      if failures[system] != nil { return false }
+      if failures.contains(system) { return false }
       let refusal: String?
       do {
         switch try credentials.tryCredential(name) {
@@ -95,7 +87,8 @@ package final class DailyVerification: Sendable {
         }
       } catch let failure as any AccountFailure {
         if failure.isUnavailable {
-          failures[system] = EngineProblem(.connection, of: system.isEmpty ? "config" : system, error: failure.message)
+          failures.insert(system)
+          context.probes.request(system, isUrgent: true)
           return false
         }
         refusal = failure.message

@@ -35,6 +35,11 @@ package struct RotationQueue: Sendable {
     times.schedule(name, at: now + Self.backoff.pause(afterFailures: count + 1))
   }
 
+  /// Makes the failed rotations due at once, because their system works again.
+  package mutating func retryFailed(at now: Timestamp) {
+    for name in failures.keys { times.schedule(name, at: now) }
+  }
+
   /// The rotations whose last attempt has failed.
   package var problems: [EngineProblem] { reasons.values.sorted { $0.name < $1.name } }
 

@@ -124,7 +124,10 @@ package final class RestoreVerification: Sendable {
         if let reason = failures[system] { return postpone(name, title, reason) }
         let verification: Verification
         do { verification = try credentials.tryCredential(name) } catch let failure as any AccountFailure {
-          if failure.isUnavailable { failures[system] = failure.message }
+          if failure.isUnavailable {
+            failures[system] = failure.message
+            context.probes.request(system, isUrgent: true)
+          }
           throw failure
         }
         switch verification {

@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import Primitives
 package import Rotations
 
@@ -23,5 +24,5 @@ extension StoredCredentials {
   package func hasCredentials() throws -> Bool {
     try credentialNames().contains { try report(ofCredential: $0) != nil }
   }
-  package func system(ofCredential name: String) throws -> String { "" }
+  package func system(ofCredential name: String) throws -> String { ProbeRequests.onlySystem }
 }

@@ -29,8 +29,7 @@ package struct RotationReport: Sendable {
   }
 
   private static let folder: String = "rotation-reports/"
-  /// The maximum number of stored reports of failed rotations to read for the server's list of problems, which shows
-  /// fewer than that.
+  /// The maximum number of stored reports to read for the server's list of problems, which shows fewer than that.
   private static let maxListed: Int = 100
 
   private let context: MountContext
@@ -51,11 +50,14 @@ package struct RotationReport: Sendable {
 
   package static func problems(in storage: StorageView, now: Timestamp? = nil) throws -> [EngineProblem] {
     let reports = StoredCollection<Stored>(storage, folder)
-    return try reports.names(limit: maxListed).compactMap { try reports[$0].get() }.flatMap { report in
+    let names = try reports.names(limit: maxListed + 1)
+    let problems = try names.prefix(maxListed).compactMap { try reports[$0].get() }.flatMap { report in
       EngineProblem.Kind.allCases.compactMap { kind in
         report.reason(kind, now: now).map { EngineProblem(kind, of: report.name, error: $0) }
       }
     }
+    if names.count <= maxListed { return problems }
+    return problems + [EngineProblem(.omitted, of: "", error: "only \(maxListed) reports of rotations were read")]
   }
 
   package func reason(_ kind: EngineProblem.Kind) throws -> String? {

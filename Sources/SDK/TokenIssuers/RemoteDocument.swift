@@ -1,4 +1,4 @@
-internal import EngineAPI
+package import EngineAPI
 package import HTTPClientAPI
 package import Primitives
 internal import RequestRetries
@@ -62,6 +62,14 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
     return value
   }
 
+  /// Whether the document can be fetched now. The cached one stays as it is.
+  package func probe(now: Timestamp) -> ProbeResult {
+    do { _ = try RemoteDocument(location, http: http, now: now, read: read).fetch(now: now) } catch {
+      return .fails("\(error)")
+    }
+    return .works
+  }
+
   /// A document that was fetched after that version. Nil if no fetch is allowed now.
   package func newer(than version: Int, now: Timestamp) throws -> Copy? {
     // Logins with cached documents stay on their fiber.
@@ -106,6 +114,7 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
       hasTimedOut = error.kind == .timeout
       result = .failure(unavailable(error.description))
     }
+    if case .failure = result { http.noteUnusableResponse() }
     return try state.withLock { state in
       state.version += 1
       switch result {

@@ -17,10 +17,16 @@ package struct ConfigurationReader: Sendable {
     try configuration(try ConfigurationDocuments.read(paths: paths, files))
   }
 
-  /// The only setting that a development server takes from files. They need no stanzas.
-  package func namespaceNetworks(paths: [String]) throws(ConfigurationError) -> AllowedNetworks? {
-    try TopLevel(documents: ConfigurationDocuments.read(paths: paths, files), environment: environment)
-      .namespaceNetworks()
+  /// The only settings that a development server takes from files. They need no listener or storage.
+  package func developmentSettings(
+    paths: [String]
+  ) throws(ConfigurationError) -> (networks: AllowedNetworks?, notifications: NotificationConfiguration?) {
+    let top = TopLevel(
+      documents: paths.isEmpty ? [] : try ConfigurationDocuments.read(paths: paths, files), environment: environment)
+    return try (
+      top.namespaceNetworks(),
+      NotificationConfiguration(top.stanzas("notifications", labels: 0), environment: environment)
+    )
   }
 
   // MARK: Combining the files

@@ -12,17 +12,18 @@ package struct NotificationConfiguration: Sendable, Equatable {
   package var heartbeatURL: SecretBytes?
   package var heartbeatInterval: TimeSpan = .minutes(1)
 
-  /// Reads the stanza `notifications`. Returns nil if the configuration has none.
+  /// Reads the stanza `notifications`. Returns nil if the configuration has none, and no variable gives a URL.
   init?(_ stanzas: [Stanza], environment: StringMap<String>) throws(ConfigurationError) {
-    guard let stanza = stanzas.first else { return nil }
+    let stanza = stanzas.first
     if stanzas.count > 1 { throw stanzas[1].error("there can be only one such stanza") }
-    try InitializationReader.refuseUnknownKeys(stanza, Self.keys)
+    if let stanza { try InitializationReader.refuseUnknownKeys(stanza, Self.keys) }
     func address(_ key: String, _ variable: String) throws(ConfigurationError) -> String? {
       let fromVariable = (environment[variable] ?? "").trimmingWhitespace()
-      let text = try fromVariable.isEmpty ? stanza.string(key) ?? "" : fromVariable
+      let text = try fromVariable.isEmpty ? stanza?.string(key) ?? "" : fromVariable
       if text.isEmpty { return nil }
       guard ParsedURL(text).isHTTP, ParsedURL(text).authority != "", text.utf8.allSatisfy({ $0 > 0x20 }) else {
-        throw stanza.error("\(fromVariable.isEmpty ? "\"\(key)\"" : variable) must be an http or https URL", at: key)
+        let message = "\(fromVariable.isEmpty ? "\"\(key)\"" : variable) must be an http or https URL"
+        throw stanza?.error(message, at: key) ?? ConfigurationError(message: message)
       }
       return text
     }
@@ -31,6 +32,10 @@ package struct NotificationConfiguration: Sendable, Equatable {
       format = NotificationFormat(url: ParsedURL(text))
     }
     heartbeatURL = try address("heartbeat_url", "COFFER_HEARTBEAT_URL").map { SecretBytes(copying: $0.utf8) }
+    guard let stanza else {
+      if url == nil, heartbeatURL == nil { return nil }
+      return
+    }
     if let name = try stanza.string("format"), !name.isEmpty {
       guard let chosen = NotificationFormat(rawValue: name) else {
         throw stanza.error("\"format\" must be text, discord, slack or json", at: "format")

@@ -107,7 +107,7 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
   const covered = [
     ...ill.flatMap(({ name, state }) => [
       `node_unhealthy:${name}`,
-      state === 'unreachable' ? 'peer_unreachable' : state,
+      state === 'unreachable' ? `peer_unreachable:${name}` : state,
     ]),
     ...(failingSeals.length ? ['seal_failing'] : []),
   ];

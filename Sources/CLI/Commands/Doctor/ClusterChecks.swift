@@ -2,14 +2,16 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
+internal import WorkloadStatus
 
 /// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, which
-/// Secrets the operator has frozen (users see those as `Held`), and which CRDs Coffer 0.3.0 has damaged.
+/// Secrets the operator has frozen (users see those as `Held`), which agents fail, and which CRDs Coffer 0.3.0 has damaged.
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 
   func findings() -> [DoctorFinding] {
-    check("placement", placement) + check("held secrets", frozenSecrets) + check("CRDs", damagedDefinitions)
+    check("placement", placement) + check("held secrets", frozenSecrets) + check("agents", failingAgents)
+      + check("CRDs", damagedDefinitions)
   }
 
   private func check(_ name: String, _ body: () throws(KubernetesError) -> [DoctorFinding]) -> [DoctorFinding] {
@@ -31,6 +33,19 @@ struct ClusterChecks {
         "most pods of the server in \(pods[0].name.namespace) run on the machine \(machine), so its loss stops the server",
         advice: "move one after the other, as after a lost machine: docs/operate/disaster-recovery.md")
     }
+  }
+
+  private func failingAgents() throws(KubernetesError) -> [DoctorFinding] {
+    let pods = try ClusterStatus(cluster, namespace: nil).entries.filter {
+      $0.kind == ResourceType.pod.kind && $0.state != .ready && !$0.cause.isEmpty
+    }
+    if pods.isEmpty { return [] }
+    let names = pods.prefix(10).map(\.name.description).joined(separator: ", ") + (pods.count > 10 ? ", …" : "")
+    return [
+      DoctorFinding(
+        .warning, "agents", "the agents of these pods are missing or fail: " + names, advice: "coffer kubernetes status"
+      )
+    ]
   }
 
   private func damagedDefinitions() throws(KubernetesError) -> [DoctorFinding] {

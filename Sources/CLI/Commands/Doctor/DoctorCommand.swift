@@ -69,7 +69,7 @@ package struct DoctorCommand: Command {
       let shown = findings.filter { call[all] || $0.severity != .ok }
       for finding in shown {
         // Only the IDs of problems say something to the reader. The others are hashes.
-        let id = finding.id.flatMap { $0 == finding.check || $0.hasPrefix("warning:") ? nil : " [\($0)]" } ?? ""
+        let id = finding.id.flatMap { $0 == finding.check || finding.kind == nil ? nil : " [\($0)]" } ?? ""
         output.line(
           "[\(finding.acceptance == nil ? finding.severity.text : "accepted")] \(finding.check): \(finding.message)\(id)"
         )

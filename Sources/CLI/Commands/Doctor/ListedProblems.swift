@@ -62,8 +62,13 @@ enum ListedProblems {
     case .snapshotFailed, .snapshotLate, .snapshotFolder, .backupStale, .secondCluster: "snapshots"
     case .leasesIrrevocable, .leasesRetrying, .leaseQuotaLow, .leaseQuotaFull: "leases"
     case .nodeUnhealthy, .noLeader: "cluster"
-    case .keys, .sealFailing, .emergencyAccess, .issuerExpiring, .secretsOverdue, .secretsExpiring, .migration: "status"
-    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified, .credentialRefused: "engines"
+    case .keys, .sealFailing, .emergencyAccess, .emergencyLogin, .issuerExpiring, .secretsOverdue, .secretsExpiring,
+      .migration:
+      "status"
+    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified, .credentialRefused,
+      .credentialExpiring, .roleFailing:
+      "engines"
+    case .deliveryFailing, .operatorSilent: "delivery"
     case .filesNotApplied, .watcherSilent: "files"
     default: kind.rawValue
     }

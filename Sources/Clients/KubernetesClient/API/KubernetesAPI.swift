@@ -58,6 +58,13 @@ package struct AccountToken: Sendable {
     self.token = token
     self.expires = expires
   }
+
+  /// The end that a token claims. Nil if it has none, or is no JWT.
+  package static func expiry(of token: SecretBytes) -> Timestamp? {
+    let parts = token.withBytes { $0.split(separator: UInt8(ascii: ".")).map { String(decoding: $0, as: UTF8.self) } }
+    guard parts.count == 3, let claims = try? Base64.decode(parts[1], alphabet: .url, padded: false) else { return nil }
+    return (try? JSONParser.parse(claims))?["exp"]?.int64Value.map { Timestamp(seconds: $0) }
+  }
 }
 
 package enum KubernetesPatch: Sendable, Equatable {

@@ -3,6 +3,7 @@ internal import Identity
 package import JSONText
 package import Primitives
 internal import SecretMemory
+internal import ServerProblems
 internal import StorageAPI
 
 /// Ways in for the day when nobody can log in, for example because single sign-on is down. Each has a code that works
@@ -89,14 +90,24 @@ package final class EmergencyAccess: Sendable {
   }
 
   /// Reminds operators in the status, which everybody can read. So it contains no names.
-  func warnings(now: Timestamp) -> [String] {
-    let needsRenewal = stored.value.members.contains { member in
-      guard let entry = member.value.objectValue else { return false }
-      return state(entry, now: now) != "ready"
-        || Self.expiry(entry).map { $0 - now < Self.reminderTime } ?? true
+  static let warning: String =
+    "an emergency access was used, is blocked, has expired or expires soon: coffer emergency list"
+
+  func problems(now: Timestamp) -> [ServerProblem] {
+    stored.value.members.compactMap { member in
+      guard let entry = member.value.objectValue else { return nil }
+      let state = state(entry, now: now)
+      let access = "the emergency access \"\(member.name)\""
+      if let time = entry["used"]?.stringValue {
+        return ServerProblem(.emergencyLogin, "\(access) was used at \(time): coffer emergency list", of: member.name)
+      }
+      let reminder = (Self.expiry(entry) ?? now) - Self.reminderTime
+      guard state != "ready" || reminder < now else { return nil }
+      let fact = state == "ready" ? "expires soon" : state == "blocked" ? "is blocked" : "has expired"
+      var problem = ServerProblem(.emergencyAccess, "\(access) \(fact): coffer emergency list", of: member.name)
+      problem.since = max(reminder, entry["created"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } ?? now)
+      return problem
     }
-    return needsRenewal
-      ? ["an emergency access was used, is blocked, has expired or expires soon: coffer emergency list"] : []
   }
 
   private func state(_ entry: JSONObject, now: Timestamp) -> String {

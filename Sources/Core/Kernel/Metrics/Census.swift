@@ -29,9 +29,7 @@ struct Census {
   private let now: Timestamp
   private var sums: [Figure: [[ByteKey]: (labels: Labels, value: Double)]] = [:]
   /// Those of the root. Operators can do nothing about a tenant's.
-  private var overdueSecrets: Int = 0
-  private var expiringSecrets: Int = 0
-  private var expiringIssuers: Int = 0
+  private(set) var problems: [ServerProblem] = []
 
   init(active: ActiveState, namespaces: NamespaceLabels, now: Timestamp) {
     self.active = active
@@ -39,24 +37,29 @@ struct Census {
     self.now = now
   }
 
-  /// Anybody can read the status, so the causes name neither mounts nor issuers.
-  var problems: [ServerProblem] {
-    var problems: [ServerProblem] = []
-    if overdueSecrets > 0 {
-      let subject = overdueSecrets == 1 ? "1 secret is" : "\(overdueSecrets) secrets are"
-      problems.append(ServerProblem(.secretsOverdue, subject + " overdue for rotation: coffer kv stale"))
+  /// Anybody can read the status, so these texts name neither mounts nor issuers.
+  var warnings: [String] {
+    let texts: [(kind: ProblemKind, one: String, several: String, rest: String)] = [
+      (.secretsOverdue, "secret is", "secrets are", "overdue for rotation: coffer kv stale"),
+      (.secretsExpiring, "secret expires", "secrets expire", "within 30 days, or may have expired: coffer kv stale"),
+      (.issuerExpiring, "PKI issuer needs", "PKI issuers need", "a successor: coffer read MOUNT/issuers/expiring"),
+    ]
+    return texts.compactMap { text in
+      let count = problems.count { $0.kind == text.kind }
+      return count == 0 ? nil : "\(count) \(count == 1 ? text.one : text.several) \(text.rest)"
     }
-    if expiringSecrets > 0 {
-      let subject = expiringSecrets == 1 ? "1 secret expires" : "\(expiringSecrets) secrets expire"
-      problems.append(
-        ServerProblem(.secretsExpiring, subject + " within 30 days, or may have expired: coffer kv stale"))
-    }
-    if expiringIssuers > 0 {
-      let subject = expiringIssuers == 1 ? "1 PKI issuer needs" : "\(expiringIssuers) PKI issuers need"
-      problems.append(ServerProblem(.issuerExpiring, subject + " a successor: coffer read MOUNT/issuers/expiring"))
-    }
-    return problems
   }
+
+  private mutating func note(
+    _ kind: ProblemKind, of name: String, in mount: MountEntry, since: Timestamp?, _ cause: String
+  ) {
+    var problem = ServerProblem(kind, cause, of: mount.requestPath + name)
+    problem.since = since
+    problem.scope = ServerProblem.Scope(mount.requestPath)
+    problems.append(problem)
+  }
+
+  private static func time(_ value: JSONValue?) -> Timestamp? { value?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
 
   func values(of figure: Figure) -> [(labels: Labels, value: Double)] { Array((sums[figure] ?? [:]).values) }
 
@@ -123,16 +126,33 @@ struct Census {
     let late = list["keys"]?.arrayValue?.count ?? 0
     add(Int(clamping: list["secrets"]?.int64Value ?? 0), to: .secrets, labels)
     add(late, to: .overdueSecrets, labels)
-    if namespace.id.isRoot { overdueSecrets += late }
-    if namespace.id.isRoot { expiringSecrets += list["expiring"]?.objectValue?.members.count ?? 0 }
     active.events.remind(ofSecretsIn: list, from: mount, in: namespace.path, now: now)
+    guard namespace.id.isRoot else { return }
+    for secret in list["key_info"]?.objectValue?.members ?? [] {
+      let cause = "\(mount.requestPath)\(secret.name) is overdue for rotation: coffer kv stale"
+      note(.secretsOverdue, of: secret.name, in: mount, since: Self.time(secret.value["due"]), cause)
+    }
+    for secret in list["expiring"]?.objectValue?.members ?? [] {
+      let end = Self.time(secret.value["expires"])
+      let fact = end.map { "\($0 < now ? "expired" : "expires") at \($0.rfc3339)" } ?? "has an unreadable expiry date"
+      let since = [end.map { $0 - .hours(30 * 24) }, Self.time(secret.value["rotated"])].compactMap(\.self).max()
+      let cause = "\(mount.requestPath)\(secret.name) \(fact): coffer kv stale"
+      note(.secretsExpiring, of: secret.name, in: mount, since: since, cause)
+    }
   }
 
   private mutating func countIssuers(of mount: MountEntry, in namespace: Namespace) throws {
     let issuers =
       try namespace.ask(.read, mount.requestPath + "issuers/expiring", now: now)?["issuers"]?.arrayValue ?? []
     add(issuers.count, to: .expiringIssuers, namespaces.labels(namespace.path, mount: mount.requestPath))
-    if namespace.id.isRoot { expiringIssuers += issuers.count }
+    for issuer in issuers where namespace.id.isRoot {
+      let id = issuer["issuer_id"]?.stringValue ?? ""
+      let name = issuer["issuer_name"]?.stringValue.flatMap { $0.isEmpty ? nil : $0 } ?? id
+      let cause =
+        "the PKI issuer \(name) of \(mount.requestPath) is valid until \(issuer["expiration"]?.stringValue ?? ""), "
+        + "and needs a successor"
+      note(.issuerExpiring, of: id, in: mount, since: Self.time(issuer["since"]), cause)
+    }
     active.events.remind(ofExpiring: issuers, from: mount, in: namespace.path, now: now)
   }
 

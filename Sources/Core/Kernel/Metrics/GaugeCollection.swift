@@ -9,9 +9,9 @@ final class GaugeCollection: Sendable {
   private struct State {
     var next = Timestamp(nanoseconds: .min)
     var isFilled = false
-    /// Nil before the first count.
-    var problems: [ServerProblem]?
-    var failure: String?
+    var warnings: [String] = []
+    /// That of the last count, until the list of problems has taken it.
+    var finding: ProblemLedger.Finding?
   }
 
   private static let interval = TimeSpan.minutes(1)
@@ -21,15 +21,11 @@ final class GaugeCollection: Sendable {
   let namespaces: NamespaceLabels = NamespaceLabels()
   private let state = Locked(State())
 
-  /// Those of the root. Everybody may read their causes.
-  var problems: [ServerProblem] { state.withLock { $0.problems ?? [] } }
+  /// Those of the root. Everybody may read them.
+  var warnings: [String] { state.withLock { $0.warnings } }
 
-  var finding: ProblemLedger.Finding {
-    state.withLock { state in
-      if let failure = state.failure { return .failed(failure) }
-      return state.problems.map { .complete($0) } ?? .partial([])
-    }
-  }
+  /// Returns the finding of each count once, so that an old count does not confirm a problem.
+  func takeFinding() -> ProblemLedger.Finding? { state.withLock { $0.finding.take() } }
 
   func updateIfDue(_ active: ActiveState, _ metrics: MetricsRegistry, now: Timestamp) {
     guard state.withLock({ now >= $0.next }) else { return }
@@ -57,10 +53,11 @@ final class GaugeCollection: Sendable {
     do { try census.countTokens() } catch { failure = ProblemList.text(error) }
     if active.gate.isClosed { return }
     for gauge in Census.Figure.allCases { metrics.setGauges(gauge.rawValue, census.values(of: gauge)) }
-    let problems = census.problems
-    state.withLock { [failure] in
-      $0.problems = problems
-      $0.failure = failure
+    let finding: ProblemLedger.Finding = failure.map { .failed($0) } ?? .complete(census.problems)
+    let warnings = census.warnings
+    state.withLock { state in
+      state.finding = finding
+      state.warnings = warnings
     }
   }
 

@@ -204,8 +204,8 @@ package final class MountTable: Sendable {
     }
     context.lastRestore = dependencies.lastRestore
     context.verifiesCredentials = dependencies.verifiesCredentials
-    context.leaseData = { [store = dependencies.store] in
-      try LeaseStore.data(below: current.withLock { $0.requestPath }, in: namespace, of: store)
+    context.leaseData = { [store = dependencies.store] folder in
+      try LeaseStore.data(below: current.withLock { $0.requestPath } + folder, in: namespace, of: store)
     }
     return context
   }

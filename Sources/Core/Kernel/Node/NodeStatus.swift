@@ -54,7 +54,9 @@ extension Node {
   }
 
   private func warnings(_ state: ActiveState) -> [String] {
-    (keyProblems(state) + gauges.collection.problems).map(\.cause)
+    let hasEmergencyProblem = !state.emergencyAccess.problems(now: composition.clock.now()).isEmpty
+    return wrapping.lastReport.warnings.map(\.cause) + (hasEmergencyProblem ? [EmergencyAccess.warning] : [])
+      + gauges.collection.warnings
   }
 
   /// The warnings of the status that are not problems: nothing fails because of them, now or later.

@@ -1,7 +1,7 @@
 internal import EngineAPI
 internal import Leases
-internal import Primitives
-internal import ServerProblems
+package import Primitives
+package import ServerProblems
 
 /// The problem checks that the leader runs for the whole cluster. Below the root namespace, they look only at mounts.
 extension Node {
@@ -9,6 +9,8 @@ extension Node {
   /// previous leader. Its own engines and its periodic scan of the stored data have not covered everything yet, so it
   /// cannot tell that a problem has ended.
   private static let settlingTime: TimeSpan = .minutes(1)
+
+  private static let maxFailedLeases: Int = 200
 
   /// Runs the leader's checks for problems of the cluster. They read the storage, but call no other system. The server
   /// calls this every few seconds.
@@ -20,10 +22,10 @@ extension Node {
       let now = composition.clock.now()
       problemList.run(.members) { memberProblems(state, now: now) }
       problemList.run(.keys) { wrapping.lastReport.checked == nil ? .partial([]) : .complete(keyProblems(state)) }
-      problemList.run(.snapshots) { .complete(try state.snapshotScheduler.problems(now: now)) }
-      problemList.run(.leases) { .complete(try leaseProblems(state)) }
-      problemList.run(.census) { gauges.collection.finding }
+      problemList.run(.snapshots) { try state.snapshotScheduler.finding(now: now) }
       problemList.run(.engines) { try engineProblems(state, now: now) }
+      problemList.run(.leases) { try leaseProblems(state) }
+      if let finding = gauges.collection.takeFinding() { problemList.run(.census) { finding } }
       problemList.run(.watchers) { try state.watchers.finding(now: now) }
       problemList.run(.restore) { .complete(try state.lastRestore.get()?.problems ?? []) }
       problemList.run(.frozenSecrets) { state.frozenSecrets.finding(now: now) }
@@ -38,6 +40,29 @@ extension Node {
       state.snapshotScheduler.lookForLastSnapshots()
     }
     examineCluster()
+  }
+
+  /// Counts the stored data again if a message waits for that, because the last count may be a minute old.
+  package func confirmProblems(olderThan delay: TimeSpan) {
+    if problemList.awaits(.census, delay: delay) { gauges.collection.expedite() }
+  }
+
+  /// Records what the Kubernetes cluster shows of the delivery of secrets. Only the leader keeps it.
+  /// - Parameter heldSecrets: nil if they are not known.
+  package func recordDelivery(_ finding: ProblemLedger.Finding, heldSecrets: [String]?) {
+    problemList.examination.withLock { _ in
+      guard let state, state.gate.enter() else { return }
+      defer { state.gate.leave() }
+      problemList.follow(state)
+      if let heldSecrets { state.frozenSecrets.noteHeldInCluster(heldSecrets) }
+      problemList.run(.delivery) { finding }
+    }
+  }
+
+  /// The mounts of the root namespace whose other system fails.
+  package var failingMounts: [(path: String, type: String)] {
+    problemList.problems { $0 == .engines }.filter { $0.kind == .connectionFailed }
+      .compactMap { state?.rootNamespace.mounts.resolve($0.subject)?.mount.entry }.map { ($0.requestPath, $0.type) }
   }
 
   /// Stores the list of problems if it has changed, so that it survives a restart or a change of the leader. The caller
@@ -55,20 +80,25 @@ extension Node {
     return .complete(AutopilotState(view, settings, leaderSince: state.since, now: now).problemsOfStandbys)
   }
 
-  /// Returns the problems with seals, unseal keys and emergency access. Their causes are public, because the status
-  /// shows the same texts as warnings.
-  func keyProblems(_ state: ActiveState) -> [ServerProblem] {
-    let kind: ProblemKind = sealStore.health.contains { $0.failingSince != nil } ? .sealFailing : .keys
-    return wrapping.lastReport.warnings.map { ServerProblem(kind, $0) }
-      + state.emergencyAccess.warnings(now: composition.clock.now()).map { ServerProblem(.emergencyAccess, $0) }
+  private func keyProblems(_ state: ActiveState) -> [ServerProblem] {
+    wrapping.lastReport.warnings + state.emergencyAccess.problems(now: composition.clock.now())
   }
 
-  private func leaseProblems(_ state: ActiveState) throws -> [ServerProblem] {
+  private func leaseProblems(_ state: ActiveState) throws -> ProblemLedger.Finding {
     var problems: [ServerProblem] = []
+    var cutKinds: Set<ProblemKind> = []
     let leases = NamespaceLeases(state.leases, in: .root)
+    let failingPaths = StringSet(failingMounts.map(\.path))
     for (failure, kind) in [(FailureState.irrevocable, ProblemKind.leasesIrrevocable), (.retrying, .leasesRetrying)] {
-      guard let lease = try leases.failed(failure, limit: 1).first else { continue }
-      problems.append(ServerProblem(kind, "\(kind.summary), for example of \(lease.mountPath): \(lease.failure)"))
+      let failed = try leases.failed(failure, limit: Self.maxFailedLeases)
+      if failed.count == Self.maxFailedLeases { cutKinds.insert(kind) }
+      var mounts: StringSet = []
+      for lease in failed where mounts.insert(lease.mountPath).inserted {
+        let cause = "\(kind.summary), for example of \(lease.mountPath): \(lease.failure)"
+        var problem = ServerProblem(kind, cause, of: lease.mountPath)
+        problem.isConsequence = kind == .leasesRetrying && failingPaths.contains(lease.mountPath)
+        problems.append(problem)
+      }
     }
     for name in state.leaseCounts.rules.map(\.name) {
       guard let (rule, count) = state.leaseCounts.rule(name), count >= rule.maxLeases - rule.maxLeases / 10 else {
@@ -80,7 +110,7 @@ extension Node {
         ServerProblem(
           isFull ? .leaseQuotaFull : .leaseQuotaLow, isFull ? cause + ", so it refuses new ones" : cause, of: name))
     }
-    return problems
+    return .limited(problems) { [cutKinds] in !cutKinds.contains($0.kind) }
   }
 
   private func engineProblems(_ state: ActiveState, now: Timestamp) throws -> ProblemLedger.Finding {
@@ -89,7 +119,10 @@ extension Node {
     let isTakenOver = problemList.problems { $0 == .engines }.contains {
       $0.since.map { $0 < state.since } == true
     }
-    return !tenants.isComplete || isTakenOver && now >= state.since && now - state.since < Self.settlingTime
-      ? .partial(problems) : .complete(problems)
+    let isSettling = isTakenOver && now >= state.since && now - state.since < Self.settlingTime
+    let cutMounts = problems.filter { $0.kind == .problemsOmitted }.map(\.subject)
+    return .limited(problems) { problem in
+      tenants.isComplete && !isSettling && !cutMounts.contains { problem.subject.hasPrefix($0) }
+    }
   }
 }

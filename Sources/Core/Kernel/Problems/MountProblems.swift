@@ -3,13 +3,17 @@ internal import Primitives
 package import ServerProblems
 
 extension Namespace {
-  /// The problems that the engines of this namespace report. Their subjects begin with the namespace's path.
+  /// The problems that the engines of this namespace report. Their subjects begin with the namespace's path. A
+  /// tenant gets few places in the server's list, and its own `doctor` shows all.
   package func mountProblems() throws -> [ServerProblem] {
     try (mounts.all(.secret) + mounts.all(.auth)).filter(\.takesRequests).flatMap { mount in
       try mount.engine.problems().map { problem in
         let kind = ProblemKind(problem.kind)
         let subject = path.description + mount.entry.requestPath + problem.name
-        return ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
+        var found = ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
+        found.isConsequence = problem.isConsequence
+        found.scope = id.isRoot ? ServerProblem.Scope(mount.entry.requestPath) : .init(path.description, limit: 3)
+        return found
       }
     }
   }
@@ -24,8 +28,6 @@ final class TenantProblems: Sendable {
   }
 
   private static let namespacesPerExamination: Int = 200
-  /// So that one tenant cannot fill the server's list. The namespace's own `doctor` shows all.
-  private static let maxPerNamespace: Int = 3
 
   private let state: Locked<State> = Locked(State())
 
@@ -39,8 +41,7 @@ final class TenantProblems: Sendable {
       guard let id = state.remaining.popLast() else { break }
       // A namespace that cannot be read keeps its problems, and does not hide those of the others.
       guard let problems = try? namespaces.namespace(id)?.mountProblems() else { continue }
-      let sorted = problems.filter { $0.kind.severity == .failure } + problems.filter { $0.kind.severity != .failure }
-      state.problems[id] = sorted.isEmpty ? nil : Array(sorted.prefix(Self.maxPerNamespace))
+      state.problems[id] = problems.isEmpty ? nil : problems
     }
     state.problems = state.problems.filter { namespaces.path(of: $0.key) != nil }
     state.hasSeenAll = state.hasSeenAll || state.remaining.isEmpty
@@ -61,6 +62,9 @@ extension ProblemKind {
       case .outdated: .credentialOutdated
       case .unchecked: .credentialUnverified
       case .refused: .credentialRefused
+      case .role: .roleFailing
+      case .expiring: .credentialExpiring
+      case .omitted: .problemsOmitted
       }
   }
 }

@@ -18,11 +18,16 @@ package final class ProblemList: NodePart {
     /// When this node began the term as leader for which it has loaded the cluster's problems. They count only during
     /// that term.
     var leadership: Timestamp?
+    /// The checks that have run since the start, or for the cluster in this term.
+    var examined: Set<ProblemCheck> = []
     var storedOfNode: [JSONValue] = []
     var storedOfCluster: [JSONValue] = []
   }
 
   private static let file: String = "problems"
+  /// All that run within seconds of a start. The lasting problems of the others are stored.
+  private static let checksBeforeHeartbeat: Set<ProblemCheck> = Set(
+    ProblemCheck.allCases.filter { !$0.isSampled && $0 != .configuration && $0 != .volume })
 
   let context: NodeContext
   private let lifecycle: Lifecycle
@@ -61,8 +66,9 @@ package final class ProblemList: NodePart {
     do { finding = try find() } catch { finding = .failed(Self.text(error)) }
     let now = composition.clock.now()
     let uptime = uptime
-    let changes = state.withLock {
-      $0.ledger.record(finding, of: check, now: now, uptime: uptime)
+    let changes = state.withLock { state in
+      state.examined.insert(check)
+      return state.ledger.record(finding, of: check, now: now, uptime: uptime)
     }
     if changes.isEmpty { return }
     updateMetric()
@@ -104,9 +110,14 @@ package final class ProblemList: NodePart {
 
   // MARK: Messages
 
-  package func nextMessage(delay: TimeSpan) -> ProblemLedger.Change? {
+  package func dueMessages(delay: TimeSpan) -> [ProblemLedger.Change] {
     let uptime = uptime
-    return state.withLock { $0.ledger.nextMessage(delay: delay, uptime: uptime) }
+    return state.withLock { $0.ledger.dueMessages(delay: delay, uptime: uptime) }
+  }
+
+  func awaits(_ check: ProblemCheck, delay: TimeSpan) -> Bool {
+    let uptime = uptime
+    return state.withLock { $0.ledger.awaits(check, delay: delay, uptime: uptime) }
   }
 
   package func noteDelivery(of message: ProblemLedger.Change) { state.withLock { $0.ledger.noteDelivery(of: message) } }
@@ -116,7 +127,12 @@ package final class ProblemList: NodePart {
   package func problemsOfCluster(olderThan delay: TimeSpan) -> [ServerProblem]? {
     guard let leadership = lifecycle.state?.since else { return nil }
     let uptime = uptime
-    return state.withLock { $0.leadership == leadership ? $0.ledger.problems(olderThan: delay, uptime: uptime) : nil }
+    return state.withLock { state in
+      guard state.leadership == leadership, state.examined.isSuperset(of: Self.checksBeforeHeartbeat) else {
+        return nil
+      }
+      return state.ledger.problems(olderThan: delay, uptime: uptime)
+    }
   }
 
   // MARK: Restarts and changes of the leader
@@ -129,6 +145,7 @@ package final class ProblemList: NodePart {
     state.withLock { state in
       state.ledger.load(stored, ofCluster: true)
       state.leadership = active?.since
+      state.examined = state.examined.filter { !$0.isOfCluster }
       state.storedOfCluster = stored
     }
     updateMetric()

@@ -3,17 +3,23 @@ internal import Primitives
 internal import SealAPI
 internal import SecretMemory
 internal import ServerMetrics
+internal import ServerProblems
 internal import StorageAPI
 
 /// The result of the last check of the wrapped root key, for operators.
 struct WrappingReport: Sendable {
-  var warnings: [String] = []
+  /// Their causes are public, because the status shows them.
+  var warnings: [ServerProblem] = []
   /// When to retry after an error; nil if there was none.
   var retry: Timestamp?
   /// The time of this report.
   var checked: Timestamp?
   /// When people last verified seals and keys.
   var verified: Timestamp?
+
+  mutating func warn(_ subject: String, kind: ProblemKind = .keys, _ text: String) {
+    warnings.append(ServerProblem(kind, text, of: subject))
+  }
 }
 
 /// Keeps the root key wrapped by the current keys of all seals while the node is active, and tells operators what they
@@ -99,19 +105,20 @@ final class RootKeyWrapping: NodePart {
           log.info("wrapped the root key again", [("seal", seal.name), ("key", seal.key.keyID)])
         }
       }
-      report.warnings += advice(next)
+      addAdvice(about: next, to: &report)
       report.verified = try VerificationRecord(in: state.barrier).time
       let pending = try keySets.pending(state.barrier)
       composition.metrics.gauge("vault.core.unseal_keys.waiting").set(Double(pending.count))
       for (name, record) in pending {
         guard let countsFrom = record.countsFrom else { continue }
-        report.warnings.append(
+        report.warn(
+          "new-keys/" + name,
           "new unseal keys \"\(name)\" count from \(countsFrom.rfc3339): "
             + "any holder of a present share can stop them with `operator unseal-keys stop`")
         report.retry = min(report.retry ?? countsFrom, countsFrom)
       }
     } catch {
-      report.warnings.append("the wrapped root key could not be stored: keep all keys of the seals")
+      report.warn("root-key", "the wrapped root key could not be stored: keep all keys of the seals")
       report.retry = composition.clock.now() + Self.retryInterval
       log.error("cannot store the wrapped root key; will retry", [("error", "\(error)")])
     }
@@ -120,7 +127,7 @@ final class RootKeyWrapping: NodePart {
       defer { wrappings = report }
       return wrappings.warnings
     }
-    for warning in report.warnings where !known.contains(where: { $0 == warning }) { log.warn("\(warning)") }
+    for warning in report.warnings where !known.contains(warning) { log.warn("\(warning.cause)") }
   }
 
   private func updated(
@@ -140,7 +147,8 @@ final class RootKeyWrapping: NodePart {
         guard try named.seal.unwrap(wrapped.key) == rootKey else { throw .refused("it wrapped another root key") }
         next.seals[at].key = try named.seal.wrap(rootKey)
       } catch {
-        report.warnings.append(
+        report.warn(
+          "not-rewrapped/" + named.name,
           "the seal \"\(named.name)\" did not wrap the root key with its new key: "
             + "keep the key \"\(wrapped.key.keyID)\"")
         report.retry = composition.clock.now() + Self.retryInterval
@@ -162,8 +170,10 @@ final class RootKeyWrapping: NodePart {
     } catch {
       sealStore.note(named, failed: true)
       // Everybody can read the warnings. The reason may contain file names, so it is only in the log.
+      let subject = composition.seals.automatic.count > 1 ? named.name : ""
       if case .unavailable = error {
-        report.warnings.append(
+        report.warn(
+          subject, kind: .sealFailing,
           "the seal \"\(named.name)\" cannot be reached, the server's log says why: this node works on, but cannot "
             + "unseal itself with this seal")
       } else {
@@ -171,7 +181,9 @@ final class RootKeyWrapping: NodePart {
           isOnlyWay
           ? "do not restart it before the key is back, or `operator unseal-keys add` has created another way to unseal"
           : "correct its key and restart, or let `operator rekey` wrap the root key with the present one"
-        report.warnings.append("the seal \"\(named.name)\" cannot open this node, the server's log says why: \(advice)")
+        report.warn(
+          subject, kind: .sealFailing,
+          "the seal \"\(named.name)\" cannot open this node, the server's log says why: \(advice)")
       }
       report.retry = composition.clock.now() + Self.retryInterval
       log.error("a seal could not unwrap the root key", [("seal", named.name), ("error", "\(error)")])
@@ -179,24 +191,25 @@ final class RootKeyWrapping: NodePart {
   }
 
   /// The remaining tasks for the operator.
-  private func advice(_ configuration: SealConfiguration) -> [String] {
+  private func addAdvice(about configuration: SealConfiguration, to report: inout WrappingReport) {
     let seals = composition.seals
-    var advice: [String] = []
     for wrapped in configuration.seals {
       guard let (named, isDisabled) = seals.owner(of: wrapped), !isDisabled else {
-        advice.append(
+        report.warn(
+          "unused-seal/" + wrapped.name,
           "the seal \"\(wrapped.name)\", which is not in use, can still open this node: `operator rekey` ends that")
         continue
       }
       if let previous = named.seal.previousKeyID, !named.seal.isRewrapDue(wrapped.key) {
-        advice.append(
+        report.warn(
+          "previous-key/" + named.name,
           "the seal \"\(named.name)\" no longer needs the key \"\(previous)\": remove it from the configuration")
       }
     }
     let usable = configuration.seals.compactMap { seals.owner(of: $0)?.seal.name }
     for named in seals.automatic where !usable.contains(named.name) {
-      advice.append("the seal \"\(named.name)\" cannot open this node yet: `operator rekey` adds it")
+      report.warn(
+        "new-seal/" + named.name, "the seal \"\(named.name)\" cannot open this node yet: `operator rekey` adds it")
     }
-    return advice
   }
 }

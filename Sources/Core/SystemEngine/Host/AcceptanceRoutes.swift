@@ -55,7 +55,7 @@ extension SystemEngine {
   /// Throws unless a current warning has the given ID, so that nobody can silence a warning before it appears.
   private static func requireWarning(_ id: String, _ call: Call) throws {
     let failure: EngineError = .invalid("this is a failure, and only warnings can be accepted")
-    if let problem = try call.session.node.problemList.problems().first(where: { $0.id == id }) {
+    if let problem = try call.session.node.problemList.problems().first(where: { $0.id == id || $0.groupID == id }) {
       if problem.kind.severity == .failure { throw failure }
       return
     }

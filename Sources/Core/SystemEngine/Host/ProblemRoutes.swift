@@ -30,8 +30,9 @@ extension SystemEngine {
         }
       ]),
     Route(
-      "problems/test", traits: .keepsConfiguration, outbound: [.update], summary: "Send a test notification",
-      help: "It fails unless the receiver accepts the message.", [.update: { try notify($1) }]),
+      "problems/test", traits: .keepsConfiguration, outbound: [.update],
+      summary: "Send a test notification and a heartbeat",
+      help: "It fails unless their receivers accept both.", [.update: { try notify($1) }]),
     Route(
       "config/watchers/", summary: "The names of the watches of `config apply`",
       [.list: { .keys(try $1.active.state.watchers.names()) }]),

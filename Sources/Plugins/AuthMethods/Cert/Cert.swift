@@ -21,6 +21,8 @@ struct CertMethod: Engine {
   let seenAuthorities: Locked<[Certificate]> = Locked([])
   /// The errors of failed refreshes, by the name of the CRL.
   let refreshErrors: Locked<StringMap<String>> = Locked([:])
+  /// The OCSP responders of the last certificate that each role has verified.
+  let lastResponders: Locked<StringMap<[String]>> = Locked([:])
   var storage: StorageView { context.storage }
   var roles: StoredCollection<CertRole> { StoredCollection(storage, "role/", cache: decodedRoles) }
   var storedConfiguration: StoredRecord<CertConfiguration> { StoredRecord(storage, "config") }

@@ -62,9 +62,13 @@ extension CertMethod {
     defer { noteAuthorities(of: search.verifiedAuthorities, for: crls) }
     for (name, role) in pinned + others {
       guard let chain = search.chain(to: role), role.constraints.match(certificate) else { continue }
-      if checksOCSP, let problem = ocspProblem(chain, client, role, call.now, try configuration().ocspCacheCapacity) {
-        search.revocationProblems.append(problem)
-        continue
+      if checksOCSP, role.ocsp.isEnabled {
+        let problem = ocspProblem(chain, client, role, call.now, try configuration().ocspCacheCapacity)
+        noteResponders(certificate.ocspServers, ofRole: name, hasFailed: problem != nil)
+        if let problem {
+          search.revocationProblems.append(problem)
+          continue
+        }
       }
       return RoleMatch(name: name, role: role, certificate: certificate)
     }

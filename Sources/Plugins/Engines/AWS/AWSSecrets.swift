@@ -71,7 +71,7 @@ struct AWSMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + daily.problems
+    try rotations.problems(in: storage) + restored.problems
       + rotations.conflicts.problems(search: conflicts)
   }
 

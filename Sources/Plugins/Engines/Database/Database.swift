@@ -27,7 +27,6 @@ struct DatabaseMount: Engine {
   let rotations = PasswordRotations()
   /// Names of connections whose root password is being rotated by a request.
   let rotating = Locked<StringSet>([])
-  let unverifiedConnections: Locked<UnverifiedConnections> = Locked(UnverifiedConnections())
   let restored: RestoreVerification
   let daily: DailyVerification
   /// Whether the connections are on the list for a check after a restore.
@@ -51,15 +50,12 @@ struct DatabaseMount: Engine {
     static let rootRotations = "root-rotations/"
     /// A `RotationIntent` for each unfinished rotation of a static role, by role name.
     static let staticRotations = "static-rotations/"
-    /// The last error of each connection that could not log in.
-    static let failures: String = "connection-failures/"
   }
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
     let parts = [
       finishRootRotations, verifyRestoredPasswords, cleanUpCreations, rotateStaticRoles, verifyPasswordsDaily,
-      retryFailedConnections,
     ]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
@@ -75,7 +71,7 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try failedConnections() + rotations.problems(in: storage) + restored.problems
+    try rotations.problems(in: storage) + restored.problems
       + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 

@@ -82,7 +82,7 @@ struct LDAPMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + daily.problems
+    try rotations.problems(in: storage) + restored.problems
       + rotations.conflicts.problems(search: conflicts)
   }
 

@@ -9,7 +9,7 @@ extension RabbitMQMount {
 
   static let credentialRoutes: [Route<RabbitMQMount>] = [
     Route(
-      "creds/{name}", outbound: [.read], fields: [name.description],
+      "creds/{name}", traits: .issuesCredentials, outbound: [.read], fields: [name.description],
       summary: "Create a user and return its credentials, with a lease",
       [.read: { mount, call in try mount.issue(call) }])
   ]

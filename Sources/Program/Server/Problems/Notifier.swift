@@ -26,56 +26,76 @@ final class Notifier: Sendable {
   }
 
   private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .minutes(1))
+  /// Healthchecks ignores such a ping, but responds with the status 200.
+  private static let ignoredHeartbeats: [String] = ["OK (not found)", "OK (rate limited)"]
 
   private let settings: NotificationConfiguration
+  private let installation: Installation
   private let http: any HTTPClient
   private let messages: Locked<Channel> = Locked(Channel())
   private let heartbeats: Locked<Channel> = Locked(Channel())
 
-  init(_ settings: NotificationConfiguration, http: any HTTPClient) {
+  init(_ settings: NotificationConfiguration, _ installation: Installation, http: any HTTPClient) {
     self.settings = settings
+    self.installation = installation
     self.http = http
   }
 
   /// Sends at most one notification and one heartbeat. It must be called every second, always from the same thread.
   func work(for node: Node) {
-    let list = node.problemList
-    if let url = settings.url, messages.withLock({ $0.isDue }), let change = list.nextMessage(delay: settings.delay) {
-      let error = send(settings.format.message(change, node: node.settings.nodeName), to: url)
-      if error == nil { list.noteDelivery(of: change) }
-      messages.withLock { $0.note(error: error, pause: .zero) }
-    }
-    // The server calls the heartbeat URL only while it has no problem, with three exceptions: a failed heartbeat, which
-    // must not prevent the next one, an unverified rotation, because some accounts can never be verified, and a warning
-    // that an administrator has accepted.
-    if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }),
-      list.problemsOfCluster(olderThan: settings.delay)?.allSatisfy({
-        Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)
-      }) == true
-    {
+    if let url = settings.url, messages.withLock({ $0.isDue }) { sendMessage(to: url, from: node) }
+    if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }), isWell(node) {
       let error = send(nil, to: url)
       heartbeats.withLock { $0.note(error: error, pause: settings.heartbeatInterval) }
     }
-    // If a problem ended before its notification got through, nothing is left to retry, and the delivery error would
-    // never clear. So send a test notification.
-    if messages.withLock({ $0.error != nil && $0.isDue }), list.nextMessage(delay: settings.delay) == nil {
-      retest(node)
-    }
     if node.state == nil { heartbeats.withLock { $0 = Channel() } }
-    list.run(.notifications) { .complete(problems) }
+    node.problemList.run(.notifications) { .complete(problems) }
+  }
+
+  private func sendMessage(to url: SecretBytes, from node: Node) {
+    node.confirmProblems(olderThan: settings.delay)
+    let due = node.problemList.dueMessages(delay: settings.delay).filter {
+      $0.hasEnded || !node.hasAccepted($0.problem)
+    }
+    let message = ProblemMessage(due, format: settings.format)
+    // If a problem ended before its notification got through, nothing is left to retry, and the delivery error would
+    // never clear. So a test notification takes its place.
+    guard message != nil || messages.withLock({ $0.error != nil }) else { return }
+    let name = node.settings.nodeName
+    let content = message.map {
+      settings.format.message($0, node: name, installation, now: node.composition.clock.now())
+    }
+    let error = send(content ?? settings.format.test(node: name), to: url)
+    if error == nil { message?.changes.forEach(node.problemList.noteDelivery) }
+    messages.withLock { $0.note(error: error, pause: .zero) }
+  }
+
+  /// Whether the server has no problem, with three exceptions: a failed heartbeat, which must not prevent the next one,
+  /// an unverified rotation, because some accounts can never be verified, and a warning that an administrator has
+  /// accepted.
+  private func isWell(_ node: Node) -> Bool {
+    // A new leader cannot know how old the problems are that it finds first.
+    let delay = heartbeats.withLock { $0.next == nil } ? .zero : settings.delay
+    return node.problemList.problemsOfCluster(olderThan: delay)?.allSatisfy {
+      Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)
+    } == true
   }
 
   func sendTest(from node: Node) throws(EngineError) {
-    guard let url = settings.url else { throw .invalid("the stanza \"notifications\" has no URL") }
-    let error = send(settings.format.test(node: node.settings.nodeName), to: url)
-    if let error { throw EngineError(status: 502, messages: ["the notification did not arrive: \(error)"]) }
-    messages.withLock { $0 = Channel() }
-  }
-
-  private func retest(_ node: Node) {
-    guard let url = settings.url else { return }
-    let error = send(settings.format.test(node: node.settings.nodeName), to: url)
-    messages.withLock { $0.note(error: error, pause: .zero) }
+    if settings.url == nil, settings.heartbeatURL == nil { throw .invalid("the stanza \"notifications\" has no URL") }
+    var failures: [String] = []
+    if let url = settings.url {
+      let error = send(settings.format.test(node: node.settings.nodeName), to: url)
+      if let error {
+        failures.append("the notification did not arrive: \(error)")
+      } else {
+        messages.withLock { $0 = Channel() }
+      }
+    }
+    if let url = settings.heartbeatURL, let error = send(nil, to: url) {
+      failures.append("the heartbeat did not arrive: \(error)")
+    }
+    if !failures.isEmpty { throw EngineError(status: 502, messages: failures) }
   }
 
   private static func isFailedHeartbeat(_ problem: ServerProblem) -> Bool {
@@ -102,8 +122,11 @@ final class Notifier: Sendable {
     request.limits.total = .seconds(10)
     request.limits.responseBytes = 1 << 20
     do throws(HTTPClientError) {
-      let status = try http.send(request).status
-      return (200..<300).contains(status) ? nil : "status \(status)"
+      let response = try http.send(request)
+      guard (200..<300).contains(response.status) else { return "status \(response.status)" }
+      return Self.ignoredHeartbeats.first { response.body.starts(with: $0.utf8) }.map {
+        "the receiver ignores it: " + $0
+      }
     } catch { return error.kind == .invalidRequest ? "the URL is not valid" : error.description }
   }
 }

@@ -10,14 +10,16 @@ final class ProblemWatch: Sendable {
 
   private let node: Node
   private let process: ProcessChecks
+  private let delivery: DeliveryCheck
   private let notifier: Notifier?
   private let isStopped: ConditionLocked<Bool> = ConditionLocked(false)
   /// The time by which each group of checks must finish its next round, or be reported as hanging.
   private let deadlines: Locked<StringMap<Deadline>> = Locked([:])
 
-  init(node: Node, process: ProcessChecks, notifier: Notifier?) {
+  init(node: Node, process: ProcessChecks, delivery: DeliveryCheck, notifier: Notifier?) {
     self.node = node
     self.process = process
+    self.delivery = delivery
     self.notifier = notifier
   }
 
@@ -38,6 +40,7 @@ final class ProblemWatch: Sendable {
       node.examineCluster()
       node.storeProblems()
     }
+    every(.seconds(2), "Kubernetes") { [self] in delivery.run(for: node) }
     if let notifier { every(.seconds(1), "notifications") { [self] in notifier.work(for: node) } }
   }
 

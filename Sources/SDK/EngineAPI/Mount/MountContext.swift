@@ -50,17 +50,19 @@ package struct MountContext: Sendable {
   package let access: OutboundAccess
   /// Reaches other systems, as far as `access` permits.
   package let http: any HTTPClient
+  /// For a `ProbedEngine`, after a call of another system has failed.
+  package let probes: ProbeRequests
   /// Tells clients that subscribe to events about a change that background work has committed. Requests return theirs
   /// with their reply.
   package let report: @Sendable (ChangeEvent) -> Void
   /// True if another process may still be working on requests for the same data: a former leader that stands still, for
   /// example. Then, unfinished work is not abandoned work.
   package var hasOtherNodes: @Sendable () -> Bool = { false }
-  /// The `internalData` of all leases of the mount. It reads each of them.
-  package var leaseData: @Sendable () throws -> [JSONObject] = { [] }
+  /// The `internalData` of the leases below a folder of the mount. It reads each of them.
+  package var leaseData: @Sendable (_ folder: String) throws -> [JSONObject] = { _ in [] }
   /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
   package var lastRestore: @Sendable () throws -> LastRestore? = { nil }
-  /// Whether the engine tries its stored credentials once a day.
+  /// Whether the engine tries its stored credentials once a day, and its systems once an hour.
   package var verifiesCredentials: Bool = false
 
   package init(
@@ -88,7 +90,8 @@ package struct MountContext: Sendable {
     self.password = password
     self.namespacePath = namespacePath
     self.access = access
-    self.http = http.limited(to: access)
+    probes = ProbeRequests(clock: clock, requestWork: requestWork)
+    self.http = ProbingHTTPClient(http: http.limited(to: access), probes: probes)
     self.report = report
   }
 }

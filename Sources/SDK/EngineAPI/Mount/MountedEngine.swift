@@ -6,10 +6,12 @@ package final class MountedEngine: Sendable {
   package struct BoundRoute: Sendable {
     private let entry: RouteTable.Entry
     private let handlers: any EngineHandlers
+    private let probes: MountProbes?
     /// Stored, because each stage of a request reads it.
     package let traits: RouteTraits
 
-    fileprivate init(entry: RouteTable.Entry, handlers: any EngineHandlers) {
+    fileprivate init(entry: RouteTable.Entry, handlers: any EngineHandlers, probes: MountProbes?) {
+      self.probes = probes
       self.entry = entry
       self.handlers = handlers
       traits = entry.traits
@@ -39,28 +41,50 @@ package final class MountedEngine: Sendable {
     /// Nil if the login request itself names its role, or if there are no roles.
     package var loginRole: (@Sendable (Call) throws -> String)? { handlers.loginRole(entry) }
 
-    package func run(_ call: Call) throws -> Reply { try handlers.run(entry, call) }
+    package func run(_ call: Call) throws -> Reply {
+      guard let probes else { return try handlers.run(entry, call) }
+      return try probes.observe(call, traits: traits) { try handlers.run(entry, call) }
+    }
+
     func keepsCase() throws -> Bool { try entry.canKeepCase && handlers.keepsCase(entry) }
   }
 
   private let table: RouteTable
   private let handlers: any EngineHandlers
+  private let probes: MountProbes?
 
   package init<E: Engine>(_ engine: E) {
     table = RouteTable.of(E.self)
     handlers = TypedHandlers(engine)
+    probes = (engine as? any ProbedEngine).map(MountProbes.init)
   }
 
-  package var routes: [BoundRoute] { table.entries.map { BoundRoute(entry: $0, handlers: handlers) } }
+  package var routes: [BoundRoute] { table.entries.map { BoundRoute(entry: $0, handlers: handlers, probes: probes) } }
 
   /// The first route that matches, with the values that its pattern captured. Requests need `match`.
   func route(_ path: String) -> (route: BoundRoute, captures: StringMap<String>)? {
-    table.first(matching: path).map { (BoundRoute(entry: $0.entry, handlers: handlers), $0.captures) }
+    table.first(matching: path).map { (BoundRoute(entry: $0.entry, handlers: handlers, probes: probes), $0.captures) }
   }
 
   package func tuned() throws { try handlers.erased.tuned() }
-  package func work(_ now: Timestamp) throws -> Timestamp? { try handlers.erased.work(now: now) }
-  package func problems() throws -> [EngineProblem] { try handlers.erased.problems() }
+
+  package func work(_ now: Timestamp) throws -> Timestamp? {
+    guard let probes else { return try handlers.erased.work(now: now) }
+    // A probe that cannot store its result must not keep the engine from its own work.
+    let probing = Result {
+      try probes.run(now: now)
+      try probes.trials.run(in: self, now: now, hasFailed: probes.hasFailed)
+    }
+    let next = try handlers.erased.work(now: now)
+    try probing.get()
+    return [next, probes.next].compactMap(\.self).min()
+  }
+
+  package func problems() throws -> [EngineProblem] {
+    let own = try handlers.erased.problems()
+    return try probes?.problems(with: own) ?? own
+  }
+
   package func close() { handlers.erased.close() }
   package func revoke(_ lease: LeaseRequest) throws { try Blocking.run { try self.handlers.erased.revoke(lease) } }
 

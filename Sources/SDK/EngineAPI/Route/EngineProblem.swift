@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// A fault in a mount, such as a failed rotation or a broken connection, for the server's list of problems.
 package struct EngineProblem: Sendable, Equatable {
@@ -14,16 +14,33 @@ package struct EngineProblem: Sendable, Equatable {
     case unchecked
     /// The other system has refused a credential in the daily check.
     case refused
+    /// A role can no longer issue credentials, although its system works.
+    case role
+    /// A credential that the mount uses itself expires soon.
+    case expiring
+    /// The mount has more problems than it lists.
+    case omitted
   }
+
+  /// How long before its end a stored credential becomes a problem.
+  private static let warningTime: TimeSpan = .hours(21 * 24)
 
   package let kind: Kind
   /// The name of the role, account or connection that has the problem.
   package let name: String
   package let error: String
+  /// Whether the failure of another system, which is a problem of its own, may have caused this one.
+  package var isConsequence: Bool = false
 
   package init(_ kind: Kind, of name: String, error: String) {
     self.kind = kind
     self.name = name
     self.error = error
+  }
+
+  /// Warns ahead of the end of the credential in this field of the mount's configuration.
+  package static func expiring(_ field: String, at end: Timestamp?, now: Timestamp) -> [EngineProblem] {
+    guard let end, end - now < warningTime else { return [] }
+    return [EngineProblem(.expiring, of: "config/" + field, error: "it is valid until \(end.rfc3339)")]
   }
 }

@@ -14,10 +14,13 @@ extension ClusterNode {
   var peerProblems: [ServerProblem] {
     let contacts = heartbeats.peers.withLock { $0 }
     let now = WallClock.monotonicNanoseconds()
-    let causes = otherMembers.compactMap { member in
-      contacts.failure(of: member.id, uptime: now).map { "cannot reach \(member.name): \($0)" }
+    return otherMembers.compactMap { member in
+      guard let failure = contacts.failure(of: member.id, uptime: now) else { return nil }
+      var problem = ServerProblem(.peerUnreachable, "cannot reach \(member.name): \(failure)", of: member.name)
+      // `nodeUnhealthy` or `noLeader` tells the owner, and lasts over a change of the leader.
+      problem.isConsequence = true
+      return problem
     }
-    return causes.isEmpty ? [] : [ServerProblem(.peerUnreachable, causes.joined(separator: "; "))]
   }
 
   package var peerClocks: [Timestamp]? {

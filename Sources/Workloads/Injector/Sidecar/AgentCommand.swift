@@ -30,6 +30,9 @@ enum AgentCommand {
     return ["/bin/sh", "-c", script, "sh"] + files.map(escaped)
   }
 
+  /// Prints the agent's problems, and fails if it has any.
+  static var hasNoProblem: [String] { ["/bin/sh", "-c", "! grep . \(problems)"] }
+
   /// Waits for the application's last requests, and then revokes the agent's token.
   static func revoke(after seconds: Int64, _ connection: ServerConnection) -> [String] {
     let script = "sleep \"$0\"; HOME=\(AgentVolumes.home) exec vault token revoke \"$@\" -self"

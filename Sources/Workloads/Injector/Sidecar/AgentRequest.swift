@@ -83,6 +83,7 @@ struct AgentRequest {
     if case .native(let writesFirst) = placement.sidecar {
       sidecar["restartPolicy"] = "Always"
       if writesFirst { sidecar["startupProbe"] = startupProbe }
+      sidecar["livenessProbe"] = problemProbe
     }
     return try patched(sidecar, by: "agent-json-patch")
   }
@@ -124,6 +125,14 @@ struct AgentRequest {
     return [
       "exec": ["command": .strings(AgentCommand.areFilesWritten(files))],
       "periodSeconds": 1, "timeoutSeconds": 5, "failureThreshold": 600,
+    ]
+  }
+
+  /// Turns the agent's problems into Events, which it has no right to write. It never restarts the agent.
+  private var problemProbe: JSONValue {
+    [
+      "exec": ["command": .strings(AgentCommand.hasNoProblem)], "periodSeconds": 60, "timeoutSeconds": 10,
+      "failureThreshold": .int(Int64(Int32.max)),
     ]
   }
 

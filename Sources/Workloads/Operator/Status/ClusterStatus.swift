@@ -1,7 +1,7 @@
 internal import ExternalSecrets
 internal import JSONText
 package import KubernetesClient
-internal import Primitives
+package import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 internal import VaultSecrets
@@ -21,7 +21,9 @@ package struct ClusterStatus {
   private let namespace: String?
 
   /// - Parameter namespace: nil for the whole cluster.
-  package init(_ api: any KubernetesAPI, namespace: String?) throws(KubernetesError) {
+  package init(_ api: any KubernetesAPI, namespace: String?, now: Timestamp = WallClock.system.now())
+    throws(KubernetesError)
+  {
     self.api = api
     self.namespace = namespace
     let pods = try api.list(.pod, namespace: namespace) { Workload(.pod, $0) != nil }
@@ -33,7 +35,15 @@ package struct ClusterStatus {
     entries += pods.compactMap { pod in Workload(.pod, pod).flatMap { StatusEntry(pod: pod, $0) } }
     try addCauses()
     try addRefusedLogins()
+    try addAgentProblems(now: now)
     entries.sort { $0.name.namespace < $1.name.namespace }
+  }
+
+  /// Reads only the operator's resources, which costs little enough to be repeated.
+  init(resourcesOf api: any KubernetesAPI) throws(KubernetesError) {
+    self.api = api
+    namespace = nil
+    try addResources()
   }
 
   /// The workloads that get a secret, or those below a folder.
@@ -143,6 +153,28 @@ package struct ClusterStatus {
         entries[index].state = .notReady
         entries[index].cause = message
       }
+    }
+  }
+
+  /// A pod stays ready while its agent fails, so that it keeps its traffic. The agent's liveness probe prints the
+  /// problem, which the kubelet repeats as an Event at least every five minutes.
+  private mutating func addAgentProblems(now: Timestamp) throws(KubernetesError) {
+    let ready = entries.indices.filter { entries[$0].kind == ResourceType.pod.kind && entries[$0].state == .ready }
+    if ready.isEmpty { return }
+    let events = try list(.event) { event in
+      let time = event["lastTimestamp"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+      return event["reason"] == "Unhealthy" && time.map { now - $0 < .minutes(6) } == true
+        && event["involvedObject"]?["fieldPath"]?.stringValue?.hasSuffix("{vault-agent}") == true
+    }
+    var problems: StringMap<String> = [:]
+    for event in events {
+      guard let text = event["message"]?.stringValue?.after(prefix: "Liveness probe failed: ") else { continue }
+      problems[event["involvedObject"]?["uid"]?.stringValue ?? ""] = String(text).trimmingWhitespace()
+    }
+    for index in ready {
+      guard let problem = problems[entries[index].uid] else { continue }
+      entries[index].state = .notReady
+      entries[index].cause = problem
     }
   }
 

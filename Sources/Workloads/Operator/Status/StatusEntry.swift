@@ -1,3 +1,4 @@
+internal import JSONText
 package import KubernetesClient
 package import Primitives
 internal import Reconciliation
@@ -22,6 +23,8 @@ package struct StatusEntry: Sendable {
   package internal(set) var state: State
   /// Its secrets are polled, because their watch is down.
   package let isWatchDown: Bool
+  /// Whether its status shows that it has worked at some time.
+  let hasDelivered: Bool
   /// Why it is not ready, or what to do about its watch.
   package internal(set) var cause = ""
   package internal(set) var secrets = UsedSecrets()
@@ -36,6 +39,9 @@ package struct StatusEntry: Sendable {
     created = object.creationTime
     uid = object.uid
     self.state = state
+    hasDelivered = ["refreshTime", "secretMAC", "lastRenewalTime", "serialNumber"].contains { name in
+      object.status[name].map { ![.null, "", 0].contains($0) } == true
+    }
     isWatchDown = object.annotations[PollingReporter.annotation] != nil
   }
 }

@@ -76,7 +76,7 @@ def prepare_cluster(person, cluster):
     cluster.kubectl("apply", "-f", "-", input=person.value("Reviewer manifest"))
     eventually(lambda: cluster.may("coffer-reviewer", "coffer", "create", "tokenreviews"), "the reviewer has rights")
     # This cluster has no controller that would fill the Secret.
-    token = {"stringData": {"token": cluster.token("coffer-reviewer", "coffer")}}
+    token = {"stringData": {"token": cluster.token("coffer-reviewer", "coffer", "--duration=8760h")}}
     cluster.kubectl("patch", "secret", "coffer-reviewer", "-n", "coffer", "-p", json.dumps(token))
     host, *authority, reviewer = cluster.attempt("sh", "-ec", person.value("Commands")).stdout.splitlines()
     return {"URL of the API server": host, "CA certificate": "\n".join(authority), "Token of the reviewer": reviewer}

@@ -44,7 +44,7 @@ def resources(server, role_id):
 
 
 def problems(server):
-    return {each["kind"]: each["cause"] for each in Client(server, server.root).read("sys/problems")["problems"]}
+    return " ".join(each["id"] for each in Client(server, server.root).read("sys/problems")["problems"])
 
 
 @pytest.mark.timeout(600)
@@ -103,7 +103,7 @@ def test_values_that_a_restore_has_lost_are_held_and_imported(binary, api_server
         eventually(lambda: states() == held, lambda: f"{states()} are held", every=0.5)
         assert keys() == delivered
         assert "ExternalSecret shop/extract" in run("doctor").stdout
-        assert "shop/extract" in eventually(lambda: problems(server).get("secrets_held"), "the owner is told")
+        eventually(lambda: "secrets_held:shop/extract" in problems(server), "the owner is told")
 
         write("next", ["same"])
         eventually(lambda: keys()["same"] == "next", "a Secret that has lost nothing follows", every=0.5)

@@ -38,7 +38,7 @@ def test_a_message_waits_for_its_receiver_and_a_restart_repeats_nothing(servers,
     receiver.status = 200
     eventually(lambda: list(listed(root)) == ["snapshot_failed:nightly"], "the message arrives")
     ((headers, text),) = receiver.messages
-    assert headers["Priority"] == "high" and text.startswith("[failure] snapshot_failed:nightly on one: ")
+    assert headers["Priority"] == "high" and text.startswith('[failure] snapshot_failed "nightly" on one: ')
     assert "private-folder" not in text and "private-folder" in listed(root)["snapshot_failed:nightly"]["cause"]
     since = listed(root)["snapshot_failed:nightly"]["since"]
 
@@ -47,7 +47,7 @@ def test_a_message_waits_for_its_receiver_and_a_restart_repeats_nothing(servers,
     server.start()
     assert listed(root)["snapshot_failed:nightly"]["since"] == since
     root.write(SCHEDULE, **BROKEN | {"path_prefix": str(tmp_path)})
-    eventually(lambda: receiver.messages[-1][1].startswith("[ended] snapshot_failed:nightly"), "the end is told")
+    eventually(lambda: receiver.messages[-1][1].startswith('[ended] snapshot_failed "nightly"'), "the end is told")
     assert sum("snapshot_failed" in text for _, text in receiver.messages) == 2
     assert "secret-topic" not in server.log_tail(999) + json.dumps(root.read("sys/config/state/sanitized"))
 
@@ -78,3 +78,9 @@ def test_chats_get_their_form(servers, receiver, format, field):
 def test_a_stanza_without_a_url_is_a_problem(servers):
     server = servers.start(extra="notifications {}")
     eventually(lambda: "notification_failed" in listed(Client(server, server.root)), "it is listed")
+
+
+def test_the_test_covers_the_heartbeat(servers, receiver):
+    stanza = receiver.stanza().replace(f"{receiver.url}/alive", f"http://127.0.0.1:{free_port()}/alive")
+    server = servers.start(extra=stanza)
+    assert "heartbeat" in run(server, server.root, "write", "-f", "sys/problems/test").stderr

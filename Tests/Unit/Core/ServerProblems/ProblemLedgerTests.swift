@@ -1,3 +1,4 @@
+import JSONText
 import Primitives
 import ServerProblems
 import Testing
@@ -20,10 +21,40 @@ import Testing
   @Test func aProblemThatGetsWorseIsToldAtOnceAndBeforeTheEndOfTheFirst() throws {
     var ledger = ProblemLedger()
     _ = ledger.record(.complete([ServerProblem(.volumeLow, "")]), of: .storage, now: now, uptime: .zero)
-    ledger.noteDelivery(of: try #require(ledger.nextMessage(delay: .minutes(1), uptime: .hours(1))))
+    ledger.noteDelivery(of: try #require(ledger.dueMessages(delay: .minutes(1), uptime: .hours(1)).first))
     _ = ledger.record(.complete([full]), of: .storage, now: now, uptime: .hours(1))
-    #expect(ledger.nextMessage(delay: .minutes(1), uptime: .hours(1))?.problem.kind == .volumeFull)
+    #expect(ledger.dueMessages(delay: .minutes(1), uptime: .hours(1)).first?.problem.kind == .volumeFull)
     #expect(ledger.problems(olderThan: .minutes(1), uptime: .hours(1)).count == 1)
+  }
+
+  @Test func aFullListEndsNothingAndCountsTheRest() {
+    var ledger = ProblemLedger()
+    let found = (0..<25).map { ServerProblem(.auditFailing, "", of: "\($0)") }
+    _ = ledger.record(.complete(Array(found[5...])), of: .audit, now: now, uptime: .zero)
+    let changes = ledger.record(.complete(found), of: .audit, now: now, uptime: .zero)
+    #expect(changes.map(\.problem.id) == ["problems_omitted:audit_failing"] && ledger.problems().count == 21)
+  }
+
+  @Test(arguments: [(20, true), (2, false)])
+  func aProblemThatComesAndGoesIsToldOnceItsTimeAddsUp(secondsOfEachMinute: Int64, isTold: Bool) {
+    var ledger = ProblemLedger()
+    var wasDue = false
+    for second in Int64(0)..<1800 {
+      let found = second % 60 < secondsOfEachMinute ? [full] : []
+      _ = ledger.record(.complete(found), of: .storage, now: now, uptime: .seconds(second))
+      wasDue = wasDue || !ledger.dueMessages(delay: .minutes(1), uptime: .seconds(second)).isEmpty
+    }
+    #expect(wasDue == isTold)
+  }
+
+  @Test func aGroupOfAnEarlierReleaseIsSplitWithoutAMessage() {
+    var ledger = ProblemLedger()
+    var group = ServerProblem(.secretsExpiring, "")
+    group.since = now
+    ledger.load([["check": "storage", "problem": group.json, "told": true]], ofCluster: false)
+    let found = ["a", "b"].map { ServerProblem(.secretsExpiring, "", of: $0) }
+    #expect(ledger.record(.complete(found), of: .storage, now: now + .hours(1), uptime: .zero).isEmpty)
+    #expect(ledger.problems().map(\.id) == found.map(\.id) && ledger.dueMessages(delay: .zero, uptime: .zero).isEmpty)
   }
 
   @Test func anElectionIsNoProblem() {
@@ -59,7 +90,7 @@ import Testing
         let name = String(pick(3))
         if truth.remove(name) == nil { truth.insert(name) }
         check()
-      case 2: travelling = ledger.nextMessage(delay: .zero, uptime: .zero)
+      case 2: travelling = ledger.dueMessages(delay: .zero, uptime: .zero).first
       case 3, 4:
         travelling.map(deliver)
         travelling = nil
@@ -69,7 +100,7 @@ import Testing
       }
     }
     check()
-    while let message = ledger.nextMessage(delay: .zero, uptime: .zero) { deliver(message) }
+    while let message = ledger.dueMessages(delay: .zero, uptime: .zero).first { deliver(message) }
     #expect(known == truth)
   }
 

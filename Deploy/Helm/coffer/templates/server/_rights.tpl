@@ -20,4 +20,9 @@
 - apiGroups: [generators.external-secrets.io]
   resources: [clustergenerators, vaultdynamicsecrets]
   verbs: [get]
+# Notices an operator that no longer runs.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [coffer-operator]
+  verbs: [get]
 {{- end }}

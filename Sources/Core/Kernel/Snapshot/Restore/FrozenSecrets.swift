@@ -32,8 +32,12 @@ package final class FrozenSecrets: Sendable {
 
   private let since: Timestamp
   private let reports: Locked<[Key: Report]> = Locked([:])
+  /// What the Kubernetes API shows, which does not depend on a running operator or a working login.
+  private let heldInCluster: Locked<[String]> = Locked([])
 
   init(since: Timestamp) { self.since = since }
+
+  func noteHeldInCluster(_ secrets: [String]) { heldInCluster.withLock { $0 = secrets } }
 
   /// - Parameter paths: those that the login of the resource may read, as the root namespace names them.
   package func report(resource: String, secret: String, paths: [String], by token: TokenEntry, now: Timestamp) throws {
@@ -80,14 +84,15 @@ package final class FrozenSecrets: Sendable {
         reports[key] = report.paths.isEmpty ? nil : report
       }
       // Tenants are responsible for their own problems.
-      return StringSet(reports.filter(\.key.namespace.isRoot).values.map(\.secret)).sorted()
+      return reports.filter(\.key.namespace.isRoot).values.map(\.secret)
     }
-    guard secrets.isEmpty else {
-      let cause = "these Kubernetes Secrets are held (\(secrets.count)): " + secrets.joined(separator: ", ")
-      return .complete([ServerProblem(.secretsFrozen, cause)])
+    let problems: [ServerProblem] = StringSet(secrets + heldInCluster.withLock { $0 }).sorted().map { secret in
+      var problem = ServerProblem(.secretsFrozen, "the Kubernetes Secret \(secret) is held", of: secret)
+      problem.scope = ServerProblem.Scope(String(secret.prefix { $0 != "/" }))
+      return problem
     }
     // A new leader has not got the reports yet.
-    return Self.isCurrent(since, now) ? .partial([]) : .complete([])
+    return Self.isCurrent(since, now) ? .partial(problems) : .complete(problems)
   }
 }
 

@@ -9,13 +9,26 @@ extension SnapshotScheduler {
   /// How long a scheduled snapshot may be overdue before that is a problem. It allows for the time a snapshot takes.
   private static let maxDelay: TimeSpan = .hours(1)
   static let pauseBetweenLooks: TimeSpan = .hours(1)
+  private static let lastSnapshotTopic: String = "last-snapshot"
 
-  func problems(now: Timestamp) throws -> [ServerProblem] {
+  /// A new leader knows whether a folder has the last snapshot only after it has looked.
+  func finding(now: Timestamp) throws -> ProblemLedger.Finding {
+    let unseen = try names().filter { name in
+      let status = try status(name)
+      return status.last.map { $0.end < started } == true && status.consecutiveErrors == 0
+        && looks.withLock { $0[name] == nil }
+    }
+    return .limited(try problems(now: now)) { problem in
+      problem.kind != .snapshotFolder || !unseen.contains { problem.subject == $0 + "/" + Self.lastSnapshotTopic }
+    }
+  }
+
+  private func problems(now: Timestamp) throws -> [ServerProblem] {
     try (settings.isDrill ? [] : names()).flatMap { name -> [ServerProblem] in
       guard let schedule = try schedule(name) else { return [] }
       let status = try status(name)
       var problems = try folderTroubles(name, schedule, status).map {
-        ServerProblem(.snapshotFolder, "the schedule \(name): \($0)", of: name)
+        ServerProblem(.snapshotFolder, "the schedule \(name): \($0.text)", of: name + "/" + $0.topic)
       }
       if let age = unsavedAge(name, now: now) {
         composition.metrics.gauge(Self.unsavedGauge, [("name", name)]).set(Double(age.seconds))
@@ -59,33 +72,37 @@ extension SnapshotScheduler {
 
   private func folderTroubles(
     _ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus
-  ) throws -> [String] {
-    var troubles: [String] = []
+  ) throws -> [(topic: String, text: String)] {
+    var troubles: [(topic: String, text: String)] = []
+    func add(_ topic: String, _ text: String) { troubles.append((topic, text)) }
     // If the schedule's status has an error but no failed attempt, the error is about deleting old snapshots.
-    if status.consecutiveErrors == 0, !status.error.isEmpty { troubles.append(status.error) }
-    if case let error = recent.progress(of: name).deletionError, !error.isEmpty { troubles.append(error) }
+    if status.consecutiveErrors == 0, !status.error.isEmpty { add("deletion", status.error) }
+    if case let error = recent.progress(of: name).deletionError, !error.isEmpty { add("deletion", error) }
     if !status.otherClusters.isEmpty {
-      troubles.append(
+      add(
+        "other-clusters",
         "its folder has snapshots of other clusters (\(status.otherClusters.joined(separator: ", "))), so a restore "
           + "cannot choose by itself. Move them away; the next snapshot looks again")
     }
     if !status.recentPassedOver.isEmpty {
-      troubles.append(
+      add(
+        "newer-changes",
         "these snapshots have changes that the server lacks: \(status.recentPassedOver.joined(separator: ", ")). Open the "
           + "last to save them, and move all away; the next snapshot of a change looks again")
     }
     if let newest = status.passedOver.last {
-      troubles.append(
+      add(
+        "newer-snapshot",
         "the server was restored from an older snapshot than \(newest). Open that to save what only it has, and move it "
           + "away; the next snapshot looks again")
     }
     if let data = settings.dataFolder.flatMap(File.resolved),
       try storage(schedule).place(of: "").hasPrefix("file://" + data + "/")
     {
-      troubles.append("its folder is inside the data folder, so both would be lost together")
+      add("place", "its folder is inside the data folder, so both would be lost together")
     }
     if let look = looks.withLock({ $0[name] }), look.url == status.last?.url, let trouble = look.trouble {
-      troubles.append(trouble)
+      add(Self.lastSnapshotTopic, trouble)
     }
     return troubles
   }
@@ -99,7 +116,8 @@ extension SnapshotScheduler {
     guard let last = status.last, status.consecutiveErrors == 0 else { return }
     let now = composition.clock.now()
     let known = looks.withLock { $0[name] }.flatMap { $0.url == last.url ? $0 : nil }
-    guard known?.trouble != nil || now - (known?.time ?? last.end) >= pause else { return }
+    let isFromEarlierLeader = known == nil && last.end < started
+    guard known?.trouble != nil || isFromEarlierLeader || now - (known?.time ?? last.end) >= pause else { return }
     var look = Look(url: last.url, time: now)
     do {
       let storage = try storage(schedule)

@@ -57,6 +57,17 @@ final class CloudAccount: Sendable {
     return value
   }
 
+  /// Whether Google accepts the configured key. The server's own account is needed only by some roles.
+  func probe() -> ProbeResult {
+    guard let key = configuration.credentials?.withBytes({ String(decoding: $0, as: UTF8.self) }), !key.isEmpty else {
+      return .works
+    }
+    do throws(AccessTokenError) { _ = try cloud.tokens(key, GoogleCloud.Service.accounts.scope, http).token() } catch {
+      return .fails(error.description)
+    }
+    return .works
+  }
+
   private static func failure(_ reason: String, isTemporary: Bool) -> EngineError {
     isTemporary ? EngineError(status: 502, messages: [reason]) : .invalid(reason)
   }

@@ -35,7 +35,7 @@ struct ForgeClient {
   }
 
   /// The user's login name.
-  func user(_ token: SecretBytes) throws(ForgeError) -> String {
+  func user(_ token: SecretBytes?) throws(ForgeError) -> String {
     guard let name = try get("user", token: token).body["login"]?.stringValue, !name.isEmpty else {
       throw Self.malformed("user")
     }
@@ -90,7 +90,10 @@ struct ForgeClient {
         description: "the forge responded with status \(response.status) to GET \(request.url)",
         isRefusal: response.status == 401 || response.status == 403)
     }
-    guard let body = try? JSONParser.parse(response.body) else { throw Self.malformed(path) }
+    guard let body = try? JSONParser.parse(response.body) else {
+      http.noteUnusableResponse()
+      throw Self.malformed(path)
+    }
     return (body, response)
   }
 

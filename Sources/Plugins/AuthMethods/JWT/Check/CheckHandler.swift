@@ -31,10 +31,8 @@ extension JWTMethod {
 
     // Without the cached documents, which would hide that the issuer cannot be reached.
     let current = ActiveConfiguration(stored.settings, index: stored.index, http: context.http, now: call.now)
-    var findings = IssuerCheck(configuration: current, http: context.http, now: call.now).findings()
-    if let provider = current.provider, current.settings.hasClient {
-      findings.append(client(current.settings, provider, now: call.now))
-    }
+    var findings = issuerFindings(current, now: call.now)
+    if findings.contains(where: { $0.result == .failed }) { context.probes.request() }
     if let role {
       findings.append(.address("client address", try CheckRoute.address(call), in: role.token.boundCIDRs))
       if !text.isEmpty {
@@ -45,6 +43,12 @@ extension JWTMethod {
     return CheckRoute.reply(findings)
   }
 
+  private func issuerFindings(_ configuration: ActiveConfiguration, now: Timestamp) -> [Finding] {
+    let findings = IssuerCheck(configuration: configuration, http: context.http, now: now).findings()
+    guard let provider = configuration.provider, configuration.settings.hasClient else { return findings }
+    return findings + [client(configuration.settings, provider, now: now)]
+  }
+
   private func client(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> Finding {
     let name = "client"
     let expected = "the provider accepts oidc_client_id and oidc_client_secret"
@@ -53,5 +57,13 @@ extension JWTMethod {
     case .refused(let reason): Finding(name, .failed, expected: expected, found: reason)
     case .unknown(let reason): Finding(name, .skipped, expected: expected, found: reason)
     }
+  }
+}
+
+extension JWTMethod: ProbedEngine {
+  func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
+    guard let stored = try configuration() else { return .unused }
+    let uncached = ActiveConfiguration(stored.settings, index: stored.index, http: context.http, now: now)
+    return CheckRoute.probeResult(issuerFindings(uncached, now: now))
   }
 }

@@ -33,6 +33,7 @@ extension KubernetesMethod {
     var findings = ConnectionCheck(
       server: server, configuration: configuration.value, credentialName: credentialName, now: context.clock.now()
     ).findings()
+    if findings.contains(where: { $0.result == .failed }) { context.probes.request() }
     if let role, !text.isEmpty {
       if let token = try? ServiceAccountToken(text) {
         findings += TokenCheck(token: token, role: role, configuration: configuration.value, now: call.now).findings()

@@ -36,14 +36,15 @@ struct ConnectionCheck {
     }
     do throws(EngineError) {
       let response = try server.requestReview("coffer-check", audiences: [])
+      let isReview = response.isSuccess && TokenReview(response.body) != nil
       let found =
         switch response.status {
-        case 200..<300: "allowed"
+        case 200..<300: isReview ? "allowed" : "the response is not a TokenReview"
         case 401: "the API server does not accept \(credentialName): it has expired, or is from another cluster"
         case 403: "not allowed: the ServiceAccount needs the ClusterRole system:auth-delegator"
         default: "status \(response.status)"
         }
-      return Finding("reviewer", response.isSuccess, expected: expected, found: found)
+      return Finding("reviewer", isReview, expected: expected, found: found)
     } catch { return Finding("reviewer", .failed, expected: expected, found: error.description) }
   }
 

@@ -47,7 +47,10 @@ extension APIServer {
   func objection(to token: ServiceAccountToken, audiences: [String]) throws(EngineError) -> String? {
     let response = try requestReview(token.text, audiences: audiences)
     guard response.isSuccess else { return "the API server refused the review with status \(response.status)" }
-    guard let review = TokenReview(response.body) else { return "the API server's response is not a TokenReview" }
+    guard let review = TokenReview(response.body) else {
+      http.noteUnusableResponse()
+      return "the API server's response is not a TokenReview"
+    }
     return review.objection(to: token.account, audiences: audiences)
   }
 

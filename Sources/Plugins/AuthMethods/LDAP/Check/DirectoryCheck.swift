@@ -32,6 +32,7 @@ extension LDAPMethod {
         return "connected"
       })
     if let session { findings += try userFindings(username, directoryLogin(session, configuration), configuration) }
+    if findings.contains(where: { $0.result == .failed }) { context.probes.request() }
     return CheckRoute.reply(
       findings, lockoutName: username.isEmpty ? nil : Self.normalized(username), accessor: context.accessor)
   }

@@ -22,6 +22,8 @@ enum DirectoryLoginError: Error, CustomStringConvertible {
   case barred(LDAPError)
   /// The directory refuses the account that searches.
   case accountRefused
+  /// The entry below which all users are does not exist.
+  case noUserBase
   /// The user's entry lacks the attribute with the name.
   case nameless
   case failed(LDAPError)
@@ -30,7 +32,9 @@ enum DirectoryLoginError: Error, CustomStringConvertible {
   var description: String {
     switch self {
     case .refused: "no entry, or several"
-    case .accountRefused: "the directory refuses the name or password of binddn"
+    case .accountRefused:
+      "the directory refuses the name or password of binddn; after a repair there, write bindpass again"
+    case .noUserBase: "the entry of userdn is not found"
     case .nameless: "the entry lacks the attribute userattr"
     case .failed(let error), .barred(let error): error.description
     }
@@ -107,7 +111,7 @@ struct DirectoryLogin {
       maxEntries: 2)
     let entries: [DirectoryEntry]
     do throws(LDAPError) { entries = try session.search(search) } catch {
-      throw error.kind == .notFound || error.kind == .tooMany ? .refused : .failed(error)
+      throw error.kind == .notFound ? .noUserBase : error.kind == .tooMany ? .refused : .failed(error)
     }
     guard entries.count == 1, let entry = entries.first else { throw .refused }
     return entry.name

@@ -118,13 +118,14 @@ extension LDAPMethod {
       }
       return try directoryLogin(session, configuration).authenticate(username, password)
     } catch {
+      context.probes.request()
       switch error {
       case .refused: throw EngineError.failedLogin("invalid credentials")
       case .barred(let reason):
         context.log("the directory refuses an account", ["username": username, "reason": reason.description])
         throw EngineError.failedLogin("invalid credentials")
-      case .accountRefused:
-        context.log("the directory refuses the name or password of binddn", [:])
+      case .accountRefused, .noUserBase:
+        context.log("a login failed because of the directory", ["reason": error.description])
         // Not a failed login, which would lock the user out.
         throw EngineError.invalid("invalid credentials")
       case .nameless: throw EngineError.invalid("missing entity alias attribute value")

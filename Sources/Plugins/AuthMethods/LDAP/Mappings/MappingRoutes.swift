@@ -17,7 +17,7 @@ private struct Mapping: Record {
 
 /// Users and groups that get policies.
 extension LDAPMethod {
-  private enum Kind: String { case users, groups }
+  enum Kind: String { case users, groups }
 
   private static let name = Field.string("name", "The name in the directory.")
   private static let groups = Field.commaStrings("groups", "Groups to which the user belongs in addition.")

@@ -21,7 +21,7 @@ extension AWSMount {
 
   private static func issuing(_ pattern: RoutePattern, or other: RoutePattern, prefersUser: Bool) -> Route<AWSMount> {
     Route(
-      pattern, otherNames: [other], outbound: [.read, .update],
+      pattern, otherNames: [other], traits: .issuesCredentials, outbound: [.read, .update],
       fields: [
         name.description, Fields.role.description, Fields.ttl.description, Fields.session.description,
         Fields.code.description,

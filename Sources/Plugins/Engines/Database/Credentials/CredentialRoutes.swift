@@ -7,7 +7,7 @@ internal import SecretMemory
 extension DatabaseMount {
   static let credentialRoutes: [Route<DatabaseMount>] = [
     Route(
-      "creds/{name}", outbound: [.read], fields: [Fields.name.description],
+      "creds/{name}", traits: .issuesCredentials, outbound: [.read], fields: [Fields.name.description],
       summary: "Creates a user and returns its credentials, with a lease",
       [.read: { mount, call in try mount.issue(call) }])
   ]
@@ -18,7 +18,11 @@ extension DatabaseMount {
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
-    let connection = try connection(role.connection, forRole: name)
+    let connection: ConnectionRecord
+    do { connection = try self.connection(role.connection, forRole: name) } catch {
+      context.probes.request(role.connection)
+      throw error
+    }
     let type = type(connection)
     guard type?.credentialTypes.contains(role.credential.type) == true else {
       throw EngineError.invalid("unsupported credential_type: \"\(role.credential.type.rawValue)\"")
@@ -47,7 +51,7 @@ extension DatabaseMount {
           statements: statements, rollbackStatements: role.rollbackStatements),
         role: role, named: name, in: database, credential: credential, now: call.now)
     } catch {
-      scheduleCheck(connection: role.connection)
+      context.probes.request(role.connection)
       throw (error as? DatabaseError)?.response ?? error
     }
   }

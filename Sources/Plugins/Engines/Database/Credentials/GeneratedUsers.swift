@@ -18,9 +18,12 @@ extension DatabaseMount {
     guard try connection(name) != nil else { throw EngineError.invalid(Self.connectionNotFound(name)) }
     let users: [String]?
     // Read the users before the leases, so that a user who is created in between does not seem to lack a lease.
-    do { users = try database(name).generatedUsers() } catch let error as DatabaseError { throw error.response }
+    do { users = try database(name).generatedUsers() } catch let error as DatabaseError {
+      context.probes.request(name)
+      throw error.response
+    }
     guard let users else { return .data(["supported": false, "leased": [], "unleased": []]) }
-    let leased = StringSet(try context.leaseData().compactMap { $0["username"]?.stringValue })
+    let leased = StringSet(try context.leaseData("").compactMap { $0["username"]?.stringValue })
     // PostgreSQL truncates long usernames, so a lease also matches the truncated form of its username.
     let known = leased.union(leased.map(PostgreSQLUsername.truncated))
     return .data([

@@ -34,9 +34,14 @@ extension DatabaseMount {
     let user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
     let role = try roles[user.role].get()
-    try creations.revoke(lease) { _ in
-      try database(user.connection).deleteUser(
-        user.username, statements: role?.revocationStatements ?? user.revocationStatements)
+    do {
+      try creations.revoke(lease) { _ in
+        try database(user.connection).deleteUser(
+          user.username, statements: role?.revocationStatements ?? user.revocationStatements)
+      }
+    } catch {
+      context.probes.request(user.connection)
+      throw error
     }
   }
 
@@ -80,6 +85,7 @@ extension DatabaseMount {
       try database(user.connection).updateUser(
         user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
     } catch let error as DatabaseError {
+      context.probes.request(user.connection)
       throw error.leaseFailure
     }
     return renewed

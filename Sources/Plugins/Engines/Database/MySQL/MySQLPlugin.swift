@@ -48,6 +48,23 @@ struct MySQLPlugin: DatabasePlugin {
 
   func verify() throws(DatabaseError) { try session { (_) throws(DatabaseError) in } }
 
+  /// Some accounts may write despite `read_only`, so a statement without an effect decides.
+  func isReadOnly() throws(DatabaseError) -> Bool {
+    let preventedByOption = 1290
+    var isRefused = false
+    try session { (session) throws(DatabaseError) in
+      do throws(MySQLError) {
+        let setting = try session.run("SELECT @@global.read_only").first?.first ?? nil
+        if setting == "0" || setting == "OFF" { return }
+        try session.run("DROP USER IF EXISTS 'coffer-probe'@'host.invalid'")
+      } catch {
+        guard case .server(let code, _) = error.kind else { throw error.databaseError(hasChanged: false) }
+        isRefused = code == preventedByOption
+      }
+    }
+    return isRefused
+  }
+
   /// Names are not cut, so names that differ stay different.
   func checkUsernameTemplate() throws(DatabaseError) {}
 

@@ -60,6 +60,9 @@ protocol DatabasePlugin: Sendable {
   /// Logs in, to detect a wrong configuration when it is written.
   func verify() throws(DatabaseError)
 
+  /// Whether the database refuses all changes of the engine's user, as a replica does.
+  func isReadOnly() throws(DatabaseError) -> Bool
+
   /// Refuses a username template that gives several users the same name. Called only when a connection is written, so
   /// that a stored one keeps working and its users can be deleted.
   func checkUsernameTemplate() throws(DatabaseError)
@@ -99,6 +102,7 @@ protocol DatabasePlugin: Sendable {
 }
 
 extension DatabasePlugin {
+  func isReadOnly() throws(DatabaseError) -> Bool { false }
   func generatedUsers() throws(DatabaseError) -> [String]? { nil }
 }
 

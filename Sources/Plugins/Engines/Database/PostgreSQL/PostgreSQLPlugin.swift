@@ -47,6 +47,14 @@ struct PostgreSQLPlugin: DatabasePlugin {
     }
   }
 
+  func isReadOnly() throws(DatabaseError) -> Bool {
+    var rows: Connection.Rows = []
+    try session { (connection) throws(PostgreSQLError) in
+      rows = try connection.execute("SHOW transaction_read_only", timeout: Self.statementTimeout)
+    }
+    return rows == [["on"]]
+  }
+
   /// libpq reports either the message of a failed login or its code, so the code takes a second attempt.
   private func refusedSetting() -> String? {
     switch LoginAttempt(details.settings, timeout: details.settings.connectTimeout) {

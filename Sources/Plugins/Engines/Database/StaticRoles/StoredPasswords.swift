@@ -3,21 +3,16 @@ internal import ManagedAccounts
 internal import Primitives
 internal import Rotations
 
-/// Tries the connections and the passwords of static roles after a restore, and daily.
+/// Tries the connections after a restore, and the passwords of static roles then and daily.
 extension DatabaseMount: StoredCredentials {
   func verifyRestoredPasswords(now: Timestamp) throws -> Timestamp? {
     if try restored.isPending(self), !hasScheduledChecks.withLock({ exchange(&$0, with: true) }) {
-      for name in try storage.list(Folder.connections) { scheduleCheck(connection: name) }
+      for name in try systems() { context.probes.request(name, isUrgent: true) }
     }
     return try restored.run(self, rotations, now: now)
   }
 
-  /// `retryFailedConnections` reports the connections, so the daily check's own problems are not listed.
-  func verifyPasswordsDaily(now: Timestamp) throws -> Timestamp? {
-    try daily.run(self, rotations, now: now) {
-      for name in try storage.list(Folder.connections) { scheduleCheck(connection: name) }
-    }
-  }
+  func verifyPasswordsDaily(now: Timestamp) throws -> Timestamp? { try daily.run(self, rotations, now: now) }
 
   func hasCredentials() throws -> Bool { try !storage.list(Folder.connections).isEmpty }
 

@@ -20,7 +20,7 @@ extension KubernetesMount {
 
   static let tokenRoutes: [Route<KubernetesMount>] = [
     Route(
-      "creds/{name}", outbound: [.update],
+      "creds/{name}", traits: .issuesCredentials, outbound: [.update],
       fields: [
         name.description, Fields.namespace.description, Fields.isClusterWide.description, Fields.ttl.description,
         Fields.audiences.description,

@@ -33,9 +33,13 @@ extension LDAPMount {
       var error = AccountError(error)
       error.effect = .none
       error.isUnavailable = true
+      context.probes.request()
       throw error
     }
-    return try body(session, configuration)
+    do { return try body(session, configuration) } catch {
+      context.probes.request()
+      throw error
+    }
   }
 
   /// The name of the only entry with this username.

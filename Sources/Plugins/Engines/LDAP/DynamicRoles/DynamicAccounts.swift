@@ -24,7 +24,7 @@ extension LDAPMount {
       [.list: { mount, call in try mount.list(Folder.dynamicRoles, call) }]
     ).storing(\.dynamicRoles),
     Route(
-      "creds/{name...}", outbound: [.read], fields: [name.description],
+      "creds/{name...}", traits: .issuesCredentials, outbound: [.read], fields: [name.description],
       summary: "Create an account and return its credentials, with a lease",
       [.read: { mount, call in try mount.createAccount(call) }]),
   ]

@@ -6,7 +6,11 @@ extension PKIMount {
   static let issuerExpiryRoutes: [Route<PKIMount>] = [
     Route(
       "issuers/expiring", summary: "The issuers that need a successor soon",
-      [.read: { engine, call in .data(["issuers": .array(try engine.expiringIssuers(call.now).map(\.summary))]) }])
+      [
+        .read: { engine, call in
+          .data(["issuers": .array(try engine.expiringIssuers(call.now).map { $0.issuer.summary(since: $0.since) })])
+        }
+      ])
   ]
 
   private static let checkInterval = TimeSpan.hours(24)
@@ -15,7 +19,7 @@ extension PKIMount {
   /// - Returns: the time of the next check.
   func warnOfExpiringIssuers(now: Timestamp) throws -> Timestamp {
     if let next = nextExpiryCheck.withLock({ $0 }), now < next, next <= now + Self.checkInterval { return next }
-    for issuer in try expiringIssuers(now) {
+    for issuer in try expiringIssuers(now).map(\.issuer) {
       context.log(
         "an issuer expires soon; create its successor",
         ["issuer": issuer.name.isEmpty ? issuer.id : issuer.name, "expiration": issuer.certificate.notAfter.rfc3339])
@@ -26,7 +30,7 @@ extension PKIMount {
   }
 
   /// One that has expired counts for as long as something would still use it.
-  private func expiringIssuers(_ now: Timestamp) throws -> [Issuer] {
+  private func expiringIssuers(_ now: Timestamp) throws -> [(issuer: Issuer, since: Timestamp)] {
     let authorities = try authorities()
     // Most of the time there is none, and no role has to be read.
     let old = authorities.issuers.filter { $0.revoked == nil && $0.isInLastThird(now) }
@@ -38,6 +42,7 @@ extension PKIMount {
         now <= $0.certificate.notAfter || $0.id == defaultIssuer || longest[$0.id] != nil || defaultIssuer == nil
       }
       .sorted { $0.certificate.notAfter < $1.certificate.notAfter }
+      .map { ($0, $0.warningStart(longestTTL: longest[$0.id] ?? .zero)) }
   }
 
   /// The longest TTL that roles set, by the ID of their issuer.
@@ -66,7 +71,15 @@ extension Issuer {
     certificate.notAfter - (now + Self.reserve) < longestTTL
   }
 
-  fileprivate var summary: JSONValue {
-    ["issuer_id": .string(id), "issuer_name": .string(name), "expiration": .string(certificate.notAfter.rfc3339)]
+  /// When both `isInLastThird` and `expiresSoon` became true.
+  fileprivate func warningStart(longestTTL: TimeSpan) -> Timestamp {
+    max(certificate.notAfter - thirdOfLifetime, certificate.notAfter - Self.reserve - longestTTL)
+  }
+
+  fileprivate func summary(since: Timestamp) -> JSONValue {
+    [
+      "issuer_id": .string(id), "issuer_name": .string(name), "expiration": .string(certificate.notAfter.rfc3339),
+      "since": .string(since.rfc3339),
+    ]
   }
 }

@@ -70,6 +70,14 @@ private let machine = "/subscriptions/S1/resourcegroups/Shop/providers/Microsoft
     #expect(try login().grant != nil)
   }
 
+  @Test func keysThatCannotBeFetchedFailTheProbe() throws {
+    outages.withLock { $0 = 100 }
+    let start = Timestamp(seconds: now)
+    #expect(try ![.works, .unused, .unknown].contains(mount.method.probe("config", now: start)))
+    outages.withLock { $0 = 0 }
+    #expect(try mount.method.probe("config", now: start + .seconds(30)) == .works)
+  }
+
   @Test func otherTokensAreRefusedWithoutARequest() throws {
     for changes: JSONObject in [
       ["iss": "https://sts.test/other/"], ["iss": .null], ["aud": "https://other.test"],

@@ -41,7 +41,8 @@ struct CheckTests {
   @Test func aWrongPasswordOfTheAccountIsFound() throws {
     directory.state.withLock { $0.passwords["cn=reader"] = "changed" }
     let findings = try check("bob").findings
-    #expect(findings?["binddn"] == ["failed", "the directory refuses the name or password of binddn"])
+    let cause = "the directory refuses the name or password of binddn; after a repair there, write bindpass again"
+    #expect(findings?["binddn"] == ["failed", cause])
     #expect(findings?["user"] == nil)
   }
 }

@@ -253,7 +253,7 @@ struct AWSSecretsTests {
     #expect(service.users["deploy"] == ["AKIAy", "AKIA1"])
     mount.step(.hours(1))
     let now = mount.now.withLock { $0 }
-    #expect(try mount.engine.work(now) == now + .hours(1))
+    #expect(try mount.method.work(now: now) == now + .hours(1))
     // The previous key works for one more period.
     #expect(service.users["deploy"] == ["AKIA1", "AKIA2"])
     #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
@@ -284,7 +284,7 @@ struct AWSSecretsTests {
     mount.step(.hours(1000))
     try mount.call(.update, "static-roles/deploy", ["username": "deploy", "rotation_period": "1h"])
     mount.step(.hours(-1000))
-    #expect(try mount.engine.work(now) == now + .hours(1))
+    #expect(try mount.method.work(now: now) == now + .hours(1))
     #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
   }
 
@@ -355,7 +355,7 @@ struct AWSSecretsTests {
       service.state.withLock { $0.knowsNewKeys = isKnown }
       mount.step(.hours(1))
       _ = try mount.engine.work(mount.now.withLock { $0 })
-      #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == key && mount.engine.problems().isEmpty)
+      #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == key && mount.method.problems().isEmpty)
     }
     #expect(try mount.call(.update, "config/root", ["access_key": "AKIA2", "secret_key": "s"]).status == 400)
     #expect(

@@ -77,7 +77,8 @@ import Testing
     let m = try DynamicRoleMount()
     m.database.fail(failure, .unavailable)
     #expect(throws: EngineError.self) { try m.call(.read, "creds/app") }
-    #expect(m.workRequests.withLock { $0.last } == m.now.withLock { $0 })
+    let now = m.now.withLock { $0 }
+    #expect(m.workRequests.withLock { $0.suffix(2).contains(now) })
     _ = try #require(try m.work())
     #expect(try m.creations.count == 1)
     try m.finishCleanup()

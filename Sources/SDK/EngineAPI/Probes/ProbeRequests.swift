@@ -1,0 +1,73 @@
+package import HTTPClientAPI
+internal import Primitives
+internal import Synchronization
+
+/// Takes a mount's requests for probes of its systems. See `ProbedEngine`.
+package final class ProbeRequests: Sendable {
+  /// The name of the system of a mount that has only one.
+  package static let onlySystem: String = "config"
+
+  let schedule: Locked<ProbeSchedule> = Locked(ProbeSchedule())
+  /// False for an engine without probes.
+  let isServed: Atomic<Bool> = Atomic(false)
+  private let requests: Atomic<UInt64> = Atomic(0)
+  private let clock: WallClock
+  private let requestWork: @Sendable (Timestamp) -> Void
+
+  init(clock: WallClock, requestWork: @escaping @Sendable (Timestamp) -> Void) {
+    self.clock = clock
+    self.requestWork = requestWork
+  }
+
+  /// Changes with each request for a probe.
+  var revision: UInt64 { requests.load(ordering: .relaxed) }
+
+  /// Asks for a probe after a call of a system has failed.
+  /// - Parameter isUrgent: true for failures that no client can cause at will, such as those of background work.
+  package func request(_ system: String = onlySystem, isUrgent: Bool = false) {
+    guard isServed.load(ordering: .relaxed) else { return }
+    requests.wrappingAdd(1, ordering: .relaxed)
+    reschedule { $0.request(system, isUrgent: isUrgent, now: $1) }
+  }
+
+  func reschedule(_ change: (inout ProbeSchedule, Timestamp) -> Void) {
+    let now = clock.now()
+    let (before, after): (Timestamp?, Timestamp?) = schedule.withLock { schedule in
+      let before = schedule.next
+      change(&schedule, now)
+      return (before, schedule.next)
+    }
+    if let after, after != before { requestWork(after) }
+  }
+}
+
+/// The HTTP client of a mount. It asks for a probe whenever a request fails.
+struct ProbingHTTPClient: HTTPClient {
+  let http: any HTTPClient
+  let probes: ProbeRequests
+
+  func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
+    try observed { () throws(HTTPClientError) in try http.send(request) }
+  }
+
+  func stream(
+    _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
+  ) throws(HTTPClientError) -> OutboundResponse {
+    try observed { () throws(HTTPClientError) in try http.stream(request, receive: receive) }
+  }
+
+  private func observed(
+    _ send: () throws(HTTPClientError) -> OutboundResponse
+  ) throws(HTTPClientError) -> OutboundResponse {
+    var hasFailed = true
+    defer { if hasFailed { probes.request() } }
+    let response = try send()
+    hasFailed = response.status >= 300
+    return response
+  }
+}
+
+extension HTTPClient {
+  /// Asks the client's mount for a probe, because a response with a good status was not what it should be.
+  package func noteUnusableResponse() { (self as? ProbingHTTPClient)?.probes.request() }
+}

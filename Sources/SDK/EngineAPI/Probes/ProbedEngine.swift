@@ -1,0 +1,38 @@
+package import Primitives
+
+/// An engine or auth method that depends on other systems, and can find out whether they work for it.
+///
+/// A failed call of another system only asks for a probe, because the client may have caused the failure. The probe
+/// begins the problem, and is repeated until it succeeds. `MountContext.http` asks by itself; other clients call
+/// `MountContext.probes`.
+package protocol ProbedEngine: Engine {
+  var context: MountContext { get }
+
+  /// The names of the systems, for the regular probes.
+  func systems() throws -> [String]
+
+  /// Tries what the mount needs from a system, without changing anything there. Every wait needs a time limit.
+  func probe(_ system: String, now: Timestamp) throws -> ProbeResult
+
+  /// The system in which a role has its accounts. Nil if there is no such role.
+  func system(ofRole name: String) throws -> String?
+
+  /// Schedules the background work again that has failed while a system did not work.
+  func resumeWork(now: Timestamp)
+}
+
+extension ProbedEngine {
+  package func systems() throws -> [String] { [ProbeRequests.onlySystem] }
+  package func system(ofRole name: String) throws -> String? { nil }
+  package func resumeWork(now: Timestamp) {}
+}
+
+package enum ProbeResult: Sendable, Equatable {
+  case works
+  /// With the reason, which never contains a secret.
+  case fails(String)
+  /// The mount does not need the system, for example because it is not configured.
+  case unused
+  /// The probe could not tell, so an earlier failure stays.
+  case unknown
+}

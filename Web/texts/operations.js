@@ -244,8 +244,8 @@ export const operations = {
     noneHint: 'Snapshots need integrated storage. A development server keeps its data in memory.',
     restore: 'Restore a snapshot',
     restoreText:
-      'This replaces all data on all nodes. What was stored since the snapshot is lost, and tokens that were revoked ' +
-      'since then work again. You may have to log in again.',
+      'This replaces all data on all nodes. What was stored since the snapshot is lost. Tokens that were revoked ' +
+      'since then work again, and people who were offboarded or lost access get it back. You may have to log in again.',
     file: 'Snapshot file',
     force: 'Force: accept a snapshot with other keys',
     forceHint: 'The server is sealed afterwards, and only the keys of that snapshot open it.',

@@ -10,6 +10,18 @@ export const people = {
   noDirectory: 'This needs the right to list entities, auth methods and their users.',
   undone: 'Configuration as code will undo this at its next run, unless you change the files.',
 
+  edits: {
+    /** @param {string} path */
+    needs: (path) => `Your policies do not let you change ${path}`,
+    ownEntry:
+      'You cannot change your own entry: the default policy lets you only read it, and its rule is more specific than ' +
+      'your others. Join a group, or ask another administrator. Nothing was changed.',
+    /** @param {string} reason */
+    undone: (reason) => `${reason} The steps before were undone.`,
+    /** @param {string} reason */
+    halfDone: (reason) => `${reason} Not all steps before could be undone. Look at the person’s policies and groups.`,
+  },
+
   add: {
     title: 'Add a colleague',
     action: 'Add',
@@ -53,8 +65,6 @@ export const people = {
     groups: 'Groups',
     policies: 'Policies',
     allows: 'What this allows',
-    noPolicies: 'These groups have no policies.',
-    unreadable: 'It does not exist, or you may not read it.',
     nothingChosen: 'Tick at least one group or policy.',
     /** @param {string[]} paths */
     noEngine: (paths) =>
@@ -70,15 +80,26 @@ export const people = {
       isDangerous: false,
       isDoubt: true,
     }),
-    /** @param {string} name @param {string} level @param {string} path */
-    works: (name, level, path) => `Checked: ${name} can now ${level.toLowerCase()} ${path}`,
+    /** @param {string} level @param {string} path */
+    access: (level, path) => `${level.toLowerCase()} ${path}`,
+    /** @param {string} name @param {string} access */
+    works: (name, access) => `Checked: ${name} can now ${access}`,
+    /** @param {string} name @param {string} access */
+    already: (name, access) => `Checked: ${name} can already ${access}`,
+    unchanged: 'Nothing was changed, because another rule would add nothing.',
+    repeated: 'The policy also repeats these rules, which it would hide otherwise. They stay if their source ends:',
+    newcomer: 'A person without other access',
     /** @param {string} name */
     assigned: (name) => `${name} has these groups and policies now, without a new login.`,
     /** @param {string} name */
     through: (name) => `The access comes from the policy ${name}.`,
-    /** @param {string} name @param {string[]} paths */
-    except: (name, paths) => `It is saved, but other rules still restrict ${name} at ${paths.join(', ')}`,
-    unchecked: 'It is saved, but you cannot see whether it has an effect.',
+    except: /** @type {Record<string, (name: string) => string>} */ ({
+      denied: (name) => `${name} still lacks the access here, because a policy denies it:`,
+      missing: (name) => `${name} still lacks the access here, because a more specific rule leaves it out:`,
+      approval: (name) => `${name} still needs an approval here:`,
+      limited: (name) => `Conditions on parameters or wrapping still restrict ${name} here:`,
+    }),
+    unchecked: 'It is not certain that they have this access.',
     /** @param {string} name */
     ineffective: (name) =>
       `It is saved, but ${name} still lacks the access. “Explain” shows which policy restricts it.`,
@@ -126,8 +147,19 @@ export const people = {
       text: `Temporary access${count > 1 ? ` (${count})` : ''}`,
       note: 'Its leases end with it.',
     }),
-    /** @param {string[]} paths */
-    lifts: (paths) => ` Careful: that lifts its denial of ${paths.join(', ')}`,
+    /** @param {number} count */
+    createdTokens: (count) => ({
+      text: `${count === 1 ? '1 token' : `${count} tokens`} that they have created`,
+      note: 'Such a token does not end with their own. A program may depend on it.',
+    }),
+    /** @param {string[]} descriptions */
+    shares: (descriptions) => ({
+      text: `${descriptions.length === 1 ? '1 share link' : `${descriptions.length} share links`} that nobody has opened`,
+      note: descriptions.join('; '),
+    }),
+    unknownShares: 'You may not list their share links. That needs read and sudo on sys/wrapping/shares/entity/.',
+    /** @param {number} count */
+    unknownOrphans: (count) => `Older orphan tokens (${count}) do not name their creator. Review them under “Tokens”.`,
     unknown: { text: 'A source that cannot be named here', note: 'The page “Explain” shows which rule decides.' },
   },
 
@@ -154,15 +186,7 @@ export const people = {
     canLogIn: (name) => `${name} can still log in, with the default policy. “Offboard” ends that.`,
     yourself:
       'Ask another administrator, here or in a parent namespace, to remove your own access. You have it in these ways:',
-    sourcesGone: 'No source of this access is left. ',
-    limits: 'Batch tokens and orphan tokens last until they expire. Rotate the secrets that the person knows.',
-  },
-
-  orphans: {
-    possible: 'They may have created orphan tokens, which name no person and still work. ',
-    logged: 'They have created tokens. Orphans among these name no person, and work until you revoke them. ',
-    limit: 'This does not cover orphan tokens that they created with former rights.',
-    review: 'Review the tokens',
+    limits: 'Batch tokens last until they expire. Rotate the secrets that the person knows.',
   },
 
   offboard: {
@@ -171,6 +195,8 @@ export const people = {
     title: (name) => `Offboard ${name}`,
     /** @param {string} name */
     about: (name) => `All of this ends for ${name}. Afterwards, you see which secrets to rotate.`,
+    mark: 'Mark the secrets that they know as due for rotation',
+    unmarked: 'These could not be marked as due, so Home does not list them:',
     nothingLeft: 'Nothing is left to end. Continue to see which secrets to rotate.',
     disable: { text: 'Logging in', note: 'The person stays in the list, disabled. All their tokens stop working.' },
     /** @param {string} method */
@@ -184,7 +210,8 @@ export const people = {
     unfinished: (isDisabled) =>
       `The offboarding is not finished${isDisabled ? ', but the person is locked out' : ''}. This remains:`,
     /** @param {string} name */
-    done: (name) => `Checked: ${name} cannot log in, and the tokens of their logins are revoked.`,
+    done: (name) => `Checked: ${name} cannot log in, and their service tokens and share links are revoked.`,
+    limits: 'Orphan batch tokens and wrapped responses that they have created last until they expire.',
     /** @param {string} name */
     undone: (name) =>
       `${name} stays disabled, but configuration as code restores the rest unless you change the files.`,
@@ -195,8 +222,12 @@ export const people = {
     title: 'Secrets to rotate',
     secret: 'Secret',
     last: 'Last read or written',
-    step: 'If they leave',
+    step: 'What is left',
     rotate: 'Rotate it',
+    /** @param {string[]} changed @param {string[]} known */
+    partly: (changed, known) => `Changed since: ${changed.join(', ')}. They still know: ${known.join(', ')}`,
+    /** @param {number} count */
+    rotated: (count) => `${count === 1 ? '1 secret has' : `${count} secrets have`} only new values since.`,
     revoke: 'Check what was issued there',
     none: 'This part of the audit log shows no secret that they have read or written.',
     list: 'the list',

@@ -8,7 +8,8 @@ struct ConfigPlanCommand: Command {
   let details = """
     Compares files with the server and changes nothing. Without arguments, the command reads the
     .hcl files of the current folder and of the folders below it. docs/start/configuration-as-code.md
-    describes them.
+    describes them. The plan also shows who gains and who loses access, if the token has update and
+    sudo on sys/policies/preview.
 
         $ coffer config plan
         $ coffer config plan -var env=sandbox infrastructure/
@@ -23,7 +24,7 @@ struct ConfigPlanCommand: Command {
     let client = try call.client()
     let options = ChangeFlags.comparison(call)
     let comparison = try ServerComparison(ConfigurationFolder.read(call, for: options), client, options, for: call)
-    try comparison.printPlan(call.output())
+    try comparison.printPlan(call.output(), access: AccessPlan(comparison.namespaces, warn: call.warn))
     if call[strict] { try comparison.checkRefusals() }
     if let omission = comparison.omission { throw .remote(omission) }
   }

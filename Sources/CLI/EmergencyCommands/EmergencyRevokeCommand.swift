@@ -29,6 +29,7 @@ struct EmergencyRevokeCommand: Command {
     If a token cannot be revoked, the command goes on, and fails at the end.
     Batch tokens cannot be revoked. Copies of the secret in files, pods and other systems remain.
     At the end, the command names the KV secrets of all namespaces whose newest version has the value.
+    The server compares them, so you do not become their reader.
     """
   let arity = Arity.atLeast(1)
   let argumentKinds: [ArgumentKind] = [.secret]
@@ -88,7 +89,7 @@ struct EmergencyRevokeCommand: Command {
     let values =
       leaked.value.map { [$0] }
       ?? (try? client.read(target.api("data")))?.data?["data"]?.objectValue?.members.map(\.value)
-    // Last, because it reads every secret.
+    // Last, because it can take long.
     defer { showOtherPlaces(of: values, except: places.map { namespace + $0.path.address }, call, root) }
     if call[dryRun] {
       for text in links.failures { call.warn(PlainText.oneLine(text)) }
@@ -225,12 +226,17 @@ struct EmergencyRevokeCommand: Command {
 
   private func showOtherPlaces(of values: [JSONValue]?, except known: [String], _ call: Invocation, _ client: APIClient)
   {
-    guard let search = values.map({ ValueSearch(for: $0, except: known, call, client) }) else {
+    guard let search = values.map({ ValueSearch(for: $0, except: known, client) }) else {
       return call.warn("Unknown: whether other secrets have the same value. Search with: coffer kv find -value=- PATH")
     }
     for place in search.places { call.print("The same value is in \(PlainText.oneLine(place)). Revoke that, too.") }
     if search.unread > 0 {
-      call.warn("Unknown: whether \(search.unread) secrets or namespaces that you cannot read have the same value.")
+      call.warn("Unknown: whether \(search.unread) secrets that you cannot read have the same value.")
+    }
+    if search.unsearched > 0 {
+      call.warn(
+        "Unknown: whether secrets of \(search.unsearched) namespaces have the same value. The search needs update and "
+          + "sudo on \(ValueSearch.path).")
     }
   }
 

@@ -153,7 +153,6 @@
   FILE("parts/ownership/owners.js") \
   FILE("parts/page.js") \
   FILE("parts/pager.js") \
-  FILE("parts/people/abilities.js") \
   FILE("parts/people/actions.js") \
   FILE("parts/people/add-colleague.js") \
   FILE("parts/people/appoint.js") \

@@ -80,6 +80,8 @@ struct Permissions: Sendable {
     return copy
   }
 
+  var policyNames: [PolicyName] { sources.map(\.policy) }
+
   func policies(granting capability: CapabilitySet) -> [PolicyName] {
     sources.compactMap { $0.capabilities.contains(capability) ? $0.policy : nil }
   }

@@ -16,7 +16,7 @@ package struct Policy: Sendable {
   package let restrictionsWithoutEffect: [(path: String, key: String)]
   /// Earlier releases and other servers have stored such rules, so only a new policy fails with it.
   private var controlGroupError: String?
-  let rules: [Rule]
+  var rules: [Rule]
 
   struct Rule: Sendable {
     var path: PathTemplate

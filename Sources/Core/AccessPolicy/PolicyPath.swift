@@ -162,6 +162,14 @@ struct PathTemplate: Sendable, Equatable {
     pieces.contains { if case .selector = $0 { true } else { false } }
   }
 
+  private init(pieces: [Piece]) { self.pieces = pieces }
+
+  /// The path with each template as the text that it is written as.
+  var asLiteral: PathTemplate {
+    PathTemplate(
+      pieces: pieces.map { if case .selector(let name) = $0 { .text(Array("{{\(name)}}".utf8)) } else { $0 } })
+  }
+
   /// The path with a name in the place of each template.
   var sample: [UInt8] {
     pieces.flatMap { piece in

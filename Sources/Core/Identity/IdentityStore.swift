@@ -129,11 +129,11 @@ package final class IdentityStore: Sendable {
     index.withLock { index in index.entity(ofTokens: entityID).map(index.personName) ?? "" }
   }
 
-  /// `groups(of:)` as it would be after this group was stored.
-  package func groups(after change: Group) -> (_ entityID: String) -> [Group] {
+  /// `groups(containing:orGroups:)` as it would be after these groups were stored.
+  package func groups(after changes: [Group]) -> (_ entityIDs: [String], _ groupIDs: [String]) -> [Group] {
     var changed = index.withLock { $0 }
-    changed.put(change)
-    return changed.groups(of:)
+    for group in changes { changed.put(group) }
+    return changed.groups(containing:orGroups:)
   }
 
   package func group(id: String) -> Group? { index.withLock { $0.groups[id] } }

@@ -35,6 +35,10 @@ extension Entity {
   /// so a name that could pass for another person's is followed by the unique entity name in parentheses.
   func personName(hasNamesake: Bool) -> String {
     let readable = readableName
+    // Tokens without a person appear under such names in the same columns.
+    if ["root", "token", "initialize"].contains(readable.lowercased()) || readable.lowercased().hasPrefix("token-") {
+      return "\(readable) (\(readable == name ? "person" : name))"
+    }
     let isPlain = !readable.containsByte { $0 <= 0x20 || $0 > 0x7E || $0 == UInt8(ascii: "(") }
     return readable == name || isPlain && !hasNamesake ? readable : "\(readable) (\(name))"
   }

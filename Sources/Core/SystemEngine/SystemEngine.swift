@@ -53,6 +53,7 @@ package struct SystemEngine: Engine {
     ownerRoutes.map(\.inEveryNamespace),
     wrappingRoutes,
     shareRoutes,
+    [ValueSearchRoute.route],
     controlGroupRoutes,
     accessRoutes,
     mfaRoutes.map(\.inEveryNamespace),

@@ -29,12 +29,11 @@ extension TokenEndpoints {
       try session.wouldAllow(
         .update, path: call.mountPoint + "lookup-accessor", parameters: ["accessor": .string(entry.accessor)])
     }.map { entry in
-      JSONObject.Member(
-        name: entry.accessor,
-        value: .object(
-          entry.lookupObject(
-            id: "", in: try call.namespace.path, now: call.now, identityPolicies: try state.identityPolicies(of: entry),
-            externalPolicies: try state.externalPolicies(of: entry))))
+      var fields = entry.lookupObject(
+        id: "", in: try call.namespace.path, now: call.now, identityPolicies: try state.identityPolicies(of: entry),
+        externalPolicies: try state.externalPolicies(of: entry))
+      fields["creator_entity_id"] = entry.creatorID.map { .string($0) } ?? JSONValue.null
+      return JSONObject.Member(name: entry.accessor, value: .object(fields))
     }
     return .data([
       "keys": .strings(valid.map(\.accessor)), "key_info": .object(JSONObject(members: details)),

@@ -4,13 +4,14 @@ internal import Primitives
 
 extension NameConstraints {
   /// Nil if the extension is malformed, or has constraints that this type cannot hold, such as directory names.
-  package init?(of certificate: Certificate) {
+  /// - Parameter skipsOtherForms: leaves out such constraints instead.
+  package init?(of certificate: Certificate, skipsOtherForms: Bool = false) {
     self.init()
     for item in certificate.extensions where item.type == CertificateExtension.TypeID.nameConstraints {
       guard let sequence = Self.single(item.value), let lists = Self.elements(sequence.content)
       else { return nil }
       for list in lists {
-        guard list.tag <= 1, let names = Self.names(list.content) else { return nil }
+        guard list.tag <= 1, let names = Self.names(list.content, skipsOtherForms) else { return nil }
         if list.tag == 0 { permitted = names } else { excluded = names }
       }
     }
@@ -18,7 +19,7 @@ extension NameConstraints {
 
   private typealias Element = (tag: Int32, content: [UInt8])
 
-  private static func names(_ der: [UInt8]) -> Names? {
+  private static func names(_ der: [UInt8], _ skipsOtherForms: Bool) -> Names? {
     guard let subtrees = elements(der) else { return nil }
     var names = Names()
     for subtree in subtrees {
@@ -29,7 +30,7 @@ extension NameConstraints {
       case GEN_DNS: names.dnsDomains.append(text)
       case GEN_URI: names.uriDomains.append(text)
       case GEN_IPADD where [8, 32].contains(name.content.count): names.ipRanges.append(name.content)
-      default: return nil
+      default: if !skipsOtherForms { return nil }
       }
     }
     return names

@@ -40,6 +40,8 @@ package struct AuthorizationCodes: Sendable {
   package static let maxCountPerEntity = 100
 
   private var grants: StringMap<AuthorizationGrant> = [:]
+  /// When the access token expires that each exchanged code has given.
+  private var exchanged: StringMap<Timestamp> = [:]
   private var counts: StringMap<Int> = [:]
   private var expirations = ExpiryQueue()
 
@@ -49,7 +51,10 @@ package struct AuthorizationCodes: Sendable {
 
   /// Returns false if there are too many codes.
   package mutating func add(_ code: String, _ grant: AuthorizationGrant, now: Timestamp) -> Bool {
-    for old in expirations.takeDue(now, limit: 1000) { _ = remove(old) }
+    for old in expirations.takeDue(now, limit: 1000) {
+      _ = remove(old)
+      exchanged[old] = nil
+    }
     guard grants.count < Self.maxCount, counts[grant.entityID, default: 0] < Self.maxCountPerEntity else {
       return false
     }
@@ -65,6 +70,16 @@ package struct AuthorizationCodes: Sendable {
     expirations.cancel(code)
     return now < end ? grant : nil
   }
+
+  /// Remembers a code for another `lifetime`, because its second use shows that it was stolen (RFC 6749, section 4.1.2).
+  package mutating func noteExchange(_ code: String, tokenExpiry: Timestamp, now: Timestamp) {
+    guard exchanged.count < 10 * Self.maxCount else { return }
+    exchanged[code] = tokenExpiry
+    expirations.schedule(code, at: now + Self.lifetime)
+  }
+
+  /// When the access token expires for which the code was exchanged. Nil if it was not.
+  package func tokenExpiry(ofExchanged code: String) -> Timestamp? { exchanged[code] }
 
   private mutating func remove(_ code: String) -> AuthorizationGrant? {
     guard let grant = grants.removeValue(forKey: code) else { return nil }

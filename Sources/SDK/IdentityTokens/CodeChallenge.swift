@@ -32,6 +32,6 @@ package struct CodeChallenge: Sendable, Equatable {
       case .plain: verifier
       case .s256: Base64.encode(HashFunction.sha256.digest(of: verifier.utf8), alphabet: .url, padded: false)
       }
-    return constantTimeEqual(computed, text)
+    return Self.isWellFormed(verifier) && constantTimeEqual(computed, text)
   }
 }

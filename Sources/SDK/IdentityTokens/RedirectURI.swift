@@ -10,6 +10,18 @@ package enum RedirectURI {
     return allowed.contains { Loopback($0) == requested }
   }
 
+  /// Whether a client can register the URI: it is absolute and has no fragment (RFC 6749, section 3.1.2), and it leads
+  /// to a place instead of running a script. Native apps have schemes of their own.
+  package static func isValid(_ uri: String) -> Bool {
+    let scheme = String(decoding: uri.utf8.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self).lowercased()
+    guard scheme.utf8.count + 1 < uri.utf8.count, scheme.first?.isLetter == true,
+      scheme.utf8.allSatisfy({ $0.isASCIIAlphanumeric || "+-.".utf8.contains($0) }),
+      !uri.containsByte(where: { $0 <= 0x20 || $0 == 0x7F || $0 == UInt8(ascii: "#") })
+    else { return false }
+    if ["http", "https"].contains(scheme) { return ParsedURL(uri).authority?.isEmpty == false }
+    return !["javascript", "vbscript", "data", "blob", "file"].contains(scheme)
+  }
+
   /// A URI on the loopback interface without its port. Nil for all other URIs.
   private struct Loopback: Equatable {
     let scheme: String

@@ -141,7 +141,9 @@ function editor(subject, options, reload) {
     const mayChange = (/** @type {string} */ path) => !kind.block || confirmOwned([{ path, body: changes }]);
     if (state !== 'new') {
       if (!(await mayChange(pathOf(subject)))) return null;
-      withdrawn = withdrawnPolicies(subject, changes);
+      const attachments = changedPolicies(subject, changes);
+      withdrawn = attachments.removed;
+      if (attachments.intents.length && !(await confirmAttachments(subject, changes, attachments.intents))) return null;
       return [await saveChanges(subject, changes), subject.path];
     }
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;
@@ -188,11 +190,23 @@ function editor(subject, options, reload) {
   );
 }
 
-/** @param {Subject} subject @param {import('./values.js').Values} changes @returns {string[]} */
-function withdrawnPolicies({ path, data }, changes) {
+/** Of a user, a role or an entity. @param {Subject} subject @param {import('./values.js').Values} changes */
+function changedPolicies({ path, data }, changes) {
   const key = 'token_policies' in changes ? 'token_policies' : 'policies';
-  if (!/^(auth|identity\/entity)\//.test(path) || !Array.isArray(changes[key])) return [];
-  return [data[key] ?? []].flat().filter((name) => !changes[key].includes(name));
+  const isChanged = /^(auth|identity\/entity)\//.test(path) && Array.isArray(changes[key]);
+  /** @type {[string[], string[]]} */
+  const [before, after] = isChanged ? [[data[key] ?? []].flat(), changes[key]] : [[], []];
+  const removed = before.filter((name) => !after.includes(name));
+  /** @type {('give' | 'remove')[]} */
+  const intents = removed.length ? ['remove'] : [];
+  if (after.some((name) => !before.includes(name))) intents.push('give');
+  return { removed, intents };
+}
+
+/** @param {Subject} subject @param {import('./values.js').Values} changes @param {('give' | 'remove')[]} intents */
+async function confirmAttachments({ path }, { policies, token_policies }, intents) {
+  const { confirmSurprises, previewOf } = await import('../policies/consequences.js');
+  return confirmSurprises(await previewOf({ changes: [{ path, data: { policies, token_policies } }] }), ...intents);
 }
 
 /** @param {unknown} error @returns {FieldError | null} */

@@ -15,7 +15,7 @@ import { facts } from '../page.js';
 import { CHARACTERS, randomPassword } from '../secrets/password.js';
 import { message } from '../states.js';
 import { valueRow } from '../value-row.js';
-import { applyEdit, membersOf, requireLasting } from './edits.js';
+import { applyEdit, membersOf, requireLasting, requireRights } from './edits.js';
 import { allowedBy } from './give-access.js';
 import { joinableGroups } from './groups.js';
 import { taskDialog } from './task-dialog.js';
@@ -67,6 +67,7 @@ export async function addColleague(next = t.next) {
         problem.value = NAME.test(name) ? await objectionTo(colleague) : t.invalidName;
         if (problem.peek()) return input.focus();
         const edits = colleague.groupIds.map((id) => ({ ...membersOf(id), add: [{ name }] }));
+        await requireRights(edits, ['identity/entity', 'identity/entity-alias', userOf(colleague).path]);
         const isUndone = await requireLasting(edits, [userOf(colleague)]);
         added = { id: await create(colleague), name };
         const obstacle = await tryLogin(colleague).catch((error) => t.cannotLogIn(errorText(error)));

@@ -1,6 +1,6 @@
 // Makes somebody an administrator of the page's namespace.
 
-import { write } from '../../lib/api.js';
+import { remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { people } from '../../texts/people.js';
@@ -8,11 +8,12 @@ import { ADMINISTRATOR, administratorPolicy, stored } from '../guides/items.js';
 import { everybody, loadDirectory, withEntity } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { copyable } from '../identity/lists.js';
+import { confirmSurprises } from '../policies/consequences.js';
 import { holdersPath } from '../policies/policy-holders.js';
 import { readReview } from '../policies/review.js';
 import { message } from '../states.js';
 import { addColleague } from './add-colleague.js';
-import { applyEdit, membersOf, requireLasting } from './edits.js';
+import { allOrNothing, applyEdit, membersOf, previewEdits, requireLasting, requireRights } from './edits.js';
 import { personPicker } from './give-access.js';
 import { taskDialog } from './task-dialog.js';
 
@@ -40,7 +41,8 @@ export async function appoint() {
         const someone =
           picker.value() === NEW_COLLEAGUE ? await addColleague(t.next) : await withEntity(picker.value());
         if (!someone) return;
-        const isUndone = await admit(someone.id);
+        const isUndone = await admit(someone);
+        if (isUndone === null) return;
         /** @type {import('../policies/policy-holders.js').Holders | null} */
         const answer = await readReview(holdersPath(ADMINISTRATOR));
         return () => [
@@ -67,16 +69,27 @@ async function inspect() {
   return { lacksPolicy: state === 'missing', groupId: group?.id };
 }
 
-/** @param {string} id of the entity @returns {Promise<boolean>} whether configuration as code will undo it */
-async function admit(id) {
+/**
+ * @param {import('../identity/identity.js').Entity} someone
+ * @returns {Promise<boolean | null>} whether configuration as code will undo it; null if nothing was changed
+ */
+async function admit({ id, isAbove }) {
   const [{ lacksPolicy, groupId }, policy] = [await inspect(), administratorPolicy()];
   const body = { name: GROUP, policies: [ADMINISTRATOR], member_entity_ids: [id] };
-  const edit = { ...membersOf(groupId), add: [id] };
-  const isUndone = await requireLasting(groupId ? [edit] : [], [
+  const edits = groupId ? [{ ...membersOf(groupId), add: [id] }] : [];
+  const creations = [
     ...(lacksPolicy ? [await policy.change()] : []),
     ...(groupId ? [] : [{ path: `identity/group/name/${GROUP}`, body }]),
+  ];
+  await requireRights(
+    edits,
+    creations.map(({ path }) => path),
+  );
+  if (!(await confirmSurprises(await previewEdits(isAbove ? '' : id, edits, creations), 'give'))) return null;
+  const isUndone = await requireLasting(edits, creations);
+  await allOrNothing([
+    ...creations.map((one) => () => write(one.path, one.body ?? {}).then(() => () => remove(one.path))),
+    ...edits.map((edit) => () => applyEdit(edit)),
   ]);
-  if (lacksPolicy) await policy.create(new Map());
-  await (groupId ? applyEdit(edit) : write('identity/group', body));
   return isUndone;
 }

@@ -1,6 +1,6 @@
 // Gives a person access to secrets, or groups and policies. It applies at once, also to present logins.
 
-import { read } from '../../lib/api.js';
+import { read, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
 import { people } from '../../texts/people.js';
@@ -12,13 +12,22 @@ import { loaded } from '../forms/loaded.js';
 import { everybody, loadDirectory, withEntity } from '../identity/directory.js';
 import { choicesOf, nameOf } from '../identity/identity.js';
 import { mounts } from '../mounts/mounts.js';
+import { confirmSurprises, consequences, previewOf } from '../policies/consequences.js';
 import { replacePolicy } from '../policies/policy-editor.js';
-import { policyRules, ruleList, rulesOf } from '../policies/rules.js';
+import { gapsOf } from '../policies/review.js';
+import { ruleList } from '../policies/rules.js';
 import { message } from '../states.js';
-import { canUse, exceptionsIn } from './abilities.js';
-import { applyEdit, membersOf, policiesOf, requireLasting } from './edits.js';
-import { joinableGroups, lineagesOf, policiesIn } from './groups.js';
-import { isAbsent, pathIn, policyFor, rulesAt, targetOf, typedForm } from './secret-policy.js';
+import {
+  allOrNothing,
+  applyEdit,
+  membersOf,
+  policiesOf,
+  previewEdits,
+  requireLasting,
+  requireRights,
+} from './edits.js';
+import { joinableGroups } from './groups.js';
+import { isAbsent, policyFor, policyText, rulesAt, targetOf, typedForm } from './secret-policy.js';
 import { taskDialog } from './task-dialog.js';
 
 /** @typedef {import('../identity/identity.js').Entity} Entity */
@@ -30,14 +39,27 @@ const t = people.give;
 /** @param {Child} content */
 const preview = (content) => h('div', { class: 'card stack tight' }, h('h3', null, t.allows), content);
 
-/** @param {string[]} groupIds @param {string[]} policies */
-export function allowedBy(groupIds, policies) {
-  const load = async () => {
-    const names = new Set([...policies, ...policiesIn((await lineagesOf(groupIds)).flat())]);
-    return policyRules(await Promise.all([...names].map(async (name) => [name, await rulesOf(name)])), t.unreadable);
-  };
-  return groupIds.length + policies.length > 0 && loaded(load, (rules) => preview(rules.length ? rules : t.noPolicies));
+/**
+ * What groups and policies would give to a person, or to somebody who has nothing yet.
+ * @param {string[]} groupIds
+ * @param {string[]} policies
+ * @param {string} [id] of the entity
+ */
+export function allowedBy(groupIds, policies, id) {
+  const name = t.newcomer;
+  const changes = [
+    { path: `identity/entity/name/${name}`, data: { policies } },
+    ...groupIds.map((group) => ({ path: membersOf(group).path, data: { added_entity_names: [name] } })),
+  ];
+  const load = () => (id ? previewEdits(id, editsFor(id, groupIds, policies)) : previewOf({ changes }));
+  return groupIds.length + policies.length > 0 && loaded(load, consequences);
 }
+
+/** @param {string} id @param {string[]} groupIds @param {string[]} policies */
+const editsFor = (id, groupIds, policies) => [
+  ...groupIds.map((group) => ({ ...membersOf(group), add: [id] })),
+  ...(policies.length ? [{ ...policiesOf(id), add: policies }] : []),
+];
 
 /** @param {Entity[]} all @param {string} label */
 export function personPicker(all, label) {
@@ -55,7 +77,7 @@ export async function giveAccess(given, path) {
   await taskDialog(given ? t.title(nameOf(given)) : t.action, () => {
     const picker = personPicker(given ? [] : (everybody(directory) ?? []), t.person);
     /** @type {Record<string, Way>} */
-    const ways = { secrets: toSecrets(suggested, engines), existing: toExisting(directory, policies ?? []) };
+    const ways = { secrets: toSecrets(suggested, engines), existing: toExisting(directory, policies ?? [], given) };
     const way = signal(isAboutSecrets ? 'secrets' : 'existing');
     return {
       label: t.action,
@@ -101,46 +123,68 @@ function toSecrets(suggested, engines) {
       }
       const shown = target.mount.path + target.key;
       if ((await isAbsent(target)) && !(await confirm(t.absent(shown, target.isFolder)))) return input.focus();
-      const { name, policy, isNew } = await policyFor(target, level.peek());
-      const isUndone = await requireLasting([], isNew ? [{ path: `sys/policies/acl/${name}`, body: { policy } }] : []);
-      const { id } = await withEntity(someone);
-      if (isNew) await replacePolicy(name, null, policy);
-      await applyEdit({ ...policiesOf(id), add: [name] });
-      const result = await verdict(id, nameOf(someone), target, level.peek());
-      return () => [isUndone && message('warning', people.undone), result, h('p', { class: 'muted' }, t.through(name))];
+      return giveSecrets(await withEntity(someone), target, level.peek());
     },
   };
 }
 
-/** @param {string} id @param {string} name @param {import('./secret-policy.js').Target} target @param {string} level */
-async function verdict(id, name, target, level) {
-  const [path, actions] = [pathIn(target, 'data'), level === 'read' ? ['read'] : ['read', 'update']];
-  const works = await canUse(id, target.isFolder ? `${path}any-secret` : path, actions);
-  if (works === false) return message('warning', t.ineffective(name));
-  const exceptions = works && (await exceptionsIn(id, path, actions));
-  if (!exceptions) return message('warning', t.unchecked);
-  if (exceptions.length) return message('warning', t.except(name, exceptions));
-  return message('good', t.works(name, t.levels[level], target.mount.path + target.key));
+/**
+ * The server writes the policy, so that it keeps what the person has. Asked again afterwards, it has nothing to add.
+ * @param {Entity} someone
+ * @param {import('./secret-policy.js').Target} target
+ * @param {string} level
+ * @returns {Promise<(() => Child) | void>}
+ */
+async function giveSecrets(someone, target, level) {
+  const [{ id }, who, wanted] = [someone, nameOf(someone), policyText(target, level)];
+  const what = t.access(t.levels[level], target.mount.path + target.key);
+  const ask = () => previewOf({ entity_id: id, give: wanted });
+  const plan = await ask();
+  if (plan?.policy === '') return () => [verdict(plan, who, t.already(who, what)), h('p', null, t.unchanged)];
+  const { name, policy, isNew } = await policyFor(target, level, plan?.policy ?? wanted);
+  const [path, edit] = [`sys/policies/acl/${name}`, { ...policiesOf(id), add: [name] }];
+  await requireRights([edit], isNew ? [path] : []);
+  if (!(await confirmSurprises(plan, 'give'))) return;
+  const isUndone = await requireLasting([], isNew ? [{ path, body: { policy } }] : []);
+  const create = () => replacePolicy(name, null, policy).then(() => () => remove(path));
+  await allOrNothing([...(isNew ? [create] : []), () => applyEdit(edit)]);
+  const result = await ask();
+  return () => [
+    isUndone && message('warning', people.undone),
+    verdict(result, who, t.works(who, what)),
+    h('p', { class: 'muted' }, t.through(name)),
+    !!plan?.repeated?.length && h('div', { class: 'muted' }, t.repeated, ruleList(plan.repeated)),
+  ];
+}
+
+/** @param {import('../policies/consequences.js').Preview | null} answer @param {string} who @param {string} success */
+function verdict(answer, who, success) {
+  if (!answer || answer.gaps.length) return [message('warning', t.unchecked), answer && gapsOf(answer)];
+  const exceptions = Object.entries(answer.exceptions ?? {}).filter(([, rules]) => rules.length);
+  if (exceptions.length === 0) return answer.policy ? message('warning', t.ineffective(who)) : message('good', success);
+  return exceptions.map(([reason, rules]) => message('warning', h('b', null, t.except[reason](who)), ruleList(rules)));
 }
 
 /**
  * @param {import('../identity/directory.js').Directory} directory
  * @param {import('../name-picker.js').Choice[]} choices of policies
+ * @param {Entity} [given]
  * @returns {Way}
  */
-function toExisting(directory, choices) {
+function toExisting(directory, choices, given) {
   const groups = checkboxes(t.groups, choicesOf(joinableGroups(directory)));
   const policies = checkboxes(t.policies, choices);
   return {
-    fields: [groups.element, policies.element, () => allowedBy(groups.values(), policies.values())],
+    fields: [groups.element, policies.element, () => allowedBy(groups.values(), policies.values(), given?.id)],
     async give(someone) {
       const [groupIds, names] = [groups.values(), policies.values()];
       if (groupIds.length + names.length === 0) throw new Error(t.nothingChosen);
       const { id } = await withEntity(someone);
-      const edits = groupIds.map((group) => ({ ...membersOf(group), add: [id] }));
-      if (names.length) edits.push({ ...policiesOf(id), add: names });
+      const edits = editsFor(id, groupIds, names);
+      await requireRights(edits);
+      if (!(await confirmSurprises(await previewEdits(id, edits), 'give'))) return;
       const isUndone = await requireLasting(edits);
-      for (const edit of edits) await applyEdit(edit);
+      await allOrNothing(edits.map((edit) => () => applyEdit(edit)));
       const { data } = await read(policiesOf(id).path);
       const held = [...data.direct_group_ids, ...(data.policies ?? [])];
       const works = !data.disabled && [...groupIds, ...names].every((one) => held.includes(one));

@@ -1,10 +1,11 @@
 // The secrets that a person has read or written, according to the audit log.
 
-import { read, write } from '../../lib/api.js';
+import { read, request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { person } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
+import { inBatches } from '../batches.js';
 import { copyButton } from '../clipboard.js';
 import { command } from '../command.js';
 import { loaded } from '../forms/loaded.js';
@@ -12,10 +13,10 @@ import { isVersioned, locate, mounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { table } from '../table.js';
 import { exactTime, time } from '../time.js';
-import { orphanWarning } from './remove-access.js';
 
 /** @typedef {import('../inventories/audit-entries.js').Entry & { namespace: string }} Entry */
-/** @typedef {{ name: string, page?: string, isCredential?: boolean }} Secret */
+/** @typedef {{ name: string, page?: string, isCredential?: boolean, versioned?: [mount: string, key: string] }} Secret */
+/** @typedef {Secret & { last: string, changes?: { current_version: number, known_fields: string[], new_fields: string[] } }} Row */
 
 const t = people.secrets;
 /** The server searches for up to a second each time. */
@@ -31,7 +32,8 @@ export function secretOf({ path: complete, namespace: within, operation, failed,
   if (found?.mount.type === 'kv') {
     if (isVersioned(found.mount) && !found.path.startsWith('data/')) return null;
     const name = found.mount.path + found.path.slice(isVersioned(found.mount) ? 'data/'.length : 0);
-    return { name, page: `secrets/${name}` };
+    const key = name.slice(found.mount.path.length);
+    return { name, page: `secrets/${name}`, ...(isVersioned(found.mount) && { versioned: [found.mount.path, key] }) };
   }
   if (operation !== 'read' && LASTING.test(path)) return { name: complete, isCredential: true };
   if (/^(sys|auth|identity|cubbyhole)\//.test(path)) return null;
@@ -44,7 +46,7 @@ async function search(id) {
   /** @type {string[]} */
   const ids = [id, ...((await read(`identity/entity/id/${id}`)).data.merged_entity_ids ?? [])];
   const engines = await mounts();
-  /** @type {Map<string, Secret & { last: string }>} */
+  /** @type {Map<string, Row>} */
   const secrets = new Map();
   /** @type {import('../inventories/audit-entries.js').Found | null} */
   let found = null;
@@ -60,19 +62,42 @@ async function search(id) {
       }
     }
   }
-  return { ids, found, rows: [...secrets.values()] };
+  const all = await inBatches([...secrets.values()], withChanges);
+  const rows = all.filter(({ changes }) => changes?.known_fields.length !== 0);
+  return { ids, found, rows, rotated: all.length - rows.length };
+}
+
+/** The server says which values are still those that the person has seen. @param {Row} row @returns {Promise<Row>} */
+async function withChanges(row) {
+  if (!row.versioned) return row;
+  const options = { query: { known_at: row.last }, quiet: true, accept: [403, 404] };
+  return { ...row, changes: (await read(row.versioned.join('field-changes/'), options)).data ?? undefined };
+}
+
+/**
+ * Makes the secrets that the person knows due for rotation, so that Home and `kv stale` list them until they change.
+ * @param {string} id of the entity
+ * @returns {Promise<string[]>} those that could not be marked
+ */
+export async function markAsDue(id) {
+  const open = (await search(id)).rows.filter(({ page, changes }) => page && !changes?.new_fields.length);
+  const failed = await inBatches(open, async ({ name, versioned, changes }) => {
+    if (!versioned || !changes) return [name];
+    const body = { custom_metadata: { rotation_due_version: String(changes.current_version) } };
+    return (await request('PATCH', versioned.join('metadata/'), { body, accept: [403] })).status === 403 ? [name] : [];
+  });
+  return failed.flat();
 }
 
 /** @param {string} id of the entity */
 export const knownSecrets = (id) =>
   loaded(
     () => search(id),
-    ({ ids, found, rows }) => [
+    ({ ids, found, rows, rotated }) => [
       found?.devices.length
         ? [
-            rows.some(({ name, isCredential }) => isCredential && name.includes('auth/token/create')) &&
-              orphanWarning(people.orphans.logged),
-            secretTable(rows),
+            (rows.length > 0 || !rotated) && secretTable(rows),
+            rotated > 0 && message('good', t.rotated(rotated)),
             rows.length > 0 &&
               h(
                 'div',
@@ -86,7 +111,7 @@ export const knownSecrets = (id) =>
     ],
   );
 
-/** @param {(Secret & { last: string })[]} rows */
+/** @param {Row[]} rows */
 const secretTable = (rows) =>
   table({
     rows,
@@ -98,6 +123,12 @@ const secretTable = (rows) =>
         content: ({ name, page }) => (page ? h('a', { href: href(page) }, name) : name),
       },
       { label: t.last, sort: ({ last }) => Date.parse(last), content: ({ last }) => time(last) },
-      { label: t.step, content: ({ isCredential }) => (isCredential ? t.revoke : t.rotate) },
+      { label: t.step, content: stepOf },
     ],
   });
+
+/** @param {Row} row */
+function stepOf({ isCredential, changes }) {
+  if (isCredential) return t.revoke;
+  return changes?.new_fields.length ? t.partly(changes.new_fields, changes.known_fields) : t.rotate;
+}

@@ -2,15 +2,16 @@
 
 import { read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { may } from '../../lib/rights.js';
 import { people } from '../../texts/people.js';
+import { check } from '../fields.js';
 import { everybody, loadDirectory, userPath, withEntity } from '../identity/directory.js';
 import { aliasText, methodOf, nameOf } from '../identity/identity.js';
 import { bullets } from '../page.js';
 import { message } from '../states.js';
-import { mayHaveOrphans } from './abilities.js';
-import { requireLasting } from './edits.js';
-import { knownSecrets } from './known-secrets.js';
-import { orphanWarning, sourceList } from './remove-access.js';
+import { requireLasting, requireRights } from './edits.js';
+import { knownSecrets, markAsDue } from './known-secrets.js';
+import { sourceList } from './remove-access.js';
 import { endAll, sourcesOf } from './sources.js';
 import { taskDialog } from './task-dialog.js';
 
@@ -31,12 +32,18 @@ async function planFor(id) {
   const users = [];
   for (const alias of aliases.filter(({ mount_type: type }) => type === 'userpass'))
     if ((await read(userPath(alias), { accept: [403, 404] })).status !== 404) users.push(alias);
-  const deleted = users.map(userPath);
+  const mayDelete = await Promise.all(users.map((alias) => may(userPath(alias), false, 'delete')));
+  const deleted = users.filter((_, index) => mayDelete[index]).map(userPath);
+  const deletions = users.map((alias, index) =>
+    mayDelete[index]
+      ? { ...t.deleteUser(methodOf(alias)), end: () => remove(userPath(alias)) }
+      : { text: t.deleteUser(methodOf(alias)).text, note: people.edits.needs(userPath(alias)), isRefused: true },
+  );
   /** @type {import('./sources.js').Source[]} */
   const steps = [
     ...(disabled ? [] : [{ ...t.disable, end: () => write(path, { disabled: true }) }]),
-    ...sources.filter(({ end, edit }) => end && !deleted.includes(edit?.path ?? '')),
-    ...users.map((alias) => ({ ...t.deleteUser(methodOf(alias)), end: () => remove(userPath(alias)) })),
+    ...sources.filter(({ end, edit, isRefused }) => (end || isRefused) && !deleted.includes(edit?.path ?? '')),
+    ...deletions,
   ];
   return { steps, gaps, disabled, deleted, aliases };
 }
@@ -53,7 +60,9 @@ async function namesakes(id, own) {
 export async function offboard(someone) {
   const [{ id }, name] = [await withEntity(someone), nameOf(someone)];
   const { steps, deleted, aliases } = await planFor(id);
-  const [others, hasOrphans] = await Promise.all([namesakes(id, aliases), mayHaveOrphans(id)]);
+  await requireRights([{ path: `identity/entity/id/${id}`, field: 'disabled' }]);
+  const others = await namesakes(id, aliases);
+  let marksSecrets = true;
   const external = aliases.filter(({ mount_type: type }) => type !== 'userpass').map(methodOf);
   const reminders = () => [
     others.length > 0 && message('warning', t.namesakes(others.map(aliasText))),
@@ -65,7 +74,10 @@ export async function offboard(someone) {
     // The text has the focus, so that a second Enter destroys nothing.
     fields: [
       h('p', { class: 'outcome', tabindex: -1, autofocus: true }, steps.length ? t.about(name) : t.nothingLeft),
-      sourceList(steps),
+      sourceList(steps.filter(({ end }) => end)),
+      steps.some(({ isRefused }) => isRefused) &&
+        message('warning', h('b', null, people.remove.elsewhere), sourceList(steps.filter(({ end }) => !end))),
+      check(t.mark, { checked: true, onchange: () => (marksSecrets = !marksSecrets) }),
       reminders(),
     ],
     async perform() {
@@ -77,6 +89,7 @@ export async function offboard(someone) {
       // The person may have logged in since the dialog opened.
       const failures = await endAll((await planFor(id)).steps);
       const left = await planFor(id);
+      const unmarked = marksSecrets ? await markAsDue(id) : [];
       return () => [
         left.steps.length + left.gaps.length
           ? message(
@@ -85,7 +98,8 @@ export async function offboard(someone) {
               bullets([...(failures.length ? failures : left.steps.map(({ text }) => text)), ...left.gaps]),
             )
           : message('good', t.done(name)),
-        hasOrphans ? orphanWarning(people.orphans.possible) : h('p', { class: 'muted' }, people.orphans.limit),
+        h('p', { class: 'muted' }, t.limits),
+        unmarked.length > 0 && message('warning', t.unmarked, bullets(unmarked)),
         isUndone && message('warning', t.undone(name)),
         reminders(),
         h('h3', null, people.secrets.title),

@@ -1,16 +1,15 @@
 // Lists every source of a person's access, ends the chosen ones, and asks the server what is left.
 
 import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
 import { person } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
 import { check } from '../fields.js';
 import { withEntity } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { bullets } from '../page.js';
+import { confirmSurprises } from '../policies/consequences.js';
 import { message } from '../states.js';
-import { mayHaveOrphans } from './abilities.js';
-import { requireLasting } from './edits.js';
+import { allOrNothing, applyEdit, previewEdits, requireLasting } from './edits.js';
 import { endAll, sourcesOf } from './sources.js';
 import { resultDialog, taskDialog } from './task-dialog.js';
 
@@ -30,12 +29,12 @@ export const sourceText = ({ text, note }) =>
  */
 export async function removeAccess(someone, scope = {}, introduction = t.about(nameOf(someone), t.what(scope))) {
   const [{ id }, name] = [await withEntity(someone), nameOf(someone)];
-  const [found, hasOrphans] = await Promise.all([sourcesOf(id, scope), mayHaveOrphans(id)]);
+  const found = await sourcesOf(id, scope);
   // The removal would stop halfway, unchecked, and could leave nobody who can undo it.
   if (id === person.peek()?.entity)
     return resultDialog(t.title(name), () => [message('warning', t.yourself), sourceList(found.sources)]);
   const endable = found.sources.filter(({ end }) => end);
-  if (endable.length === 0) return resultDialog(t.title(name), () => verdict(name, scope, found, hasOrphans));
+  if (endable.length === 0) return resultDialog(t.title(name), () => verdict(name, scope, found));
   const others = found.sources.filter(({ end }) => !end);
   const chosen = new Set(endable);
   const box = (/** @type {Source} */ source) =>
@@ -51,13 +50,17 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
     async perform() {
       const sources = endable.filter((source) => chosen.has(source));
       if (sources.length === 0) throw new Error(t.nothingChosen);
-      const isUndone = await requireLasting(sources.flatMap(({ edit }) => edit ?? []));
-      const failures = await endAll(sources);
+      const edits = sources.flatMap(({ edit }) => edit ?? []);
+      if (edits.length && !(await confirmSurprises(await previewEdits(id, edits), 'remove'))) return;
+      const isUndone = await requireLasting(edits);
+      // Half of the edits could lift a denial that the other half makes up for. Revocations can only help.
+      await allOrNothing(edits.map((edit) => () => applyEdit(edit)));
+      const failures = await endAll(sources.filter(({ edit }) => !edit));
       const left = await sourcesOf(id, scope);
       return () => [
         failures.length > 0 && message('error', bullets(failures)),
         isUndone && message('warning', people.undone),
-        verdict(name, scope, left, hasOrphans),
+        verdict(name, scope, left),
       ];
     },
   }));
@@ -66,16 +69,12 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
 /** @param {Source[]} sources */
 export const sourceList = (sources) => h('div', { class: 'explained' }, bullets(sources.map(sourceText)));
 
-/** @param {string} text */
-export const orphanWarning = (text) =>
-  message('warning', text, h('a', { href: href('access/tokens') }, people.orphans.review));
-
-/** @param {string} name @param {Scope} scope @param {Awaited<ReturnType<typeof sourcesOf>>} found @param {boolean} hasOrphans */
-function verdict(name, scope, { sources, gaps }, hasOrphans) {
+/** @param {string} name @param {Scope} scope @param {Awaited<ReturnType<typeof sourcesOf>>} found */
+function verdict(name, scope, { sources, gaps }) {
   if (sources.length) return message('warning', h('b', null, t.remains(name, t.what(scope))), sourceList(sources));
   if (gaps.length) return message('warning', h('b', null, t.unknown), bullets(gaps));
   return [
-    hasOrphans ? orphanWarning(t.sourcesGone + people.orphans.possible) : message('good', t.ended(name, t.what(scope))),
+    message('good', t.ended(name, t.what(scope))),
     h('p', { class: 'muted' }, !scope.path && !scope.policies && `${t.canLogIn(name)} `, t.limits),
   ];
 }

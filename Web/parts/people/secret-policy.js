@@ -34,7 +34,7 @@ export function typedForm(path, engines) {
 }
 
 /** @param {Target} target @param {string} area */
-export const pathIn = ({ mount, key }, area) => `${mount.path}${isVersioned(mount) ? `${area}/` : ''}${key}`;
+const pathIn = ({ mount, key }, area) => `${mount.path}${isVersioned(mount) ? `${area}/` : ''}${key}`;
 
 /** Catches a typing error or a forgotten slash, without reading a value. @param {Target} target */
 export async function isAbsent(target) {
@@ -52,11 +52,19 @@ export const rulesAt = (target, level) =>
     capabilities: all.filter((one) => target.isFolder || one !== 'list'),
   }));
 
-/** One with the same text is shared, and one with another text is never replaced. @param {Target} target @param {string} level */
-export async function policyFor(target, level) {
-  const policy = rulesAt(target, level)
+/** @param {Target} target @param {string} level */
+export const policyText = (target, level) =>
+  rulesAt(target, level)
     .map(({ path, capabilities }) => rulesFor(path, capabilities, []))
     .join('\n');
+
+/**
+ * Finds a name for a policy. One with the same text is shared, and one with another text is never replaced.
+ * @param {Target} target
+ * @param {string} level
+ * @param {string} policy
+ */
+export async function policyFor(target, level, policy) {
   const base =
     `${level} ${target.mount.path}${target.key}`
       .toLowerCase()
@@ -67,13 +75,16 @@ export async function policyFor(target, level) {
     const stored = await readPolicy(name);
     if (stored?.trim() === policy.trim()) return { name, policy, isNew: false };
     // Whoever still has the name of a deleted policy would get the access, too.
-    if (stored === null && !(await isHeld(name))) return { name, policy, isNew: true };
+    const mayBeHeld = stored !== null || (await isHeld(name));
+    if (mayBeHeld === null) return { name: `${base}-${Date.now().toString(36)}`, policy, isNew: true };
+    if (!mayBeHeld) return { name, policy, isNew: true };
   }
 }
 
-/** @param {string} name */
+/** @param {string} name @returns {Promise<boolean | null>} null if that is unknown */
 async function isHeld(name) {
   /** @type {import('../policies/policy-holders.js').Holders | null} */
   const answer = await readReview(holdersPath(name));
-  return answer?.holders.some(({ kind, direct }) => direct && kind !== 'token_role');
+  if (!answer || answer.gaps.length) return null;
+  return answer.holders.some(({ kind, direct }) => direct && kind !== 'token_role');
 }

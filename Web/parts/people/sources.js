@@ -1,14 +1,13 @@
 // Every way in which a person has some access, and what ends it.
 
-import { list, read, write } from '../../lib/api.js';
+import { list, read, remove, write } from '../../lib/api.js';
 import { may } from '../../lib/rights.js';
 import { isExpired } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
 import { inBatches } from '../batches.js';
 import { errorText } from '../fields.js';
 import { foreignName, holderName } from '../policies/holders.js';
-import { rulesOf } from '../policies/rules.js';
-import { applyEdit, membersOf, policiesOf } from './edits.js';
+import { applyEdit, mayEdit, membersOf, policiesOf } from './edits.js';
 import { lineagesOf, policiesIn } from './groups.js';
 
 /** @typedef {{ path?: string, policies?: string[] }} Scope Without either, it is all access. */
@@ -19,19 +18,21 @@ import { lineagesOf, policiesIn } from './groups.js';
  * @property {string} text
  * @property {string} [note] what else ends with it, or who can end it
  * @property {() => Promise<unknown>} [end] missing if it cannot be ended here for this person alone
- * @property {string[]} [policies] that end with it
+ * @property {[path: string, capability: string]} [needs] for `end`, if that is no edit
+ * @property {boolean} [isRefused] the administrator may not end it
  * @property {import('./edits.js').Edit} [edit] what `end` writes
  */
 
 const t = people.sources;
+const REVOKE = 'auth/token/revoke-accessor';
 /** @type {Record<string, string>} */
 const POLICY_FIELDS = { userpass: 'token_policies', ldap: 'policies' };
 
 /** @param {string} id @returns {Promise<Effective>} */
-export const effectiveOf = async (id) => (await read(`sys/policies/effective/${id}`)).data;
+const effectiveOf = async (id) => (await read(`sys/policies/effective/${id}`)).data;
 
 /** @param {string} path @returns {Promise<import('../policies/path-access.js').Answer>} */
-export const whoCan = async (path) => (await read('sys/policies/who-can', { query: { path } })).data;
+const whoCan = async (path) => (await read('sys/policies/who-can', { query: { path } })).data;
 
 /**
  * In the order in which to end them: a new login would replace a token that was revoked first.
@@ -40,20 +41,22 @@ export const whoCan = async (path) => (await read('sys/policies/who-can', { quer
  * @returns {Promise<{ sources: Source[], gaps: string[] }>}
  */
 export async function sourcesOf(id, { path, policies }) {
-  const [effective, { data: entity }, answer] = await Promise.all([
+  const [effective, { data: entity }, answers] = await Promise.all([
     effectiveOf(id),
     read(`identity/entity/id/${id}`),
-    path ? whoCan(path) : null,
+    path ? readersOf(path) : [],
   ]);
-  const rows = answer?.holders.filter(({ namespace }) => namespace === undefined);
-  const own = rows?.find((row) => row.id === id);
+  const rows = answers.flatMap(({ holders }) => holders).filter(({ namespace }) => namespace === undefined);
+  const own = rows.filter((row) => row.id === id);
   // Roles count, too: the person may be able to request one, or to log in with it.
-  const names = policies ?? rows?.filter((row) => row === own || row.kind !== 'entity').flatMap((row) => row.policies);
-  const denials = await denialsOf(effective);
-  const onlyDenying = denials.filter(({ isAll }) => isAll).map(({ name }) => name);
+  const relevant = rows.filter((row) => own.includes(row) || row.kind !== 'entity');
+  const names = policies ?? (path ? relevant.flatMap((row) => row.policies) : undefined);
+  const denying = [...effective.policies, ...effective.possible_policies]
+    .filter(({ only_denies: isDenial }) => isDenial)
+    .map(({ name }) => name);
   /** @type {Relevance} */
-  const counts = (name) => !onlyDenying.includes(name) && (names ? names.includes(name) : name !== 'default');
-  const roles = await accessRoles(effective);
+  const counts = (name) => !denying.includes(name) && (names ? names.includes(name) : name !== 'default');
+  const [roles, shares] = await Promise.all([accessRoles(effective), policies ? [] : ofShares(id)]);
   /** @type {Source[]} */
   const sources = [
     ...ofLogins(id, effective, counts),
@@ -61,30 +64,42 @@ export async function sourcesOf(id, { path, policies }) {
     ...(names ? [] : (effective.policies_below ?? [])).map(({ name, namespace }) =>
       t.below(foreignName(name, namespace)),
     ),
-    ...ofTokens(id, effective, (held) => !names || held.some(counts)),
+    ...ofTokens(id, effective, (held) => !names || held.some(counts), shares ?? []),
   ];
-  for (const source of sources) {
-    const lifted = denials.filter(({ name }) => source.policies?.includes(name)).flatMap(({ paths }) => paths);
-    if (lifted.length) source.note += t.lifts(lifted);
-  }
-  if (sources.length === 0 && (own || answer?.open_to)) sources.push(t.unknown);
-  return { sources, gaps: [...new Set([...effective.gaps, ...(answer?.gaps ?? [])])] };
+  if (sources.length === 0 && (own.length || answers.some(({ open_to: openTo }) => openTo))) sources.push(t.unknown);
+  const gaps = [
+    ...[effective, ...answers].flatMap((answer) => answer.gaps),
+    ...(shares ? [] : [t.unknownShares]),
+    ...(effective.orphans_of_unknown_creators ? [t.unknownOrphans(effective.orphans_of_unknown_creators)] : []),
+  ];
+  return { sources: await Promise.all(sources.map(ifAllowed)), gaps: [...new Set(gaps)] };
 }
 
-/** Removing a policy that denies can widen the access. @param {Effective} effective */
-function denialsOf({ policies }) {
-  return inBatches(
-    policies.filter(({ exists }) => exists),
-    async ({ name }) => {
-      const rules = (await rulesOf(name)) ?? [];
-      const paths = rules.filter(({ capabilities }) => capabilities.includes('deny')).map(({ path }) => path);
-      return { name, paths, isAll: paths.length > 0 && paths.length === rules.length };
-    },
-  );
+/** Who reads a copy of a secret knows its value, too. @param {string} path */
+async function readersOf(path) {
+  const answer = await whoCan(path);
+  return [answer, ...(await Promise.all((answer.copies ?? []).map((copy) => whoCan(copy.path))))];
 }
 
-/** @param {Source} wording @param {import('./edits.js').Edit} edit @param {string[]} policies @returns {Source} */
-const endedBy = (wording, edit, policies) => ({ ...wording, edit, policies, end: () => applyEdit(edit) });
+/** An administrator learns beforehand what they may not end. @param {Source} source @returns {Promise<Source>} */
+async function ifAllowed(source) {
+  const { text, edit, needs } = source;
+  const isAllowed = edit ? await mayEdit(edit) : !needs || (await may(needs[0], false, needs[1]));
+  return isAllowed ? source : { text, note: people.edits.needs(edit?.path ?? needs?.[0] ?? ''), isRefused: true };
+}
+
+/** @param {Source} wording @param {import('./edits.js').Edit} edit @returns {Source} */
+const endedBy = (wording, edit) => ({ ...wording, edit, end: () => applyEdit(edit) });
+
+/** @param {string} id @returns {Promise<Source[] | null>} null if they are unknown */
+async function ofShares(id) {
+  const path = `sys/wrapping/shares/entity/${id}`;
+  if (!(await may(path, true, 'read'))) return null;
+  /** @type {{ description: string }[]} */
+  const shares = (await read(path)).data.shares;
+  const wording = t.shares(shares.map(({ description }) => description));
+  return shares.length ? [{ ...wording, needs: [path, 'delete'], end: () => remove(path) }] : [];
+}
 
 /** The entity itself, and the users and roles of its auth methods. @param {string} id @param {Effective} effective @param {Relevance} counts */
 function ofLogins(id, { policies, possible_policies: possible }, counts) {
@@ -94,11 +109,9 @@ function ofLogins(id, { policies, possible_policies: possible }, counts) {
       policy.sources.flatMap((source) => {
         const [{ name }, { kind, path = '', mount_type: type = '' }] = [policy, source];
         if (kind === 'token' || kind === 'group' || kind === 'access_role') return [];
-        if (kind === 'entity') return endedBy(t.direct(name), { ...policiesOf(id), remove: [name] }, [name]);
+        if (kind === 'entity') return endedBy(t.direct(name), { ...policiesOf(id), remove: [name] });
         if (kind === 'user' && POLICY_FIELDS[type] && name !== 'default')
-          return endedBy(t.user(name, source.mount ?? ''), { path, field: POLICY_FIELDS[type], remove: [name] }, [
-            name,
-          ]);
+          return endedBy(t.user(name, source.mount ?? ''), { path, field: POLICY_FIELDS[type], remove: [name] });
         return (possible.includes(policy) ? t.possible : t.shared)(name, holderName(source));
       }),
     );
@@ -146,27 +159,38 @@ async function ofGroups({ id, direct_group_ids: groupIds }, roles, counts, isAll
       policies,
       requestable.map(({ name }) => name),
     );
-    return endedBy(wording, { ...membersOf(group.id), remove: [id] }, policies);
+    return endedBy(wording, { ...membersOf(group.id), remove: [id] });
   });
 }
 
-/** @param {string} id @param {Effective} effective @param {(policies: string[]) => boolean} counts @returns {Source[]} */
-function ofTokens(id, effective, counts) {
-  return [true, false].flatMap((isTemporary) => {
-    const concerned = (/** @type {Effective} */ { tokens }) =>
-      tokens.filter(
-        ({ policies, details }) =>
-          counts(policies) && /(^|\/)sys\/access\/request\//.test(details?.created_by ?? '') === isTemporary,
-      );
-    const found = concerned(effective);
-    if (found.length === 0) return [];
+/**
+ * @param {string} id
+ * @param {Effective} effective
+ * @param {(policies: string[]) => boolean} counts
+ * @param {Source[]} shares they end before the created tokens, because those of a revoked token cannot be found
+ * @returns {Source[]}
+ */
+function ofTokens(id, effective, counts, shares) {
+  const isTemporary = (/** @type {Effective['tokens'][0]} */ { details }) =>
+    /(^|\/)sys\/access\/request\//.test(details?.created_by ?? '');
+  /** @type {[(count: number) => Source, (answer: Effective) => Effective['tokens']][]} */
+  const kinds = [
+    [t.temporary, ({ tokens }) => tokens.filter(isTemporary)],
+    [t.tokens, ({ tokens }) => tokens.filter((token) => !isTemporary(token))],
+    // Last, so that no token is left that could create another one.
+    [t.createdTokens, ({ created_tokens: tokens }) => tokens],
+  ];
+  const [temporary, own, created] = kinds.map(([wording, pick]) => {
+    const concerned = (/** @type {Effective} */ answer) => pick(answer).filter(({ policies }) => counts(policies));
+    const count = concerned(effective).length;
     const end = async () => {
       // A child is gone with its parent. The check afterwards finds a token that has stayed.
       for (const token of concerned(await effectiveOf(id)))
-        await write('auth/token/revoke-accessor', { accessor: token.id }, { accept: [400], showsWarnings: true });
+        await write(REVOKE, { accessor: token.id }, { accept: [400], showsWarnings: true });
     };
-    return { ...(isTemporary ? t.temporary(found.length) : t.tokens(found.length)), end };
+    return count ? { ...wording(count), needs: /** @type {[string, string]} */ ([REVOKE, 'update']), end } : [];
   });
+  return [temporary, own, shares, created].flat();
 }
 
 /** Goes on after a failure, because each source that ends helps. @param {Source[]} sources @returns {Promise<string[]>} the failures */

@@ -8,11 +8,12 @@ import { time } from '../time.js';
 import { filteredTable, holderCell, policyBadges, policyLink, qualifiedBadges, sourceList } from './holders.js';
 import { review } from './review.js';
 
-/** @typedef {import('./holders.js').Sourced & { name: string, exists: boolean }} Policy */
+/** @typedef {import('./holders.js').Sourced & { name: string, exists: boolean, only_denies: boolean }} Policy */
 /** @typedef {import('./holders.js').Holder & { policies: string[] }} Token */
 /**
  * @typedef {import('./review.js').Review & { disabled: boolean, policies: Policy[], possible_policies: Policy[],
- *   inherited_group_ids: string[], tokens: Token[], policies_below?: import('./holders.js').QualifiedPolicy[] }} Answer
+ *   inherited_group_ids: string[], tokens: Token[], created_tokens: Token[], orphans_of_unknown_creators: number,
+ *   policies_below?: import('./holders.js').QualifiedPolicy[] }} Answer
  */
 
 const t = access.review;

@@ -16,6 +16,7 @@ import { table } from '../table.js';
  * @typedef {object} Holder One that the person's policies hide has only its kind.
  * @property {Kind} kind
  * @property {boolean} [hidden]
+ * @property {boolean} [represented] by the row of its entity
  * @property {string} [name]
  * @property {string} [person] what people call an entity
  * @property {string} [id]
@@ -86,18 +87,8 @@ const placeOf = ({ kind, mount }) => (mount && kind !== 'auth_method' && kind !=
 /** For sentences: "ann", or "Role shop in kubernetes/". @param {Holder} holder */
 export const holderName = (holder) => holder.person ?? `${kindOf(holder)} ${holder.name ?? t.hidden}${placeOf(holder)}`;
 
-/** Without the users and tokens that the row of their entity stands for. @template {Holder & Partial<Sourced>} T @param {T[]} rows */
-export function oneRowForEachPerson(rows) {
-  const people = rows.filter(({ kind, hidden }) => kind === 'entity' && !hidden);
-  const ids = new Set(people.map(({ id }) => id));
-  const key = (/** @type {Holder} */ { namespace, path }) => JSON.stringify([namespace, path]);
-  const users = new Set(
-    people.flatMap(({ namespace, sources = [] }) => sources.map((one) => key({ ...one, namespace }))),
-  );
-  return rows.filter((row) =>
-    row.kind === 'token' ? !ids.has(row.details?.entity_id) : row.kind !== 'user' || row.hidden || !users.has(key(row)),
-  );
-}
+/** Without the users and tokens that the row of their entity stands for. @template {Holder} T @param {T[]} rows */
+export const oneRowForEachPerson = (rows) => rows.filter(({ represented }) => !represented);
 
 /** Who can log in with a role, such as its ServiceAccounts and namespaces. @param {Holder} holder */
 const boundsOf = ({ details = {} }) =>

@@ -2,11 +2,10 @@
 
 import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { readIfAllowed } from '../../lib/rights.js';
 import { access } from '../../texts/access.js';
 import { bullets } from '../page.js';
 
-/** @typedef {{ path: string, capabilities: string[] }} Rule */
+/** @typedef {{ path: string, capabilities: string[], hidden?: boolean }} Rule */
 
 const t = access.consequences;
 const FULL = ['create', 'read', 'update', 'delete', 'list'];
@@ -21,8 +20,8 @@ function inWords(capabilities) {
 /** @param {Rule[]} rules */
 export const ruleList = (rules) =>
   bullets(
-    rules.map(({ path, capabilities }) => [
-      path === '*' ? t.everywhere : h('code', null, path),
+    rules.map(({ path, capabilities, hidden }) => [
+      hidden ? t.hidden : path === '*' ? t.everywhere : h('code', null, path),
       `: ${inWords(capabilities)}`,
     ]),
   );
@@ -30,13 +29,6 @@ export const ruleList = (rules) =>
 /** @param {string} policy its text @returns {Promise<Rule[]>} */
 export const rulesIn = async (policy) =>
   (await write('sys/policies/check', { policy }, { quiet: true })).data.rules ?? [];
-
-/** @param {string} name @returns {Promise<Rule[] | null>} null if it is absent, or the person may not read it */
-export async function rulesOf(name) {
-  /** @type {{ policy: string } | null} */
-  const found = await readIfAllowed(`sys/policies/acl/${name}`);
-  return found && rulesIn(found.policy);
-}
 
 /** @param {[policy: string, rules: Rule[] | null][]} policies @param {string} unknown for one without rules */
 export const policyRules = (policies, unknown) =>

@@ -77,6 +77,8 @@ extension RouteAccess {
         Fact(.sudo, "problems/reopen"),
         Fact(.open, "wrapping/lookup"),
         Fact(.open, "wrapping/pubkey"),
+        Fact(.sudo, "wrapping/shares/entity/{entity_id}"),
+        Fact(.sudo, "internal/find-values"),
         Fact(.sudo, "access/roles/"),
         Fact(.sudo, "access/roles/{name}"),
         Fact(.sudo, "access/grants/"),

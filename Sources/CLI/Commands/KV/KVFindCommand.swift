@@ -1,5 +1,6 @@
 internal import Client
 internal import CommandFramework
+internal import FieldCopies
 internal import JSONText
 internal import Primitives
 
@@ -27,9 +28,6 @@ struct KVFindCommand: Command {
   private let fields = Flag<Bool>("fields", "Search the names of fields, too.")
   private let value = Flag<String>("value", "Find secrets that contain this value; - reads it from standard input.")
   var flags: [any AnyFlag] { [fields, value] }
-
-  /// Shorter values are parts of others by chance.
-  private static let shortestPart: Int = 12
 
   private struct Match {
     let key: String
@@ -59,7 +57,9 @@ struct KVFindCommand: Command {
       guard call[fields] || call.isSet(value) else { continue }
       for member in try data(call, tree.client, target, key) {
         if call.isSet(value) {
-          if Self.holds(member.value, searchValue) && (isNamed || call[fields] && Self.matches(member.name, text)) {
+          if SearchedValue(searchValue).isIn(member.value)
+            && (isNamed || call[fields] && Self.matches(member.name, text))
+          {
             matches.append(Match(key: path, field: member.name))
           }
         } else if Self.matches(member.name, text) {
@@ -80,26 +80,6 @@ struct KVFindCommand: Command {
     do throws(FileError) { return try TextFile.text(call.environment.readInput()) } catch {
       throw .local("Error reading the value: \(error)")
     }
-  }
-
-  /// Whether the value, or a value inside its objects and lists, has the text. Space around both does not matter,
-  /// because files often end with a newline, in the engine and on standard input.
-  static func holds(_ value: JSONValue, _ text: String) -> Bool {
-    if bare(value) == text { return true }
-    var rest = [value]
-    while let next = rest.popLast() {
-      switch next {
-      case .array(let values): rest += values
-      case .object(let object): rest += object.members.map(\.value)
-      default: if text.utf8.count < shortestPart ? bare(next) == text : bare(next).contains(text) { return true }
-      }
-    }
-    return false
-  }
-
-  /// `key=@FILE` stores a file as it is, also with a byte order mark.
-  private static func bare(_ value: JSONValue) -> String {
-    String(decoding: TextFile.withoutByteOrderMark(Array(value.plainText.utf8)), as: UTF8.self).trimmingWhitespace()
   }
 
   private static func matches(_ name: String, _ text: String) -> Bool {

@@ -30,6 +30,12 @@ enum HolderText {
       table(["Live token", "Expires", "Policies"], response["tokens"]) {
         [name($0), $0["details"]?["expire_time"]?.stringValue ?? "", texts($0["policies"]).joined(separator: ", ")]
       } ?? "The entity has no live tokens.",
+      table(["Token that it has created", "Expires", "Policies"], response["created_tokens"]) {
+        [name($0), $0["details"]?["expire_time"]?.stringValue ?? "", texts($0["policies"]).joined(separator: ", ")]
+      },
+      response["orphans_of_unknown_creators"]?.int64Value.flatMap {
+        $0 == 0 ? nil : "Unknown: who has created \($0) older orphan tokens."
+      },
     ].compactMap { $0 }
   }
 
@@ -68,16 +74,7 @@ enum HolderText {
 
   /// Without the users and tokens that the row of their entity stands for.
   private static func oneRowForEachPerson(_ holders: JSONValue?) -> JSONValue {
-    let rows = holders?.arrayValue ?? []
-    let people = rows.filter { $0["kind"] == "entity" && $0["hidden"] != true }
-    let ids = StringSet(people.map { text($0["id"]) })
-    let sources = people.filter { $0["namespace"] == nil }.flatMap { $0["sources"]?.arrayValue ?? [] }
-    let paths = StringSet(sources.compactMap { $0["path"]?.stringValue })
-    return .array(
-      rows.filter { row in
-        if row["kind"] == "token" { return !ids.contains(text(row["details"]?["entity_id"])) }
-        return row["kind"] != "user" || row["namespace"] != nil || !paths.contains(text(row["path"]))
-      })
+    .array((holders?.arrayValue ?? []).filter { $0["represented"] != true })
   }
 
   /// Nil without rows.

@@ -8,19 +8,20 @@ struct NamespaceComparison {
   let declared: DeclaredConfiguration
   /// For this namespace.
   let client: APIClient
+  /// False if the namespace has to be created first.
+  let exists: Bool
   private let options: Comparison
   private(set) var state: ServerState = ServerState(objects: [])
   private(set) var changes: [Change] = []
   /// The paths of the declared children that are locked.
   private(set) var lockedChildren: [String] = []
 
-  /// - Parameters:
-  ///   - client: of the command, like `options`.
-  ///   - exists: false if the namespace has to be created first.
+  /// - Parameter client: of the command, like `options`.
   init(
     _ declared: DeclaredConfiguration, _ client: APIClient, _ options: Comparison, exists: Bool, warn: (String) -> Void
   ) throws(APIError) {
     self.declared = declared
+    self.exists = exists
     self.client = client.entering(declared.namespace)
     self.options = options.inside(declared.namespace)
     if exists { try read(ServerReader(client, namespace: declared.namespace)) }

@@ -123,11 +123,16 @@ package struct ServerComparison {
   var isEmpty: Bool { count == 0 }
 
   /// Prints the changes.
-  func printPlan(_ output: Output) {
-    if !output.isTable { return output.structured(json) }
+  func printPlan(_ output: Output, access: AccessPlan? = nil) {
+    if !output.isTable {
+      var plan = json.objectValue ?? [:]
+      if let holders = access?.holders, !holders.isEmpty { plan["access"] = .array(holders.map { .object($0) }) }
+      return output.structured(.object(plan))
+    }
     for change in changes { for line in ChangeText.lines(change) { output.line(line) } }
     printSecrets(output)
     if isEmpty { return output.line("No changes.") }
+    for line in access?.lines ?? [] { output.line(line) }
     let values = secretChanges.reduce(0) { $0 + $1.keys.count }
     let added = values == 0 ? "" : ", \(values) value\(values == 1 ? "" : "s") to add"
     let others: [(count: Int, text: String)] = [

@@ -51,6 +51,17 @@ package struct RuleOutline: Sendable {
 extension Policy {
   package var outlines: [RuleOutline] { rules.map { RuleOutline(rule: $0) } }
 
+  /// Whether it has rules, and all of them are denials.
+  package var onlyDenies: Bool { !rules.isEmpty && rules.allSatisfy { $0.permissions.capabilities.contains(.deny) } }
+
+  /// Whether its rules have nothing but capabilities and fixed paths.
+  package var onlyGrants: Bool {
+    !templated
+      && rules.map(\.permissions).allSatisfy {
+        $0.capabilities.grantsAnything && $0.control.isEmpty && $0.limits == nil
+      }
+  }
+
   /// The path and the capabilities of each rule.
   package var ruleSummary: JSONValue {
     .array(outlines.map { ["path": .string($0.path), "capabilities": .strings($0.capabilities)] })

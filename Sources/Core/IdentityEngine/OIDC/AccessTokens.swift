@@ -12,6 +12,8 @@ struct UserInfoGrant: Record {
   var entityID: String = ""
   var scopes: [String] = []
   var expires: Timestamp = Timestamp(seconds: 0)
+  /// Stands for the authorisation code. Empty in the tokens of earlier releases.
+  var codeID: String = ""
 
   static let schema: RecordSchema<UserInfoGrant> = RecordSchema("an access token") { grant in
     grant.state(\.provider, "provider").essential()
@@ -19,6 +21,7 @@ struct UserInfoGrant: Record {
     grant.state(\.entityID, "entity").essential()
     grant.state(\.scopes, "scopes")
     grant.state(\.expires, "expires").essential()
+    grant.state(\.codeID, "code")
   }
 }
 

@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import IdentityTokens
 internal import JSONText
 internal import Primitives
 
@@ -25,7 +26,15 @@ extension IdentityEngine {
     let name = call.capture("name")
     return try oidc.change { changes in
       var client: OIDCClient = try oidc.updated(by: call)
-      if let existing = try oidc.read(OIDCClient.self, name) {
+      let existing = try oidc.read(OIDCClient.self, name)
+      // Those that are stored stay valid, so that such a client can still be changed.
+      if let uri = client.redirectURIs.first(where: {
+        existing?.redirectURIs.contains($0) != true && !RedirectURI.isValid($0)
+      }) {
+        throw EngineError.invalid("the redirect URI \"\(uri)\" must be absolute, without a fragment, and no script")
+          .concerning("redirect_uris")
+      }
+      if let existing {
         guard client.key == existing.key else { throw EngineError.invalid("key modification is not allowed") }
         guard client.kind == existing.kind else { throw EngineError.invalid("client_type modification is not allowed") }
       } else {

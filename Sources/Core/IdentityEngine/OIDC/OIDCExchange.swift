@@ -53,6 +53,9 @@ extension IdentityEngine {
     let code = try call[Fields.code] ?? ""
     if code.isEmpty { throw OAuthError(.invalidRequest, "code parameter is required") }
     guard let grant = oidc.codes.withLock({ $0.take(code, now: call.now) }) else {
+      if let end = oidc.codes.withLock({ $0.tokenExpiry(ofExchanged: code) }) {
+        try oidc.replayedCodes.add(code, until: end, now: call.now)
+      }
       throw OAuthError(.invalidGrant, "authorization grant is invalid or expired")
     }
     try check(grant, client, provider: name, call)
@@ -62,7 +65,8 @@ extension IdentityEngine {
     let accessToken = try oidc.loadAccessTokens().seal(
       UserInfoGrant(
         provider: name, clientID: client.clientID, entityID: grant.entityID, scopes: grant.scopes,
-        expires: call.now + client.accessTokenTTL))
+        expires: call.now + client.accessTokenTTL, codeID: ReplayedCodes.id(of: code)))
+    oidc.codes.withLock { $0.noteExchange(code, tokenExpiry: call.now + client.accessTokenTTL, now: call.now) }
 
     var claims = try self.claims(of: grant.entityID, scopes: grant.scopes, call)
     claims["iss"] = .string(try OIDCIssuer.provider(name, provider, call))

@@ -28,6 +28,7 @@ final class OIDCStore: Sendable {
   private let rings = Locked<StringMap<KeyRing>>([:])
   private let accessTokens = Locked<AccessTokens?>(nil)
   let codes = Locked(AuthorizationCodes())
+  var replayedCodes: ReplayedCodes { ReplayedCodes(storage: storage) }
 
   init(storage: StorageView, random: RandomSource, requestWork: @escaping @Sendable (_ at: Timestamp) -> Void) {
     self.storage = storage

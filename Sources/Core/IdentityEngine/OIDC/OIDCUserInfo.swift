@@ -31,7 +31,7 @@ extension IdentityEngine {
     let token = try call.session.inbound.token
     guard let grant = try oidc.loadAccessTokens().open(token, now: call.now), grant.provider == call.capture("name"),
       let provider = try oidc.read(OIDCProvider.self, grant.provider), provider.allows(clientID: grant.clientID),
-      let client = try oidc.client(id: grant.clientID)?.client
+      let client = try oidc.client(id: grant.clientID)?.client, try !oidc.replayedCodes.contains(id: grant.codeID)
     else { return nil }
     let identity = try call.identity.store
     guard let entity = identity.entity(id: grant.entityID), !entity.isDisabled,

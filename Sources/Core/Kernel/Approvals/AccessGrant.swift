@@ -18,13 +18,30 @@ package struct AccessGrant {
     [
       "role": .string(role), "display_name": .string(token.displayName), "entity_id": .string(token.entityID),
       "policies": .strings(token.accessBelow?.policies ?? token.policies),
-      "expire_time": .string(token.expireTime?.rfc3339 ?? ""),
+      "expire_time": .string(token.expireTime?.rfc3339 ?? ""), "collected": true,
     ]
   }
 }
 
 extension Call {
-  package func end(_ grant: AccessGrant) throws { try active.state.tokens.revoke(grant.token) }
+  package func end(_ grant: AccessGrant) throws { try revoke(grant.token) }
+  package func revoke(_ token: TokenEntry) throws { try active.state.tokens.revoke(token) }
+
+  /// Approved temporary access whose token has not been created yet. Revoking `pending` prevents that.
+  package func uncollectedAccess() throws -> [(id: String, pending: TokenEntry, description: JSONValue)] {
+    let store = ApprovalStore(state: try active.state, namespace: try namespace)
+    return try store.approvedAccess(now: now).compactMap { request in
+      guard let access = request.access, let pending = try store.token(accessor: request.accessor, now: now) else {
+        return nil
+      }
+      let description: JSONValue = [
+        "role": .string(access.role), "display_name": .string(request.requester.displayName),
+        "entity_id": .string(request.requester.entityID), "policies": .strings(access.policies),
+        "expire_time": .string(request.expires.rfc3339), "collected": false,
+      ]
+      return (request.id, pending, description)
+    }
+  }
 
   /// Returns the active grants of temporary access that the request's namespace has issued.
   package func accessGrants() throws -> [AccessGrant] {

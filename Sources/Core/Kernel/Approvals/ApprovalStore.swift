@@ -64,6 +64,12 @@ struct ApprovalStore {
     }.sorted { $0.request.requester.time < $1.request.requester.time }
   }
 
+  /// The requests for temporary access that have their approvals, and whose token nobody has collected yet.
+  func approvedAccess(now: Timestamp) throws -> [ApprovalRequest] {
+    try namespace.store.list(Self.openFolder, after: nil, limit: .max).flatMap { try open(in: $0, now: now) }
+      .filter { $0.access != nil && ApprovalTally($0, signer: namespace.signer).status == .approved }
+  }
+
   private func open(in folder: String, now: Timestamp) throws -> [ApprovalRequest] {
     try namespace.store.list(Self.openFolder + folder, after: nil, limit: .max).compactMap { name in
       try namespace.store.get(Self.openFolder + folder + name).map { try ApprovalRequest(encoded: $0.bytes) }

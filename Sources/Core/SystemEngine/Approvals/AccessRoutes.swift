@@ -41,15 +41,18 @@ extension SystemEngine {
   private static let noGrant: EngineError = .invalid("nothing was revoked: this namespace has no such temporary access")
 
   private static func listGrants(_ call: Call) throws -> Reply {
-    let grants = JSONObject(try call.accessGrants().map { ($0.token.approvalID, $0.description) }).sorted
+    let uncollected = try call.uncollectedAccess().map { ($0.id, $0.description) }
+    let grants = JSONObject(try call.accessGrants().map { ($0.token.approvalID, $0.description) } + uncollected).sorted
     return .keys(grants.names, info: grants)
   }
 
   private static func endGrant(_ call: Call) throws -> Reply {
-    guard let grant = try call.accessGrants().first(where: { $0.token.approvalID == call.capture("name") }) else {
-      throw noGrant
-    }
-    try call.end(grant)
+    // In this order, access that is collected meanwhile is found as a grant.
+    let uncollected = try call.uncollectedAccess().first { $0.id == call.capture("name") }
+    if let uncollected { try call.revoke(uncollected.pending) }
+    let grant = try call.accessGrants().first { $0.token.approvalID == call.capture("name") }
+    if let grant { try call.end(grant) }
+    if grant == nil, uncollected == nil { throw noGrant }
     return .none
   }
 

@@ -84,7 +84,7 @@ extension SystemEngine {
         names = try PathAction.all(at: destination.path, destination.call)
           .filter { try $0.passes(with: token, destination.call) }.map(\.name).sorted()
       }
-      result[path] = .strings(names.isEmpty ? ["deny"] : names)
+      result[path] = .strings(names.isEmpty || !state.hasUsableEntity(token) ? ["deny"] : names)
     }
     if paths.count == 1, let only = paths.first { result["capabilities"] = result[only] }
     return .data(result)

@@ -1,5 +1,6 @@
 internal import AccessPolicy
 internal import EngineAPI
+internal import Identity
 internal import JSONText
 internal import Kernel
 internal import Primitives
@@ -9,6 +10,7 @@ private enum Fields {
   static let token: Field<String> = .string("token", "The wrapping token to track.", required: true, secret: true)
   static let description: Field<String> = .string("description", "What is shared, in at most 2048 bytes.").asFreeText
   static let id: Field<String> = .string("id", "The ID of the share.", required: true)
+  static let entity: Field<String> = .string("entity_id", "The ID of the entity that has sent them.")
 }
 
 extension SystemEngine {
@@ -25,6 +27,10 @@ extension SystemEngine {
       help: "Needs `update` on sys/wrapping/wrap. Fails if the response may have been opened.",
       permits: { try mayShare($0) },
       [.update: { try withdrawShare($1) }]),
+    Route(
+      "wrapping/shares/entity/{entity_id}", traits: [.sudo, .everyNamespace, .keepsConfiguration],
+      fields: [Fields.entity.description], summary: "List or withdraw the shares of an entity that can still be opened",
+      [.read: { try shares(ofEntity: $1, withdraws: false) }, .delete: { try shares(ofEntity: $1, withdraws: true) }]),
   ]
 
   /// Whoever may wrap may track it. Stored `default` policies do not name these routes.
@@ -51,6 +57,17 @@ extension SystemEngine {
   private static func listShares(_ call: Call) throws -> Reply {
     let shares = try call.tokens.shares(of: try sender(call), now: call.now)
     return .keys(shares.map(\.id), info: JSONObject(shares.map { ($0.id, .object($0.json)) }))
+  }
+
+  private static func shares(ofEntity call: Call, withdraws: Bool) throws -> Reply {
+    let id = call.capture("entity_id")
+    let entity = try call.namespace.identity.entity(id: id)
+    // The shares of a token without an entity belong to its accessor.
+    let created = try entity.map { try HolderDirectory(for: $0, call).createdTokens.map(\.id) } ?? []
+    let shares = try ([id] + (entity?.mergedIDs ?? []) + created).flatMap {
+      try call.tokens.waitingShares(ofEntity: $0, withdraws: withdraws, now: call.now)
+    }
+    return .data(["shares": .array(shares.map { .object($0.json) })])
   }
 
   private static func withdrawShare(_ call: Call) throws -> Reply {

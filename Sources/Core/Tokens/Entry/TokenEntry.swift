@@ -45,6 +45,8 @@ package struct TokenEntry: Sendable, Equatable {
   var isEntityVerified: Bool = false
   /// The entity that an operator has removed from the token; empty for none.
   var removedEntityID = ""
+  /// For service tokens that another token has made. See `creatorID`.
+  var recordedCreatorID: String?
   /// When the maker of the token logged in. `TokenStore.loginTime` works for all tokens.
   var inheritedLoginTime: Timestamp?
   package var type: TokenType
@@ -110,6 +112,12 @@ package struct TokenEntry: Sendable, Equatable {
     methodData = [:]
     clientID = ""
     hasLeases = false
+  }
+
+  /// The entity from whose login the token descends, also through orphans. Empty if that login had none, as with a root
+  /// token. Nil if a release that did not record this has made the token.
+  package var creatorID: String? {
+    recordedCreatorID ?? (isMadeByToken && (entityID.isEmpty || keepsEntity && orphan) ? nil : entityID)
   }
 
   package var orphan: Bool { parent == nil }

@@ -29,6 +29,10 @@ enum TokenRecord {
     if entry.keepsEntity { number("ke", 1) }
     if entry.isEntityVerified { number("ep", 1) }
     text("re", entry.removedEntityID)
+    if let creator = entry.recordedCreatorID {
+      w.name("cr")
+      w.string(creator)
+    }
     if let time = entry.inheritedLoginTime { number("li", time.nanoseconds) }
     if entry.type == .batch { number("b", 1) }
     number("t", entry.ttl.nanoseconds)
@@ -104,6 +108,7 @@ enum TokenRecord {
     entry.keepsEntity = number("ke") == 1
     entry.isEntityVerified = number("ep") == 1
     entry.removedEntityID = text("re")
+    entry.recordedCreatorID = members["cr"]?.stringValue
     entry.inheritedLoginTime = time("li")
     entry.ttl = span("t")
     entry.creationTTL = span("ct")

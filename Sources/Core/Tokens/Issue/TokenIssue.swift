@@ -30,6 +30,7 @@ extension TokenStore {
     let path = id == nil ? TokenEntry.rootPath : "auth/token/create"
     var entry = TokenEntry(.server, in: .root, type: .service, path: path, policies: ["root"], now: now)
     entry.displayName = id == nil ? "root" : "token"
+    if id != nil { entry.recordedCreatorID = "" }
     return try issue(entry, id: id, parent: nil, identityPolicies: [], warnings: [], now: now).text
   }
 
@@ -119,6 +120,7 @@ extension TokenStore {
       draft.entry.isEntityVerified = draft.isOrphan && parent.isRoot
       identityPolicies = aliased.policies
     }
+    if draft.entry.type == .service { draft.entry.recordedCreatorID = parent.creatorID }
     let id = request.id.flatMap { $0.isEmpty || draft.entry.type == .batch ? nil : $0 }
     return try issue(
       draft.entry, id: id, parent: draft.isOrphan ? nil : parent, identityPolicies: identityPolicies,

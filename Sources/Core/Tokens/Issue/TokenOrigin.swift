@@ -8,6 +8,7 @@ package import Primitives
 /// | addresses | all | the login's | the maker's | all | the role's |
 /// | entity | none | the login's | the maker's | none | the same, or that of `entity_alias` |
 /// | time of login | now | now | the maker's | the maker's | the same |
+/// | creator | none | the login's entity | the maker's | the maker's | the same |
 /// | policies | fixed | the login's | the maker's, or some | the maker's, or some | those that the role allows |
 /// | TTLs, uses | fixed | the login's | the request's | the request's | the lesser of request and role |
 /// | type | service | the mount's or login's | the request's | the request's | the role's or request's |

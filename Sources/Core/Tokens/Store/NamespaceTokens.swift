@@ -153,6 +153,10 @@ package struct NamespaceTokens: Sendable {
     try tokens.shares(of: sender, in: namespace, now: now)
   }
 
+  package func waitingShares(ofEntity id: String, withdraws: Bool, now: Timestamp) throws -> [Share] {
+    try tokens.waitingShares(ofEntity: id, withdraws: withdraws, in: namespace, now: now)
+  }
+
   package func withdrawShare(_ id: String, of sender: TokenEntry, now: Timestamp) throws -> Share? {
     try tokens.withdrawShare(id, of: sender, in: namespace, now: now)
   }

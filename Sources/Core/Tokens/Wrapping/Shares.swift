@@ -71,7 +71,21 @@ extension TokenStore {
   /// Revokes the token if it is still waiting.
   /// - Returns: the share afterwards; nil if the sender has none with this ID.
   func withdrawShare(_ id: String, of sender: TokenEntry, in namespace: NamespaceID, now: Timestamp) throws -> Share? {
-    guard let folder = try shareFolder(of: sender, in: namespace) else { return nil }
+    try shareFolder(of: sender, in: namespace).flatMap { try withdrawShare(id, in: $0, now: now) }
+  }
+
+  /// The shares of a person that can still be opened.
+  /// - Parameters:
+  ///   - id: of the entity, or the accessor of a token that it has created.
+  ///   - withdraws: revokes them, and returns their states afterwards.
+  func waitingShares(ofEntity id: String, withdraws: Bool, in namespace: NamespaceID, now: Timestamp) throws -> [Share]
+  {
+    let folder = try shareFolder(named: id, in: namespace)
+    let waiting = try shares(in: folder, now: now).filter { $0.state == .waiting }
+    return withdraws ? try waiting.compactMap { try withdrawShare($0.id, in: folder, now: now) } : waiting
+  }
+
+  private func withdrawShare(_ id: String, in folder: String, now: Timestamp) throws -> Share? {
     while let share = try share(id, in: folder, now: now) {
       guard share.state == .waiting, let token = share.token else { return share }
       if try commit(WriteBatch(writes: removal(token.entry)), ifUnchanged: [token]) {
@@ -100,7 +114,11 @@ extension TokenStore {
   /// Shares belong to the entity, so that the next login finds them.
   private func shareFolder(of sender: TokenEntry, in namespace: NamespaceID) throws -> String? {
     let name = sender.entityID.isEmpty ? sender.accessor : sender.entityID
-    return name.isEmpty ? nil : TokenPaths.shares(in: namespace) + (try secrets().key(name)) + "/"
+    return name.isEmpty ? nil : try shareFolder(named: name, in: namespace)
+  }
+
+  private func shareFolder(named name: String, in namespace: NamespaceID) throws -> String {
+    TokenPaths.shares(in: namespace) + (try secrets().key(name)) + "/"
   }
 
   private func shares(in folder: String, now: Timestamp) throws -> [Share] {

@@ -21,7 +21,9 @@ package protocol CallOrigin: Sendable {
   func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws
 
   /// For a login that is refused: the user leaves the auth method's external groups but these, and joins none.
-  func endMemberships(mountAccessor: String, name: String, except groups: [String]) throws
+  func endMemberships(
+    mountAccessor: String, name: String, except groups: [String],
+    ifLastLogin isAlike: (_ aliasMetadata: StringMap<String>) throws -> Bool) throws
 }
 
 extension CallOrigin {
@@ -31,7 +33,10 @@ extension CallOrigin {
   package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
 
-  package func endMemberships(mountAccessor: String, name: String, except groups: [String]) throws {}
+  package func endMemberships(
+    mountAccessor: String, name: String, except groups: [String],
+    ifLastLogin isAlike: (_ aliasMetadata: StringMap<String>) throws -> Bool
+  ) throws {}
 
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
     throw EngineError.denied

@@ -3,6 +3,7 @@
 import pytest
 
 from harness.client import Client
+from harness.people import controlled_rule
 
 from . import contents
 from .terminal import apply_block, run_pasted
@@ -142,6 +143,8 @@ def test_appoints_administrators_from_above_and_new_ones(root, person):
     person.press("Appoint an administrator")
     person.choose("Person", "ann (root)")
     person.confirm("Appoint")
+    person.await_text("Members that are not of this namespace were not compared")
+    person.confirm("Change it anyway")
     person.await_text("Checked: ann (root) administers team/")
     ann.write("team/sys/mounts/kv", type="kv")
     ann.is_refused("GET", SECRET)
@@ -190,34 +193,110 @@ def test_shows_who_gains_and_loses_and_the_lines_for_git(root, person):
     ann.is_refused("GET", SECRET)
 
 
-def test_exceptions_in_a_folder_and_orphan_tokens_are_no_success(site, root, person):
-    contents.add_audit_log(site)
+def test_exceptions_in_a_folder_are_no_success_and_orphan_tokens_end(root, person):
     contents.add_on_call(root)
     creates = 'path "auth/token/create" { capabilities = ["update", "sudo"] }'
     root.write("sys/policies/acl/odd", policy=READER.replace("read", "deny") + "\n" + creates)
     root.write("auth/staff/users/ann", token_policies="odd,never")
     root.write("sys/policies/acl/never", policy=READER.replace("read", "deny"))
-    log_in(root).login("auth/token/create", no_parent=True)
+    orphan = log_in(root).login("auth/token/create", no_parent=True)
     person.log_in(to="/ui/access/people")
     person.press("Actions for ann")
     person.press("Give access")
     person.fill("Secret or folder", "secret/" + ENTER)
-    person.await_text("still restrict ann at secret/data/db")
+    person.await_text("ann still lacks the access here, because a policy denies it:\nsecret/data/db")
     root.write("identity/entity", name="aaron")
     person.confirm("Close")
     person.await_text("aaron")
     person.await_focus("Actions for ann")
     person.keys(ENTER)
     person.press("Remove access")
-    person.await_text("lifts its denial of secret/data/db")
+    person.await_text("1 token that they have created")
     person.confirm("Remove access")
-    person.await_text("may have created orphan tokens")
-    assert "Checked" not in person.text and root.read("auth/staff/users/ann")["token_policies"] == ["never"]
-    person.confirm("Close")
-    person.follow(f"/ui/access/people/{entity_of(log_in(root))}")
+    person.await_text("Checked: ann no longer has")
+    orphan.is_refused("GET", "auth/token/lookup-self")
+    assert root.read("auth/staff/users/ann")["token_policies"] == ["never"]
+
+
+@pytest.mark.parametrize(
+    ("policy", "verdict"),
+    [
+        ('path "secret/data/+/master-key" { capabilities = ["deny"] }', "because a policy denies it"),
+        (controlled_rule("secret/data/*"), "ann still needs an approval here"),
+        ('path "secret/*" { capabilities = ["create", "read", "update", "delete", "list"] }', "can already read"),
+        ('path "secret/*" { capabilities = ["create", "update"] }', "Checked: ann can now read"),
+    ],
+    ids=["denial", "approval", "all rights", "write access"],
+)
+def test_giving_keeps_denials_approvals_and_rights(root, person, policy, verdict):
+    ann, bob = contents.add_on_call(root)
+    root.write("identity/group/name/approvers", member_entity_ids=[entity_of(bob)])
+    root.write("sys/policies/acl/before", policy=policy)
+    root.write("identity/group/name/on-call", policies=["before"])
+    key = "secret/data/wiki/master-key"
+    root.write(key, data={"key": "s3cret"})
+    may_write = ann.answer("POST", key, {"data": {"key": "s3cret"}}).status == 200
+    person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/wiki/" + ENTER)
+    person.await_text(verdict)
+    assert ("s3cret" in ann.answer("GET", key).body.decode()) == ("Checked" in person.text)
+    assert (ann.answer("POST", key, {"data": {"key": "s3cret"}}).status == 200) == may_write
+
+
+def test_a_group_that_lifts_a_denial_needs_a_confirmation(root, person):
+    ann, _ = contents.add_on_call(root)
+    root.write("sys/policies/acl/never", policy='path "secret/data/*" { capabilities = ["deny"] }')
+    root.write("identity/group/name/on-call", policies=["never"])
+    root.write("identity/group/name/readers", policies=["db-admin"])
+    person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
+    for name in ("Give access", "Groups and policies", "readers"):
+        person.press(name)
+    person.confirm("Give access")
+    person.await_text("This change does more than you asked for")
+    person.await_text("No longer denied\nsecret/data/db: read")
+    person.confirm("Cancel")
+    ann.is_refused("GET", SECRET)
+
+
+def test_giving_to_oneself_leaves_no_policy_behind(root, person):
+    ann, _ = contents.add_on_call(root)
+    everything = 'path "%s" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }\n'
+    root.write("sys/policies/acl/admin", policy=everything % "sys/*" + everything % "identity/*")
+    root.write("sys/policies/acl/names", policy='path "secret/metadata/*" { capabilities = ["read", "list"] }')
+    root.write("identity/group/name/on-call", policies=["admin", "names"])
+    policies = root.read("sys/policies/acl?list=true")
+    person.log_in(token=ann.token, to="/ui/access/people")
+    person.press("Actions for ann")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/db" + ENTER)
+    person.await_text("You cannot change your own entry")
+    assert root.read("sys/policies/acl?list=true") == policies
+
+
+def test_offboarding_ends_share_links_and_makes_known_secrets_due(site, root, person):
+    contents.add_audit_log(site)
+    ann, _ = contents.add_on_call(root)
+    page = f"/ui/access/people/{entity_of(ann)}"
+    root.write(SECRET, data={"password": "s3cret", "key": "k3y"})
+    root.write("identity/group/name/on-call", policies=["db-admin"])
+    known = ann.read(SECRET)["data"]
+    link = ann.request("POST", "sys/wrapping/wrap", known, [("X-Vault-Wrap-TTL", "1h")])["wrap_info"]["token"]
+    ann.write("sys/wrapping/shares", token=link, description="secret/db")
+    person.log_in(to=page)
     person.press("Offboard")
+    person.await_text("1 share link that nobody has opened")
     person.confirm("Offboard")
-    person.await_text("They have created tokens")
+    person.await_text("Checked: ann cannot log in")
+    assert Client(root.server, link).answer("POST", "sys/wrapping/unwrap").status >= 400
+    assert root.read("secret/rotation?list=true")["keys"] == ["db"]
+    for fields, text in (({"password": "new"}, "They still know: key"), ({"key": "next"}, "has only new values")):
+        known |= fields
+        root.write(SECRET, data=known)
+        person.go(page)
+        person.press("Known secrets")
+        person.await_text(text)
+    assert root.read("secret/rotation?list=true")["keys"] == []
 
 
 def test_a_limited_administrator_ends_what_they_may_but_not_their_own_access(root, person):
@@ -234,8 +313,9 @@ def test_a_limited_administrator_ends_what_they_may_but_not_their_own_access(roo
     person.follow("/ui/access/people")
     person.press("Actions for ann")
     person.press("Remove access")
+    person.await_text("Your policies do not let you change auth/staff/users/ann")
     person.confirm("Remove access")
-    person.await_text("of their user in staff/: Your policies do not allow this")
+    person.await_text("ann still has")
     ann.is_refused("GET", SECRET)
     person.confirm("Close")
     person.press("Actions for bob")

@@ -69,7 +69,7 @@ def test_a_preview_equals_the_effect_of_its_change(root):
         found = {name: client.write("sys/capabilities-self", paths=PATHS) for name, client in clients.items()}
         return {(name, path, one) for name in found for path in PATHS for one in found[name][path] if one != "deny"}
 
-    # The preview names only paths that have a rule.
+    # The preview names paths that have a rule, and those at which two rules meet.
     root.write(
         "sys/policies/acl/base", policy="\n".join(f'path "{path}" {{ capabilities = ["list"] }}' for path in PATHS)
     )
@@ -94,7 +94,11 @@ def test_a_preview_equals_the_effect_of_its_change(root):
         changes += before != after
         for part, effect in (("gains", after - before), ("loses", before - after)):
             assert effect == {
-                (row["person"], rule["path"], one) for row in rows for rule in row[part] for one in rule["capabilities"]
+                (row["person"], rule["path"], one)
+                for row in rows
+                for rule in row[part]
+                for one in rule["capabilities"]
+                if rule["path"] in PATHS
             }
     assert changes > 20
 

@@ -20,7 +20,7 @@ import Testing
     #expect(fixture.run("config", "plan", "policies/") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("~ policy \"team\"\n"))
     #expect(fixture.output.hasSuffix("Plan: 0 to create, 1 to change, 0 to delete.\n"))
-    #expect(fixture.requests.allSatisfy { $0.method == "GET" })
+    #expect(fixture.requests.allSatisfy { $0.method == "GET" || $0.url.hasSuffix("/v1/sys/policies/preview") })
   }
 
   /// A pipeline must be able to tell a difference from a server that it cannot reach.

@@ -58,6 +58,7 @@ struct AuthorizationCodesTests {
     let challenge = CodeChallenge("E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM", method: .s256)
     #expect(challenge.isMet(by: verifier))
     #expect(!challenge.isMet(by: verifier + "x") && !challenge.isMet(by: challenge.text) && !challenge.isMet(by: ""))
+    #expect(!CodeChallenge("short", method: .plain).isMet(by: "short"))
     let plain = CodeChallenge(verifier, method: .plain)
     #expect(plain.isMet(by: verifier) && !plain.isMet(by: String(verifier.dropLast())))
     #expect(CodeChallenge.isWellFormed(verifier))

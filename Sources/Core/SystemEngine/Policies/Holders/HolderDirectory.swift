@@ -18,6 +18,10 @@ struct HolderDirectory {
   private(set) var groups: StringMap<PolicyHolder> = [:]
   private let accessRoles: [PolicyHolder]
   private(set) var tokensByEntity: StringMap<[PolicyHolder]> = [:]
+  /// For a directory of one entity: the tokens that it has created, but that do not have its identity.
+  private(set) var createdTokens: [PolicyHolder] = []
+  /// Orphans from before tokens recorded their creator. Any of them could be the entity's.
+  private(set) var orphansOfUnknownCreators: Int = 0
   /// The numerous kinds come last, so that a limit of time cuts off only those.
   private(set) var all: [PolicyHolder] = []
   /// What could not be read.
@@ -125,17 +129,24 @@ struct HolderDirectory {
     let namespace = try call.namespace
     let deadline = Deadline(after: Self.timeLimit)
     var found: [PolicyHolder] = []
+    var created: [PolicyHolder] = []
+    var unknown = 0
     do {
       try tokens.forEachStored { token in
-        if found.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
+        if found.count + created.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
         let entity = namespace.identity.entity(ofTokens: token.entityID)
-        if let wanted, wanted.id != entity?.id ?? "" { return }
+        let isOther = wanted.map { $0.id != entity?.id ?? "" } == true
+        let isCreated = isOther && token.creatorID.flatMap(namespace.identity.entity(ofTokens:))?.id == wanted?.id
+        let isUnknown = isOther && token.orphan && token.creatorID == nil
+        if isOther, !isCreated, !isUnknown { return }
         guard !token.isWrapping, token.entityID.isEmpty || entity != nil,
           token.isAlive(call.now), token.numberOfUses >= 0,
           // Only the check of a parent needs the cache, from which it would push the tokens in use.
           try token.orphan || tokens.revalidated(token, now: call.now) != nil
         else { return }
-        found.append(PolicyHolder(token, entity: entity))
+        if isUnknown { unknown += 1 }
+        if isCreated { created.append(PolicyHolder(token, entity: entity)) }
+        if !isOther { found.append(PolicyHolder(token, entity: entity)) }
       }
     } catch is LimitReached {
       gaps.append("There are too many tokens to examine them all.")
@@ -143,6 +154,8 @@ struct HolderDirectory {
       gaps.append("The record of a token is damaged, so not all tokens were examined.")
     }
     all += found
+    createdTokens = created
+    orphansOfUnknownCreators = unknown
     for token in found {
       if let id = token.entity?.id { tokensByEntity[id, default: []].append(token) }
     }

@@ -104,11 +104,29 @@ final class HolderReport {
 
   func reply(_ fields: JSONObject, caveats more: [String] = []) -> Reply {
     var data = fields
+    data["holders"] = fields["holders"]?.arrayValue.map { .array(Self.markingRepresented($0)) }
     data["complete"] = .bool(gaps.isEmpty)
     data["gaps"] = .strings(gaps)
     data["caveats"] = .strings(more + Self.caveats + (omitsAbove ? [Self.caveatAbove] : []))
     if !namespace.isRoot { data["namespace"] = namespace.shown }
     return .data(data)
+  }
+
+  /// Marks the users and tokens that the row of their entity stands for, so that lists can show each person once.
+  private static func markingRepresented(_ rows: [JSONValue]) -> [JSONValue] {
+    func place(_ object: JSONValue, in row: JSONValue) -> [ByteKey?] {
+      [row["namespace"], object["path"]].map { $0?.stringValue.map(ByteKey.init) }
+    }
+    let people = rows.filter { $0["kind"] == "entity" && $0["hidden"] != true }
+    let ids = StringSet(people.compactMap { $0["id"]?.stringValue })
+    let users = Set(people.flatMap { row in (row["sources"]?.arrayValue ?? []).map { place($0, in: row) } })
+    return rows.map { row in
+      let isToken = row["kind"] == "token" && ids.contains(row["details"]?["entity_id"]?.stringValue ?? "")
+      let isUser = row["kind"] == "user" && row["hidden"] != true && users.contains(place(row, in: row))
+      guard isToken || isUser, var marked = row.objectValue else { return row }
+      marked["represented"] = true
+      return .object(marked)
+    }
   }
 
   /// True if the caller's policies have a `deny` for the object, at any of its paths, or filter it from its list.

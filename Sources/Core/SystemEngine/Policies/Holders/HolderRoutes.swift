@@ -50,6 +50,7 @@ extension SystemEngine {
           var row = report.sources(byPolicy[name] ?? [])
           row["name"] = .string(name)
           row["exists"] = .bool(try namespace.policies.exists(name))
+          row["only_denies"] = .bool(try namespace.policies.policy(name)?.onlyDenies == true)
           return .object(row)
         })
     }
@@ -63,6 +64,8 @@ extension SystemEngine {
       "possible_policies": try policies(
         of: combinations.compactMap(\.uncertain), except: StringSet(certain.flatMap(\.policies))),
       "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),
+      "created_tokens": .array(report.rows(directory.createdTokens) { ["policies": .strings($0.policies)] }),
+      "orphans_of_unknown_creators": .int(directory.orphansOfUnknownCreators),
     ]
     var below = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
       .flatMap { membership in membership.policies.map { PolicyName($0, in: membership.namespace.path.description) } }

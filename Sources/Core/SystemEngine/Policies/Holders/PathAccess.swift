@@ -161,10 +161,11 @@ struct PathAccess {
   }
 
   private mutating func evaluate(_ granted: GrantedPolicies, for holder: PolicyHolder) throws -> Verdict {
+    // These give their policies to any entity.
+    if holder.kind == .accessRole || holder.kind == .tokenRole {
+      return try evaluate(granted, subject: nil) { rule, path in rule.canMatch(path) { _ in nil } }
+    }
     guard let mount = holder.mount else {
-      if holder.kind == .accessRole {
-        return try evaluate(granted, subject: nil) { rule, path in rule.canMatch(path) { _ in nil } }
-      }
       return try evaluate(granted, subject: holder.entity.flatMap { home.templateSubject($0.id) })
     }
     let each = try ExpectedSubject.all(of: holder, in: mount).map {

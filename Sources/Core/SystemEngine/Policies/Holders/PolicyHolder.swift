@@ -72,6 +72,7 @@ final class PolicyHolder {
         "created_by": .string(token.path), "issue_time": .string(token.issueTime.rfc3339),
         "expire_time": token.expireTime.map { .string($0.rfc3339) } ?? JSONValue.null,
         "entity_id": .string(entity?.id ?? ""),
+        "creator_entity_id": token.creatorID.map { .string($0) } ?? JSONValue.null,
       ])
     self.token = token
   }

@@ -113,10 +113,7 @@ extension JWTMethod {
       try role.boundClaims?.verify(claims)
       identity = try ClaimIdentity(claims, role)
     } catch {
-      // Whoever has left the last group is refused, but still has earlier tokens.
-      if let (name, groups) = ClaimIdentity.statedGroups(claims, role) {
-        try call.origin.endMemberships(mountAccessor: context.accessor, name: name, except: groups)
-      }
+      try endMemberships(afterRefusalOf: claims, role, call)
       throw error
     }
     var grant = LoginGrant(aliasName: identity.name, displayName: identity.name, policies: [])
@@ -127,6 +124,26 @@ extension JWTMethod {
     grant.role = role.name
     grant.internalData = [Self.roleNameKey: .string(role.name)]
     return grant
+  }
+
+  /// Whoever has left the last group is refused, but still has earlier tokens. So a token that fails only for its
+  /// groups ends the memberships that the same claim has given. All come from the last login.
+  private func endMemberships(afterRefusalOf claims: Claims, _ role: JWTRole, _ call: Call) throws {
+    var withoutGroups = role
+    withoutGroups.groupsClaim = ""
+    let otherBounds = role.boundClaims?.object.members.filter { !Self.isSameClaim($0.name, role.groupsClaim) } ?? []
+    guard otherBounds.allSatisfy({ role.boundClaims?.problem($0, claims) == nil }),
+      (try? ClaimIdentity(claims, withoutGroups)) != nil, let (name, groups) = ClaimIdentity.statedGroups(claims, role)
+    else { return }
+    try call.origin.endMemberships(mountAccessor: context.accessor, name: name, except: groups) { metadata in
+      guard let last = try metadata["role"].flatMap({ try roles[$0].get() }) else { return false }
+      return Self.isSameClaim(last.groupsClaim, role.groupsClaim) && Self.isSameClaim(last.userClaim, role.userClaim)
+    }
+  }
+
+  /// A claim can be named, or given as a JSON pointer.
+  private static func isSameClaim(_ first: String, _ second: String) -> Bool {
+    first == second || "/" + first == second || first == "/" + second
   }
 
   private static let roleNameKey = "role"

@@ -48,7 +48,8 @@ extension VersionedSecrets {
       .update: upgradeFirst { engine, call in try engine.writeJournal(call) },
     ])
 
-  private static func may(_ operation: Operation, _ folder: String, _ call: Call) throws -> Bool {
+  /// Whether the caller may use the secret of the request in another folder of the engine.
+  static func may(_ operation: Operation, _ folder: String, _ call: Call) throws -> Bool {
     let path = call.mountPoint + folder + call.capture("path")
     return try call.origin.grants(operation, path) && !call.origin.denies(operation, path)
       && !call.origin.denies(call.operation, call.mountPoint + call.path)

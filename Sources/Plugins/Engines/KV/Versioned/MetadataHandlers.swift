@@ -116,7 +116,11 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     if key.isEmpty { return .none }
     return try storage.transaction { transaction in
-      guard let metadata = try metadata(key, &transaction) else { return .none }
+      guard let metadata = try metadata(key, &transaction) else {
+        // A rotation that was to create the secret has recorded its attempts.
+        return try transaction.get(rotationState(key).key) == nil
+          ? .none : .warnings(deleteRotationState(key, &transaction))
+      }
       for number in metadata.numbers { transaction.delete(Self.versionKey(key, number)) }
       transaction.delete(Self.metadataKey(key))
       let warnings = metadata.hasRotationState ? try deleteRotationState(key, &transaction) : []

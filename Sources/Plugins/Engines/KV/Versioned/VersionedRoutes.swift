@@ -131,7 +131,7 @@ extension VersionedSecrets {
       "rotation/{path...?}", traits: .hidden, fields: [Fields.path.description, Fields.all.description],
       summary: "Secrets that are due for rotation",
       [.list: upgradeFirst { engine, call in try engine.listRotations(call) }]),
-    statusRoute, journalRoute,
+    statusRoute, journalRoute, changesRoute,
     // Without sudo, a rule for the top folder, such as `secret/+/`, would reveal the names in all folders.
     Route(
       "ages/", traits: [.hidden, .sudo], fields: KeyPage.fields, summary: "When each secret got its current value",

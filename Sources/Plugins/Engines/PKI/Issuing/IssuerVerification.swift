@@ -32,12 +32,25 @@ extension Signer {
     if certificate.isSelfIssued, certificate.publicKey == issuer.certificate.publicKey { return }
     var problem: ChainError?
     for path in paths() {
-      do throws(ChainError) { return try certificate.verify(path: path) } catch { problem = problem ?? error }
+      do throws(ChainError) { try certificate.verify(path: path) } catch {
+        problem = problem ?? error
+        continue
+      }
+      return try Self.checkWildcards(of: certificate, path)
     }
     throw .invalid(
       "clients would refuse the certificate, because it does not verify against the issuer \(issuer.id) and its chain: "
         + (problem?.description ?? "no path to a root")
         + (hasNameConstraints ? " (the chain has name constraints, which all names must satisfy)" : ""))
+  }
+
+  /// Clients compare a wildcard with the constraints as if it were a name, and then accept it for an excluded host.
+  private static func checkWildcards(of certificate: Certificate, _ path: [Certificate]) throws(EngineError) {
+    let excluded = path.flatMap { NameConstraints(of: $0, skipsOtherForms: true)?.excluded.dnsDomains ?? [] }
+    for name in certificate.alternativeNames.dnsNames + [certificate.subject.commonName] {
+      guard let wildcard = Wildcard(name), let host = excluded.first(where: wildcard.covers) else { continue }
+      throw .invalid("the wildcard \(name) covers \(host), which the name constraints of the issuer's chain exclude")
+    }
   }
 
   /// These are not errors: clients may know a newer root than the mount, or need only one of the purposes.

@@ -48,6 +48,7 @@ extension PKIMount {
     extensions.purposes = constraints.extendedKeyUsage
     if constraints.hasBasicConstraints { extensions.basicConstraints = .basicConstraints(isAuthority: false) }
     extensions.authorityKeyID = signer.issuer.certificate.subjectKeyID
+    try HostName.checkLengths(constraints.names.dnsNames)
     extensions.names = constraints.names
     extensions.subjectIsEmpty = constraints.subject.isEmpty
     extensions.policies = constraints.policies

@@ -1,8 +1,18 @@
+internal import EngineAPI
 internal import Primitives
 
 /// Checks and converts host names for certificates.
 enum HostName {
   struct Invalid: Error { let label: String }
+
+  /// Without a dot at the end (RFC 1035, section 2.3.4).
+  private static let maxBytes: Int = 253
+
+  /// Refuses names that no client can look up.
+  static func checkLengths(_ names: [String]) throws(EngineError) {
+    guard let name = names.first(where: { $0.utf8.count - ($0.hasSuffix(".") ? 1 : 0) > maxBytes }) else { return }
+    throw .invalid("the DNS name \(name.prefix(40))… is longer than \(maxBytes) characters")
+  }
 
   /// The name with its international labels in ASCII. Other characters that are invalid in host names stay.
   /// - Throws: if a label is empty or too long.
@@ -65,6 +75,12 @@ struct Wildcard {
     first = name[..<dot]
     guard first.contains("*") else { return nil }
     parent = dot == name.endIndex ? "" : name[name.utf8.index(after: dot)...]
+  }
+
+  func covers(_ host: String) -> Bool {
+    let parts = host.lowercased().split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    return parts.count == 2 && !parts[0].isEmpty && parts[1].trimming(".") == parent.lowercased().trimming(".")
+      && Glob.matches(first.lowercased(), parts[0])
   }
 
   /// Whether the characters beside the `*` are valid in a host name.

@@ -53,6 +53,19 @@ struct VerificationTests {
     #expect(try pki.storedKeys() == stored)
   }
 
+  @Test func aWildcardMustNotCoverAnExcludedName() throws {
+    let pki = try limitedRoot()
+    #expect(try pki.write("issue/web", ["common_name": "*.new.example.org"]).status == 200)
+    #expect(try pki.write("issue/web", ["common_name": "*.example.org"]).error.contains("covers old.example.org"))
+  }
+
+  @Test(arguments: [(253, 200), (254, 400)]) func aNameMustFitIntoDNS(length: Int, status: Int) throws {
+    let labels = String(repeating: String(repeating: "a", count: 59) + ".", count: 3)
+    let name = labels + String(repeating: "b", count: length - 192) + ".example.org"
+    let fields: JSONObject = ["common_name": "a.example.org", "alt_names": .string(name)]
+    #expect(try limitedRoot().write("issue/web", fields).status == status)
+  }
+
   @Test(arguments: ["sign/web", "sign-verbatim", "root/sign-intermediate"])
   func requestsAreVerifiedToo(path: String) throws {
     let pki = try limitedRoot()

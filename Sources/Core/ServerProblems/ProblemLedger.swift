@@ -122,7 +122,8 @@ package struct ProblemLedger: Sendable {
     _ found: [ServerProblem], of check: ProblemCheck, _ hasSeen: (ServerProblem) -> Bool
   ) -> [ServerProblem] {
     let open = entries.filter { $0.check == check && !$0.hasEnded }.map(\.problem)
-    let (openKeys, foundKeys): (Set<Key>, Set<Key>) = (Set(open.map(Key.init)), Set(found.map(Key.init)))
+    let openKeys = Set(open.map(Key.init))
+    let foundKeys = Set(found.map(Key.init))
     var inScope: [ProblemKind: [ServerProblem.Scope: Int]] = [:]
     var ofLimit: [ProblemKind: [Int: Int]] = [:]
     func count(_ problem: ServerProblem) {

@@ -5,7 +5,8 @@ internal import ResourceDefinitions
 internal import WorkloadStatus
 
 /// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, which
-/// Secrets the operator has frozen (users see those as `Held`), which agents fail, and which CRDs Coffer 0.3.0 has damaged.
+/// Secrets the operator has frozen (users see those as `Held`), which agents fail, and which CRDs Coffer 0.3.0 has
+/// damaged.
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 

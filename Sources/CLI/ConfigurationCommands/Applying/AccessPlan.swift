@@ -31,13 +31,13 @@ struct AccessPlan {
       guard !writes.isEmpty, part.exists else { continue }
       let place = part.declared.namespace.isEmpty ? "" : " in " + part.declared.namespace
       do throws(APIError) {
-        let answer = try part.client.put(Self.path, ["changes": .array(writes)])?.data
+        let response = try part.client.put(Self.path, ["changes": .array(writes)])?.data
         // A server of an earlier release ignores the field, and so finds nobody.
-        guard answer?["compared_changes"] != nil else { throw .malformed("the server is too old") }
-        for gap in answer?["gaps"]?.arrayValue ?? [] {
+        guard response?["compared_changes"] != nil else { throw .malformed("the server is too old") }
+        for gap in response?["gaps"]?.arrayValue ?? [] {
           warn("Who gains and who loses\(place) is incomplete: \(gap.cell)")
         }
-        for case .object(var row) in answer?["holders"]?.arrayValue ?? []
+        for case .object(var row) in response?["holders"]?.arrayValue ?? []
         where row["represented"] != true
           && Self.effects.contains(where: { row[$0.field]?.arrayValue?.isEmpty == false })
         {

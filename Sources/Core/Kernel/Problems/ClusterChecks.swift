@@ -48,13 +48,13 @@ extension Node {
   }
 
   /// Records what the Kubernetes cluster shows of the delivery of secrets. Only the leader keeps it.
-  /// - Parameter heldSecrets: nil if they are not known.
-  package func recordDelivery(_ finding: ProblemLedger.Finding, heldSecrets: [String]?) {
+  /// - Parameter frozenSecrets: nil if they are not known.
+  package func recordDelivery(_ finding: ProblemLedger.Finding, frozenSecrets: [String]?) {
     problemList.examination.withLock { _ in
       guard let state, state.gate.enter() else { return }
       defer { state.gate.leave() }
       problemList.follow(state)
-      if let heldSecrets { state.frozenSecrets.noteHeldInCluster(heldSecrets) }
+      if let frozenSecrets { state.frozenSecrets.noteFrozenInCluster(frozenSecrets) }
       problemList.run(.delivery) { finding }
     }
   }

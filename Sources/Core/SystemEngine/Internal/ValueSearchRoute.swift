@@ -21,7 +21,8 @@ enum ValueSearchRoute {
   private static func search(_ call: Call) throws -> Reply {
     let searched = (try call[values] ?? []).filter { !$0.isEmpty }.map(SearchedValue.init)
     guard (1...maxValues).contains(searched.count) else { throw EngineError.invalid("name 1 to \(maxValues) values") }
-    let (namespace, session): (Namespace, Session) = try (call.namespace, call.session)
+    let namespace = try call.namespace
+    let session = try call.session
     let deadline = Deadline(after: timeLimit)
     var places: [JSONValue] = []
     var unread = 0

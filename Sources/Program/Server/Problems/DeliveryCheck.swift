@@ -34,17 +34,17 @@ final class DeliveryCheck: Sendable {
     guard state.next?.hasPassed != false else { return }
     state.next = Deadline(after: Self.interval)
     defer { self.state.withLock { [state] in $0 = state } }
-    guard let cluster else { return node.recordDelivery(.complete([]), heldSecrets: []) }
+    guard let cluster else { return node.recordDelivery(.complete([]), frozenSecrets: []) }
     let end = Deadline(after: Self.timeLimit)
     do throws(KubernetesError) {
       let report = try state.observer.observe(
         cluster.client.limited { end.remaining }, ownNamespace: cluster.namespace, now: node.composition.clock.now())
       if report.isForbidden { state.next = Deadline(after: Self.pauseWithoutRights) } else { state.hasRead = true }
-      node.recordDelivery(finding(report, failingMounts: node.failingMounts), heldSecrets: report.heldSecrets)
+      node.recordDelivery(finding(report, failingMounts: node.failingMounts), frozenSecrets: report.frozenSecrets)
     } catch {
       let isExpected = state.hasRead || !node.problemList.problems { $0 == .delivery }.isEmpty
       node.recordDelivery(
-        isExpected ? .failed("cannot read the Kubernetes API: \(error)") : .partial([]), heldSecrets: nil)
+        isExpected ? .failed("cannot read the Kubernetes API: \(error)") : .partial([]), frozenSecrets: nil)
     }
   }
 
@@ -68,7 +68,7 @@ final class DeliveryCheck: Sendable {
     }
     let unready = StringSet(report.unready.map(Self.subject))
     return .limited(silent + failing) {
-      [knowsOperators = report.knowsOperators, isComplete = report.heldSecrets != nil] in
+      [knowsOperators = report.knowsOperators, isComplete = report.frozenSecrets != nil] in
       $0.kind == .operatorSilent ? knowsOperators : isComplete && !unready.contains($0.subject)
     }
   }

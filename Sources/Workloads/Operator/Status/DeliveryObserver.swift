@@ -9,7 +9,7 @@ package struct DeliveryReport: Sendable {
   /// Those of `unready` that were ready before.
   package var failing: [StatusEntry] = []
   /// As `NAMESPACE/NAME`. Nil unless all kinds of resources could be listed.
-  package var heldSecrets: [String]?
+  package var frozenSecrets: [String]?
   package var silentOperators: [(namespace: String, lastRenewal: Timestamp)] = []
   /// False if the Leases could not be read, or one of them needs a second look.
   package var knowsOperators: Bool = false
@@ -40,7 +40,7 @@ package struct DeliveryObserver: Sendable {
     report.failing = report.unready.filter { $0.state == .notReady && ($0.hasDelivered || wereReady.contains($0.uid)) }
     wereReady = StringSet(entries.filter { $0.state == .ready || wereReady.contains($0.uid) }.map(\.uid))
     if status.forbidden.isEmpty {
-      report.heldSecrets = entries.filter { $0.state == .frozen }.map {
+      report.frozenSecrets = entries.filter { $0.state == .frozen }.map {
         "\($0.name.namespace)/\($0.target ?? $0.name.name)"
       }
     }

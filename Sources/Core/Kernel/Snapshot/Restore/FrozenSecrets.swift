@@ -33,11 +33,11 @@ package final class FrozenSecrets: Sendable {
   private let since: Timestamp
   private let reports: Locked<[Key: Report]> = Locked([:])
   /// What the Kubernetes API shows, which does not depend on a running operator or a working login.
-  private let heldInCluster: Locked<[String]> = Locked([])
+  private let frozenInCluster: Locked<[String]> = Locked([])
 
   init(since: Timestamp) { self.since = since }
 
-  func noteHeldInCluster(_ secrets: [String]) { heldInCluster.withLock { $0 = secrets } }
+  func noteFrozenInCluster(_ secrets: [String]) { frozenInCluster.withLock { $0 = secrets } }
 
   /// - Parameter paths: those that the login of the resource may read, as the root namespace names them.
   package func report(resource: String, secret: String, paths: [String], by token: TokenEntry, now: Timestamp) throws {
@@ -86,7 +86,7 @@ package final class FrozenSecrets: Sendable {
       // Tenants are responsible for their own problems.
       return reports.filter(\.key.namespace.isRoot).values.map(\.secret)
     }
-    let problems: [ServerProblem] = StringSet(secrets + heldInCluster.withLock { $0 }).sorted().map { secret in
+    let problems: [ServerProblem] = StringSet(secrets + frozenInCluster.withLock { $0 }).sorted().map { secret in
       var problem = ServerProblem(.secretsFrozen, "the Kubernetes Secret \(secret) is held", of: secret)
       problem.scope = ServerProblem.Scope(String(secret.prefix { $0 != "/" }))
       return problem

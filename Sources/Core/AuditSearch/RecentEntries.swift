@@ -30,6 +30,8 @@ package struct RecentEntries {
       "display_name": .string(entry.displayName), "entity_id": .string(entry.entityID),
       "remote_address": .string(entry.remoteAddress), "denied": .bool(entry.isDenied),
       "person": .string(entry.person), "failed": .bool(!entry.error.isEmpty),
+      // The version that a write of a KV secret has created.
+      "version": entry.json["response"]?["data"]?["version"]?.int64Value.map { .int($0) } ?? .null,
     ]
   }
 }

@@ -44,6 +44,7 @@ extension RouteAccess {
         Fact(.open, "storage/raft/bootstrap/answer"),
         Fact(.sudo, "storage/raft/snapshot-auto/config/"),
         Fact(.sudo, "storage/raft/snapshot-auto/config/{name}"),
+        Fact(.sudo, "storage/raft/snapshot-auto/files/{name}"),
         Fact(.sudo, "storage/raft/snapshot-auto/save/{name}"),
         Fact(.sudo, "auth/{path...}"),
         Fact(.sudo, "remount"),

@@ -75,6 +75,11 @@ extension SystemEngine {
       "storage/raft/snapshot-auto/status/{name}", summary: "The last and the next snapshot of a schedule",
       [.read: { try snapshotStatus($1) }]),
     Route(
+      "storage/raft/snapshot-auto/files/{name}", traits: [.sudo], outbound: [.read],
+      summary: "The snapshots in a schedule's folder, with their times and clusters",
+      help: "The newest 1,000 come first. Time and cluster are those in the name, and are not verified.",
+      [.read: { try snapshotFiles($1) }]),
+    Route(
       "storage/raft/snapshot-auto/save/{name}", traits: [.sudo, .keepsConfiguration], outbound: [.update],
       fields: [Fields.resume.description], summary: "Take a schedule's next snapshot now",
       help: "It responds when the snapshot is stored and tested. The snapshot counts towards retain.",
@@ -123,6 +128,11 @@ extension SystemEngine {
       throw EngineError.invalid("there is no such schedule")
     }
     return .data(["url": .string(saved.url), "size": .int(saved.bytes), "sha256": .string(saved.sha256)])
+  }
+
+  private static func snapshotFiles(_ call: Call) throws -> Reply {
+    try call.active.state.snapshotScheduler.files(of: call.capture("name")).map { .data(["files": .array($0)]) }
+      ?? .none
   }
 
   private static func snapshotStatus(_ call: Call) throws -> Reply {

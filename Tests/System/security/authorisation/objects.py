@@ -323,7 +323,7 @@ KINDS = [
         "sys/storage/raft/snapshot-auto/config/NAME",
         {"interval": "24h", "storage_type": "local", "path_prefix": "FOLDER", "file_prefix": "LABEL"},
         {"retain": 7},
-        "sys/storage/raft/snapshot-auto/(status|save)/NAME",
+        "sys/storage/raft/snapshot-auto/(status|save|files)/NAME",
     ),
     plain(
         "sys/mounts/NAME",

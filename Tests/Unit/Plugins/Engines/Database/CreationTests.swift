@@ -76,9 +76,10 @@ import Testing
   func aBrokenConnectionIsCleanedUp(_ failure: FakeDatabase.Failure) throws {
     let m = try DynamicRoleMount()
     m.database.fail(failure, .unavailable)
+    m.workRequests.withLock { $0 = [] }
     #expect(throws: EngineError.self) { try m.call(.read, "creds/app") }
     let now = m.now.withLock { $0 }
-    #expect(m.workRequests.withLock { $0.suffix(2).contains(now) })
+    #expect(m.workRequests.withLock { $0.min() } == now)
     _ = try #require(try m.work())
     #expect(try m.creations.count == 1)
     try m.finishCleanup()

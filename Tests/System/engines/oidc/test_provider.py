@@ -122,5 +122,5 @@ def test_a_code_gives_tokens_once(server, tmp_path, monkeypatch, algorithm, meth
 @pytest.mark.parametrize("uri", ["/callback", "https://app.example/#top", "javascript:alert(1)", "https://"])
 def test_a_redirect_uri_must_name_a_place(server, uri):
     provider = Provider(server, "ES256")
-    assert provider.ask("POST", "identity/oidc/client/app", {"key": "k", "redirect_uris": [uri]}).status == 400
+    provider.ask("POST", "identity/oidc/client/app", {"key": "k", "redirect_uris": [uri]}, expected=(400,))
     assert provider.register("com.example.app:/callback")["redirect_uris"] == ["com.example.app:/callback"]

@@ -361,8 +361,11 @@ def test_a_database_that_is_down_gives_one_message_for_all_its_roles(servers, tm
     lab.engine(engine)
     for number in range(26):
         psql(engine.system, f"create role user{number} login")
-        lab.root.write(f"postgresql/static-roles/{number}", db_name="lab", username=f"user{number}", rotation_period=5)
+        lab.root.write(
+            f"postgresql/static-roles/{number}", db_name="lab", username=f"user{number}", rotation_period=3600
+        )
     engine.system.kill()
+    lab.clock.shift(3700)
     eventually(lambda: lab.receiver.messages and len(lab.problems()) > 20, lab.problems)
     engine.system.start()
     eventually(lambda: len(lab.receiver.messages) > 1 and not lab.problems(), lab.problems, within=120)

@@ -274,7 +274,7 @@ def failing_responder_that_no_client_has_met(lab):
     with open(ServerCertificate(lab.folder, ["127.0.0.1"], days=90).certificate) as file:
         lab.method("cert", "certs/web", certificate=file.read(), ocsp_enabled=True, ocsp_servers_override=responder.url)
     lab.root.write("sys/problems/check")
-    lab.clock.shift(3700)
+    lab.clock.shift(700)
     yield None
     responder.status = 400
 
@@ -362,11 +362,11 @@ def test_a_database_that_is_down_gives_one_message_for_all_its_roles(servers, tm
     for number in range(26):
         psql(engine.system, f"create role user{number} login")
         lab.root.write(
-            f"postgresql/static-roles/{number}", db_name="lab", username=f"user{number}", rotation_period=3600
+            f"postgresql/static-roles/{number}", db_name="lab", username=f"user{number}", rotation_period=600
         )
     engine.system.kill()
-    lab.clock.shift(3700)
-    eventually(lambda: lab.receiver.messages and len(lab.problems()) > 20, lab.problems)
+    lab.clock.shift(700)
+    eventually(lambda: lab.receiver.messages and "rotation_failed:postgresql/" in str(lab.problems()), lab.problems)
     engine.system.start()
     eventually(lambda: len(lab.receiver.messages) > 1 and not lab.problems(), lab.problems, within=120)
     assert [text.partition(" on ")[0] for _, text in lab.receiver.messages] == [

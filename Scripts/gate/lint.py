@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from gate import ROOT, changes, idioms, layers, mounts, vocabulary
+from gate import ROOT, changes, idioms, layers, mounts, vocabulary, web_imports
 from gate.summary import Summary
 from gate.swift_code import code_only
 
@@ -19,6 +19,7 @@ def run(summary: Summary) -> None:
         lint_swift(summary)
         report(summary, "lint: layers", layers.problems())
         report(summary, "lint: mounts", list(mounts.problems()))
+        report(summary, "lint: imports of Web", web_imports.problems())
         report(summary, "lint: names", names_that_differ_by_case())
         python, shell = scripts("python"), scripts("sh")
         linter(summary, "ruff", ["check", "--quiet", "--no-cache", *python])

@@ -47,6 +47,8 @@ let checked;
 const loaded = new Set();
 /** The address of the view on the screen. */
 let shownAddress = '';
+/** It stays the same when a choice on the page changes the address. @type {URLSearchParams | null} */
+let shownQuery = null;
 /**
  * Arrives with the frame. A view that had to import it would miss the request in which the frame asks for its rights.
  * @type {typeof import('./lib/rights.js') | null}
@@ -215,8 +217,9 @@ async function fillOutlet(outlet, view, place, aborted) {
   endView();
   const [node, end] = scoped(() => view.render({ place, data, can }));
   endView = end;
-  const isRedrawn = shownAddress === address();
+  const isRedrawn = shownAddress === address() || shownQuery === place.query;
   shownAddress = address();
+  shownQuery = place.query;
   keepingFocus(isRedrawn ? outlet : null, () => outlet.replaceChildren(node));
   if (isRedrawn && document.activeElement === document.body) restoreFocus?.();
   title.value = view.title?.(place) ?? '';

@@ -4,11 +4,11 @@
 export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   // Secrets
   ['secrets/**/?new', () => import('./views/secrets/secret-new.js')],
+  ['secrets/**/?grid', () => import('./views/secrets/grid.js')],
   ['secrets/**/', () => import('./views/secrets/folder.js')],
   ['secrets/**?edit', () => import('./views/secrets/secret-edit.js')],
   ['secrets/**?compare', () => import('./views/secrets/secret-compare.js')],
   ['secrets/**', () => import('./views/secrets/secret.js')],
-  ['tools/compare', () => import('./views/secrets/compare.js')],
 
   // Credentials
   ['credentials/', () => import('./views/credentials/credentials.js')],
@@ -36,6 +36,7 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['access/policies?new', () => import('./views/policies/policy-new.js')],
   ['access/policies', () => import('./views/policies/policies.js')],
   ['access/policies/**', () => import('./views/policies/policy.js')],
+  ['access/map', () => import('./views/policies/map.js')],
   ['access/explain', () => import('./views/policies/explain.js')],
   ['access/refusals', () => import('./views/policies/refusals.js')],
   ['access/refusals/:id', () => import('./views/policies/refusal.js')],
@@ -71,6 +72,7 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
 
   // Addresses that lead elsewhere
   ['vault/identity/oidc/provider/:name/authorize', () => import('./views/session/authorize.js')],
+  ['tools/compare', () => import('./views/secrets/compare.js')],
   ['vault/...', () => import('./views/bookmark.js')],
   [':area/', () => import('./views/area.js')],
 ]);

@@ -8,6 +8,8 @@ export const texts = {
   close: 'Close',
   back: 'Back',
   undo: 'Undo',
+  /** @param {string} name */
+  actionsFor: (name) => `Actions for ${name}`,
   breadcrumb: 'Breadcrumb',
   /** @param {number} count @param {string} unit */
   amount: (count, unit) => `${count} ${unit}${count === 1 ? '' : 's'}`,
@@ -93,12 +95,13 @@ export const texts = {
     credentials: 'Credentials',
     approvals: 'Approvals',
     access: 'Access',
-    inventory: 'Inventory',
-    tools: 'Tools',
+    activity: 'Activity',
     operations: 'Operations',
     setup: 'Setup',
   }),
   pages: /** @type {Record<string, string>} */ ({
+    'credentials/': 'Credentials',
+    'access/map': 'Map',
     'access/policies': 'Policies',
     'access/logins': 'Auth methods',
     'access/people': 'People',
@@ -112,8 +115,7 @@ export const texts = {
     'inventory/shares': 'Share links',
     'inventory/old-secrets': 'Old secrets',
     'inventory/kubernetes': 'Kubernetes',
-    'inventory/audit': 'Audit log',
-    'tools/compare': 'Compare',
+    'inventory/audit': 'Activity',
     'tools/transit': 'Transit',
     'tools/console': 'API console',
     'operations/health': 'Health',
@@ -128,6 +130,7 @@ export const texts = {
 
   frame: {
     menu: 'Navigation',
+    related: 'Related pages',
     search: 'Search or paste a path',
     cluster: 'The name of this cluster',
     account: 'Account',
@@ -151,9 +154,8 @@ export const texts = {
       ['g s', 'Secrets'],
       ['g c', 'Credentials'],
       ['g p', 'Approvals'],
+      ['g v', 'Activity'],
       ['g a', 'Access'],
-      ['g i', 'Inventory'],
-      ['g t', 'Tools'],
       ['g o', 'Operations'],
       ['g u', 'Setup'],
       ['n', 'New'],
@@ -212,7 +214,8 @@ export const texts = {
       'access/mfa': 'totp 2fa second factor',
       'access/refusals': 'permission denied 403',
       'inventory/old-secrets': 'overdue rotation',
-      'tools/compare': 'diff environments',
+      'access/map': 'who can read permissions',
+      'inventory/audit': 'audit log history',
       'tools/transit': 'encrypt decrypt sign',
       'operations/health': 'cluster nodes raft doctor',
       'operations/snapshots': 'backup restore',
@@ -252,6 +255,7 @@ export const texts = {
     pathHint: 'The path at which an operator enabled the method.',
     second: 'Second factor',
     secondHint: 'Open your authenticator app and type its current code.',
+    noKey: 'If the app has no key for this server, an administrator can give you one under Access, Auth methods, MFA.',
     passcode: 'Passcode',
     /** @param {string} name */
     passcodeFor: (name) => `Passcode for ${name}`,
@@ -288,6 +292,7 @@ export const texts = {
     show: (name) => `Show ${name}`,
     /** @param {string} name */
     hide: (name) => `Hide ${name}`,
+    clickToCopy: 'Click to copy',
     showAll: 'Show values',
     hideAll: 'Hide values',
     types: /** @type {Record<string, string>} */ ({
@@ -317,6 +322,7 @@ export const texts = {
     usedHint: 'If you did not open it, somebody else has the secret. Tell the person who sent the link to replace it.',
     goneHint: 'It was withdrawn, has expired or was opened. Ask the person who sent it which, and for a new link.',
     noToken: 'The link is incomplete. Copy all of it, including what follows “#”.',
+    reloaded: 'A reload forgets the link. If you have not seen the secret yet, open the link again. It works once.',
     keep: 'Save the values now. The link does not work a second time.',
   },
 };

@@ -2,7 +2,7 @@
 
 import { BASE, namespace, namespaceOf, parse } from './paths.js';
 import { carryOver } from './session.js';
-import { onEnd, signal } from './signals.js';
+import { effect, onEnd, signal } from './signals.js';
 
 /** @typedef {import('./paths.js').Place} Place */
 
@@ -101,6 +101,23 @@ export async function go(address, { replace = false } = {}) {
   }
   history[replace ? 'replaceState' : 'pushState']({ index }, '', address);
   update();
+}
+
+/**
+ * A choice on the page, such as a tab, that the address keeps. A change does not load the page again.
+ * @param {string} name
+ * @param {string[]} choices the first is the usual one, which the address leaves out
+ */
+export function choiceInAddress(name, choices) {
+  const { query } = place.peek();
+  const chosen = signal(choices.find((one) => one === query.get(name)) ?? choices[0]);
+  effect(() => {
+    const value = chosen.value;
+    if (query !== place.peek().query || value === (query.get(name) ?? choices[0])) return;
+    value === choices[0] ? query.delete(name) : query.set(name, value);
+    history.replaceState({ index }, '', location.pathname + (query.size ? `?${query}` : ''));
+  });
+  return chosen;
 }
 
 /** Whether leaving the page would lose something. */

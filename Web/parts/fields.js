@@ -212,8 +212,8 @@ export function refusal(error) {
 export const errorTitle = (error, title = texts.errors.title) =>
   error instanceof HeldError ? texts.held.title : title;
 
-/** Not the name of a field. @param {string} text */
-export const capitalised = (text) => text.replace(/^[a-z](?![a-z]*_)/, (first) => first.toUpperCase());
+/** Not the name of a field, or a path. @param {string} text */
+export const capitalised = (text) => text.replace(/^[a-z](?![a-z]*[_/])/, (first) => first.toUpperCase());
 
 /** Errors for people. @param {unknown} error */
 export function errorText(error) {

@@ -2,6 +2,7 @@
 
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
+import { texts } from '../texts.js';
 import { attempt, button } from './fields.js';
 
 /**
@@ -54,6 +55,10 @@ export function menu({ name, label, icon: picture = 'more', kind = '', items }) 
   });
   return opener;
 }
+
+/** The actions of a row or a list. @param {string} name of that @param {(Item | false)[]} items */
+export const rowMenu = (name, items) =>
+  items.some(Boolean) && menu({ name: texts.actionsFor(name), kind: 'quiet', items: () => items });
 
 /** Below the button, or above it if there is no room. @param {HTMLElement} list @param {DOMRect} anchor */
 function place(list, anchor) {

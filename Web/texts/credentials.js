@@ -183,6 +183,7 @@ export const credentials = {
     again: 'Issue another certificate',
     certificate: 'certificate',
     chain: 'chain',
+    fullChain: 'full chain',
     key: 'private key',
     left: 'Valid for another',
     ended: 'This certificate has expired',

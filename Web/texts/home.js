@@ -3,7 +3,9 @@
 export const home = {
   title: 'Home',
   guides: 'Get started',
-  noGuides: 'An administrator can set up secrets engines and auth methods.',
+  done: 'Done.',
+  pinned: 'Pinned',
+  recent: 'Recent',
   engines: 'Your secrets',
   credentials: 'Your credentials',
   /** @param {number} count */
@@ -15,35 +17,25 @@ export const home = {
   noAccess: 'You cannot see any shared secrets',
   noAccessHint: 'Ask an administrator for access.',
   appoint: 'Appoint an administrator',
-  waiting: 'Waiting for your approval',
   waitingUnknown: 'The server has not said whether requests wait for your approval.',
   review: 'Review',
   /** @param {string} name @param {string} subject */
   asks: (name, subject) => `${name} requests ${subject}`,
 
-  overview: 'Overview',
-  unknown: 'unknown',
-  partly: 'Not all could be checked.',
-  /** @param {number} part @param {number} all */
-  share: (part, all) => `${part} of ${all}`,
-  /** @param {number} count */
-  atLeast: (count) => `at least ${count}`,
-  /** @param {number} count */
-  more: (count) => `and ${count} more`,
-  nodes: 'Healthy nodes',
-  /** @param {string} version */
-  version: (version) => `Version ${version}`,
-  snapshot: 'Last snapshot',
-  noSnapshot: 'none',
-  noSchedule: 'There is no schedule. Downloads do not count.',
-  /** @param {string} name */
-  failingSchedule: (name) => `The schedule ${name} fails.`,
-  certificates: 'Expiring certificates',
-  noCertificates: 'None ends soon without a successor.',
-  secrets: 'Old secrets',
-  noSecrets: 'No secret is due for rotation.',
-  kubernetes: 'Kubernetes: not ready',
-  /** @param {number} count */
-  inSync: (count) => `Resources and pods that are ready: ${count}`,
-  noCluster: 'The server cannot read the cluster.',
+  checking: 'The server is checking itself…',
+  healthy: 'No problems are known',
+  unchecked: 'The server could not be checked',
+  /** @param {string} title @param {number} others */
+  problems: (title, others) => `${title}${others > 0 ? `, and ${others} more` : ''}`,
+
+  openWork: 'Open work',
+  noWork: 'Nothing that you can see waits for you.',
+  work: {
+    secrets: 'Secrets to rotate',
+    certificates: 'Expiring certificates',
+    kubernetes: 'Not ready in Kubernetes',
+  },
+  failed: 'The server has not answered.',
+  /** @param {string[]} names @param {number} others */
+  some: (names, others) => names.join(', ') + (others > 0 ? ` and ${others} more` : ''),
 };

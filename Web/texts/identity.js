@@ -120,7 +120,6 @@ export const identity = {
   },
 
   selfService: {
-    title: 'Self-service',
     /** @param {string} mount */
     password: (mount) => `Let users of ${mount} change their password`,
     totp: 'Let people enrol in TOTP themselves',
@@ -366,8 +365,7 @@ export const identity = {
     repeat: 'Repeat the new password',
     change: 'Change password',
     changed: 'Changed your password. Your other sessions stay logged in.',
-    notAllowed:
-      'You may not change it yourself. An administrator can allow that under “People and groups”, “Self-service”.',
+    notAllowed: 'You may not change it yourself. An administrator can allow that in the menu of “People and groups”.',
     wrong: 'This is not your current password. Too many wrong ones lock you out.',
     differs: 'The two new passwords differ.',
     /** @param {number} count */

@@ -8,7 +8,13 @@ export const inventories = {
   partial: 'This list has only what your policies let you see.',
   cut: 'This is only a part. The filter, the counts and the order cover what is loaded.',
   more: 'Load more',
-  reload: 'Load again',
+  reload: 'Reload',
+  anyTime: 'Any time',
+  /** @param {number} days */
+  endsWithin: (days) => `Ends within ${days} days`,
+  /** @param {number} days */
+  olderThan: (days) => `Older than ${days} days`,
+  period: 'Filter by time',
   toSecrets: 'Go to the secrets',
   /** Tables sort by this order. */
   states: {
@@ -157,19 +163,18 @@ export const inventories = {
   },
 
   audit: {
-    title: 'Audit log',
+    title: 'Activity',
     about: 'Who has done what, the latest first. Values of secrets are never shown.',
     search: 'Find a path, person or request ID',
     device: 'Audit device',
     onlyDenied: 'Only denied',
-    hideRoutine: 'Hide routine requests and listings',
+    hideRoutine: 'Hide routine requests',
+    what: 'What happened',
+    /** A token without a name of its own is called `token`. @param {string} name */
+    caller: (name) => (name === 'token' ? 'A token' : name || 'Somebody'),
     /** @param {number} count */
-    hiddenListings: (count) => `Hidden listings: ${count}.`,
+    times: (count) => `${count} times`,
     time: 'Time',
-    who: 'Who',
-    operation: 'Operation',
-    path: 'Path',
-    result: 'Result',
     address: 'Client address',
     requestId: 'request ID',
     older: 'Search older entries',

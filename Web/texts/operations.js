@@ -3,7 +3,7 @@
 export const operations = {
   health: {
     title: 'Health',
-    reload: 'Load again',
+    reload: 'Reload',
     lastHour: 'The last hour',
     noCharts: 'There are no measurements yet',
     noChartsHint: 'The server measures every ten seconds, and forgets values after an hour.',
@@ -18,7 +18,7 @@ export const operations = {
     /** @param {string} name @param {string} now @param {string} highest */
     summary: (name, now, highest) => `${name}: ${now} now, at most ${highest} in the last hour`,
     /** @param {string} value */
-    highest: (value) => `at most ${value}`,
+    highest: (value) => `peak ${value}`,
     ago: '60 min ago',
     now: 'now',
   },
@@ -41,7 +41,7 @@ export const operations = {
     title: 'Needs attention',
     checking: 'The server is checking itself…',
     fine: 'The server has passed all checks.',
-    quickFine: 'The server has passed its quick checks. The page Health runs all of them.',
+    quickFine: 'The server has passed its quick checks, and is running the others.',
     partly: 'No problem is known, but not everything was checked.',
     gaps: 'Some checks were left out',
     /** @param {string[]} paths */
@@ -53,10 +53,6 @@ export const operations = {
     allAccepted: 'Nothing needs attention now.',
     /** @param {number} count */
     accepted: (count) => `Accepted warnings: ${count}`,
-    further: 'Checks',
-    furtherFine: 'The checks of each certificate and token have found nothing more.',
-    /** @param {number} count */
-    onHome: (count) => (count === 1 ? 'Home lists 1 warning.' : `Home lists ${count} warnings.`),
     /** @param {string} name */
     unlock: (name) => `Unlock ${name}`,
     /** @param {string} name */
@@ -111,7 +107,6 @@ export const operations = {
     readAt: 'Read from the cluster',
     hidden: 'You may not see the cluster',
     hiddenHint: 'This needs read and sudo on sys/kubernetes/status.',
-    notConnected: 'The server is not connected to a Kubernetes cluster.',
     unknown: 'The state of Kubernetes is unknown',
     reasons: {
       no_cluster: 'The server does not run in a pod, and its variable COFFER_STATUS_KUBECONFIG names no cluster.',
@@ -137,7 +132,6 @@ export const operations = {
     possibly: 'possibly: some of its paths are unknown',
     noUses: 'No resource or agent was found that requests this secret.',
     usesHint: 'Programs that ask the server themselves appear only in the audit log.',
-    usesHidden: 'To see the workloads, you need read on this secret and on sys/kubernetes/workloads.',
   },
 
   problems: {
@@ -247,6 +241,26 @@ export const operations = {
       'This replaces all data on all nodes. What was stored since the snapshot is lost. Tokens that were revoked ' +
       'since then work again, and people who were offboarded or lost access get it back. You may have to log in again.',
     file: 'Snapshot file',
+    /** @param {string} schedule */
+    storedBy: (schedule) => `In the folder of ${schedule}`,
+    noFiles: 'The folder has no snapshots.',
+    taken: 'Taken',
+    cluster: 'Cluster',
+    place: 'the place of the file',
+    thisCluster: 'This one',
+    /** @param {string} tag */
+    otherCluster: (tag) => (tag ? `Another: ${tag}` : 'Not named'),
+    noSnapshot: 'This file is no snapshot.',
+    noTime: 'The file does not say when it was taken.',
+    /** @param {string} time @param {string} age */
+    goesBack: (time, age) => `The data goes back to ${time}, ${age}.`,
+    /** @param {boolean} isOwn @param {string} [id] */
+    origin: (isOwn, id) =>
+      isOwn
+        ? 'It is a snapshot of this cluster.'
+        : id
+          ? `It is a snapshot of another cluster: ${id}`
+          : 'It does not name its cluster.',
     force: 'Force: accept a snapshot with other keys',
     forceHint: 'The server is sealed afterwards, and only the keys of that snapshot open it.',
     restoreWord: 'restore',

@@ -35,7 +35,6 @@ export const people = {
     page: 'Login page',
     password: 'Password',
     handOver: 'Pass these on now. The password is not shown again.',
-    next: 'Next, choose “Give access” in the menu “…” of their row. “Self-service” lets people change their passwords.',
     /** @param {string} name */
     taken: (name) => `${name} exists already. Choose another name, or give that person access.`,
     /** @param {string} name */

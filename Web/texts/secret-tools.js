@@ -60,7 +60,8 @@ export const tools = {
       `To move or rename, you need delete on the secret${isVersioned ? '’s metadata/ path' : ''}.`,
     copy: 'Copy to',
     compare: 'Compare',
-    compareWith: 'Compare with another',
+    compareWith: 'Compare with its neighbours',
+    access: 'Access',
     nothingAllowed: 'Your policies allow no action here.',
     delete: 'Delete current version',
     /** @param {string} subject */
@@ -139,34 +140,65 @@ export const tools = {
     unfinished: (path, reason) => `${path} was created, but check it and the original before you delete one. ${reason}`,
   },
 
-  compare: {
-    title: 'Compare secrets',
-    about: 'Two secrets, or two folders such as staging and production. Values stay hidden until you ask for them.',
-    left: 'First',
-    right: 'Second',
-    action: 'Compare',
-    choose: 'Choose two paths',
-    chooseHint: 'For example secret/app/staging/ and secret/app/production/. You can also tick two rows in a folder.',
-    secret: 'Secret',
+  grid: {
+    list: 'List',
+    compare: 'Compare values',
+    hint: '= equal, ≠ different, × missing. Values are read only when you ask for them. Each read appears in the audit log.',
+    /** @param {number} fields @param {number} missing @param {number | null} different null before a comparison */
+    summary: (fields, missing, different) =>
+      [
+        fields > 0 && `${fields} ${fields === 1 ? 'field' : 'fields'}`,
+        missing > 0 && `${missing} missing somewhere`,
+        different !== null && `${different} different`,
+      ]
+        .filter(Boolean)
+        .join(' · '),
     field: 'Field',
-    result: 'Result',
-    missing: 'missing',
-    /** @param {string} path */
-    absent: (path) =>
-      path.endsWith('/') ? `There are no secrets in ${path}` : `${path} does not exist, or is deleted.`,
-    kinds: {
-      changed: 'different',
-      removed: 'only in the first',
-      added: 'only in the second',
-      same: 'equal',
-      unknown: 'not readable',
+    wholeSecret: 'All fields',
+    states: {
+      missing: 'missing',
+      set: 'set',
+      equal: 'equal',
+      different: 'different',
+      unread: 'not read',
+      denied: 'no access',
+      held: 'needs approval',
+      deleted: 'deleted',
     },
+    /** @param {string} column */
+    equalTo: (column) => `same as ${column}`,
+    /** @param {number} count */
+    lacks: (count) => `${count} missing`,
+    /** @param {string} field @param {string} secret @param {string} column @param {string} state */
+    cell: (field, secret, column, state) => `${[field, secret].filter(Boolean).join(' of ')} in ${column}: ${state}`,
+    /** @param {string} field @param {string} path */
+    where: (field, path) => `${field} in ${path}`,
+    show: 'Show the value',
+    copy: 'Copy the value',
+    edit: 'Edit the value',
+    set: 'Set a value',
+    /** @param {string} column */
+    fill: (column) => `Fill from ${column}`,
+    open: 'Open the secret',
+    /** @param {string} place @param {string} column */
+    replace: (place, column) => ({
+      title: `Replace ${place}`,
+      text: `It gets the value from ${column}.`,
+      action: 'Replace',
+    }),
+    /** @param {string} field @param {string} column */
+    saved: (field, column) => `Saved ${field} in ${column}`,
+    /** @param {string} field @param {string} path */
+    gone: (field, path) => `${path} has no field ${field}.`,
     filter: 'Filter secrets and fields',
     onlyDifferences: 'Only differences',
-    /** @param {string} field @param {string} secret */
-    show: (field, secret) => `Show ${field}${secret && ` of ${secret}`}`,
     /** @param {number} count */
     leftOut: (count) => `Not compared: the last ${secretCount(count)}. Choose smaller folders.`,
+    /** @param {number} count */
+    moreColumns: (count) => `Not compared: ${count} more. To choose the columns, select them in the list.`,
+    /** @param {number} count */
+    obstacles: (count) =>
+      `Not compared: ${secretCount(count)} that you may not read now, or whose newest version is deleted.`,
     noMatch: 'No field matches',
     nothing: 'No secrets were found at these paths',
   },

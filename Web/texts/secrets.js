@@ -19,7 +19,6 @@ export const secrets = {
     /** @param {number} version */
     keyValue: (version) => `KV version ${version}`,
     cubbyhole: 'Private to your token, and deleted when the token ends',
-    compare: 'Compare',
     enable: 'Enable an engine',
     none: 'There is no place for secrets yet',
     noneHint: 'Secrets that a team shares are kept in a key-value engine. The guide enables one.',
@@ -55,7 +54,10 @@ export const secrets = {
     actionsFor: (name) => `Actions for ${name}`,
     empty: 'This folder is empty',
     emptyHint: 'With “New secret” you can type values, or import a .env or JSON file.',
-    noList: 'You may not list this folder, so you see only what your policies name. Paste other paths into the search.',
+    noList: 'You may not list this folder, so you see only what your policies name.',
+    known: 'Name of a secret in this folder',
+    open: 'Open',
+    grid: 'Environments',
     noEngine: 'You can see no key-value engine at this path',
     allEngines: 'Show all engines',
   },
@@ -71,7 +73,9 @@ export const secrets = {
     versions: 'Versions',
     details: 'Details',
     access: 'Access',
-    workloads: 'Kubernetes workloads',
+    pin: 'Pin to Home',
+    /** @param {string} name */
+    editField: (name) => `Edit ${name}`,
     activity: 'Activity',
     filter: 'Filter fields',
     /** @param {number} version */
@@ -93,6 +97,49 @@ export const secrets = {
     destroyedHint: 'Its values are gone for good.',
     undelete: 'Undelete',
     noFields: 'This secret has no fields',
+  },
+
+  panels: {
+    readers: 'Who can read it',
+    workloads: 'Workloads',
+    age: 'Age and rotation',
+    changes: 'Changes',
+    nobody: 'Nobody',
+    afterApproval: 'after an approval',
+    perhaps: 'perhaps',
+    /** @param {string[]} groups @param {string[]} policies */
+    why: (groups, policies) =>
+      [groups.length > 0 && `group ${groups.join(', ')}`, policies.length > 0 && `policy ${policies.join(', ')}`]
+        .filter(Boolean)
+        .join(' → '),
+    /** @param {number} others @param {number} tokens */
+    otherReaders: (others, tokens) =>
+      [others > 0 && `${others} more`, tokens > 0 && `${tokens} ${tokens === 1 ? 'token' : 'tokens'}`]
+        .filter(Boolean)
+        .join(', ') || 'Manage access',
+    map: 'Show the map',
+    everyWay: 'The map shows every group and policy that leads here, and the denials',
+    written: 'Written',
+    due: 'Rotation is due',
+    notTracked: 'No rotation is planned.',
+    rotationFails: 'The last rotation failed. “Details” says why.',
+    /** @param {string} name */
+    owner: (name) => `Owned by ${name}`,
+    somebody: 'Somebody',
+    created: 'created it',
+    saved: 'saved it',
+    gone: ' · deleted',
+    /** @param {number} count */
+    olderVersions: (count) => `${count} older ${count === 1 ? 'version' : 'versions'}`,
+  },
+
+  changes: {
+    changed: 'changed',
+    added: 'added',
+    removed: 'removed',
+    and: ', and ',
+    /** @param {number} count */
+    more: (count) => ` and ${count} more`,
   },
 
   actions: {
@@ -186,8 +233,9 @@ export const secrets = {
   },
 
   compare: {
-    /** @param {number} from @param {number} to */
-    versions: (from, to) => `From version ${from} to version ${to}`,
+    /** @param {number} from @param {number} to @param {Record<number, string>} authors */
+    versions: (from, to, authors) =>
+      `From ${[from, to].map((one) => `version ${one}${authors[one] ? ` by ${authors[one]}` : ''}`).join(' to ')}`,
     /** @param {number} version */
     restore: (version) => `Restore version ${version}`,
     /** @param {number} version */
@@ -238,9 +286,10 @@ export const secrets = {
     noJSON: (name, type) => `${name} was of the type “${type}”, and the new value is no JSON.`,
     noObject: 'This is no JSON object. It needs the form {"name": "value"}.',
     conflict: 'The server refused to replace this version. Open the secret again.',
+    deletedMeanwhile: 'The newest version of this secret is deleted. Undelete it first, or write all its fields anew.',
     notSaved: 'Nothing was saved.',
-    /** @param {number} version */
-    merged: (version) => `Merged with version ${version}, which somebody saved meanwhile`,
+    /** @param {number} version @param {string} by */
+    merged: (version, by) => `Merged with version ${version}, which ${by || 'somebody'} saved meanwhile`,
     mergedUnversioned: 'Merged with what somebody saved meanwhile',
     secretName: 'Name of the secret',
     secretNameHint: 'A slash creates a folder: app/database',
@@ -290,7 +339,8 @@ export const secrets = {
 
   merge: {
     title: 'You both changed these fields',
-    text: 'Somebody saved another version while you were editing. All other changes are merged.',
+    /** @param {string} by */
+    text: (by) => `${by || 'Somebody'} saved another version while you were editing. All other changes are merged.`,
     mine: 'Yours',
     theirs: 'Theirs',
     removed: 'removed',

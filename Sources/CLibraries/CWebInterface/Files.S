@@ -19,6 +19,7 @@
   FILE("lib/router.js") \
   FILE("lib/session.js") \
   FILE("lib/signals.js") \
+  FILE("lib/svg.js") \
   FILE("lib/window.js") \
   FILE("parts/api-path.js") \
   FILE("parts/approvals/held.js") \
@@ -76,6 +77,7 @@
   FILE("parts/frame/calls.js") \
   FILE("parts/frame/finder.js") \
   FILE("parts/frame/frame.js") \
+  FILE("parts/frame/navigation.js") \
   FILE("parts/frame/search-index.js") \
   FILE("parts/frame/search.js") \
   FILE("parts/guides/ca.js") \
@@ -98,6 +100,9 @@
   FILE("parts/guides/trial.js") \
   FILE("parts/guides/wizard.js") \
   FILE("parts/handed-over.js") \
+  FILE("parts/home/checklist.js") \
+  FILE("parts/home/health-line.js") \
+  FILE("parts/home/open-work.js") \
   FILE("parts/identity/aliases.js") \
   FILE("parts/identity/directory.js") \
   FILE("parts/identity/editing.js") \
@@ -111,6 +116,7 @@
   FILE("parts/identity/row-actions.js") \
   FILE("parts/identity/self-service.js") \
   FILE("parts/identity/token-dialogs.js") \
+  FILE("parts/inventories/activity.js") \
   FILE("parts/inventories/audit-entries.js") \
   FILE("parts/inventories/certificate-actions.js") \
   FILE("parts/inventories/certificate-states.js") \
@@ -137,17 +143,18 @@
   FILE("parts/operations/attention.js") \
   FILE("parts/operations/chart.js") \
   FILE("parts/operations/cluster.js") \
+  FILE("parts/operations/doctor.js") \
   FILE("parts/operations/initialise.js") \
   FILE("parts/operations/join.js") \
   FILE("parts/operations/kubernetes.js") \
   FILE("parts/operations/loaded.js") \
   FILE("parts/operations/nodes.js") \
-  FILE("parts/operations/overview.js") \
   FILE("parts/operations/pgp-key.js") \
   FILE("parts/operations/problems.js") \
   FILE("parts/operations/restore.js") \
   FILE("parts/operations/schedule-table.js") \
   FILE("parts/operations/schedules.js") \
+  FILE("parts/operations/snapshot-files.js") \
   FILE("parts/operations/workloads.js") \
   FILE("parts/ownership/blocks.js") \
   FILE("parts/ownership/owners.js") \
@@ -167,6 +174,8 @@
   FILE("parts/people/sources.js") \
   FILE("parts/people/task-dialog.js") \
   FILE("parts/people/withdrawal.js") \
+  FILE("parts/policies/access-map.js") \
+  FILE("parts/policies/access-paths.js") \
   FILE("parts/policies/add-rule.js") \
   FILE("parts/policies/consequences.js") \
   FILE("parts/policies/entity-access.js") \
@@ -184,13 +193,18 @@
   FILE("parts/secrets/browse.js") \
   FILE("parts/secrets/bulk-actions.js") \
   FILE("parts/secrets/bulk-run.js") \
-  FILE("parts/secrets/comparison.js") \
   FILE("parts/secrets/copy-notes.js") \
   FILE("parts/secrets/diff.js") \
   FILE("parts/secrets/engine-list.js") \
   FILE("parts/secrets/env-file.js") \
   FILE("parts/secrets/env-paste.js") \
+  FILE("parts/secrets/environments.js") \
+  FILE("parts/secrets/favourites.js") \
+  FILE("parts/secrets/field-changes.js") \
+  FILE("parts/secrets/field-form.js") \
   FILE("parts/secrets/folder-table.js") \
+  FILE("parts/secrets/grid-cells.js") \
+  FILE("parts/secrets/grid-data.js") \
   FILE("parts/secrets/kv-settings.js") \
   FILE("parts/secrets/kv.js") \
   FILE("parts/secrets/merge-dialog.js") \
@@ -201,12 +215,15 @@
   FILE("parts/secrets/path-field.js") \
   FILE("parts/secrets/path-title.js") \
   FILE("parts/secrets/restore.js") \
+  FILE("parts/secrets/saving.js") \
   FILE("parts/secrets/secret-access.js") \
   FILE("parts/secrets/secret-actions.js") \
   FILE("parts/secrets/secret-details.js") \
   FILE("parts/secrets/secret-fields.js") \
   FILE("parts/secrets/secret-history.js") \
+  FILE("parts/secrets/secret-panels.js") \
   FILE("parts/secrets/secret-tree.js") \
+  FILE("parts/secrets/secret-values.js") \
   FILE("parts/secrets/summaries.js") \
   FILE("parts/secrets/transfer-dialog.js") \
   FILE("parts/secrets/transfer.js") \
@@ -233,7 +250,9 @@
   FILE("routes.js") \
   FILE("style.css") \
   FILE("texts.js") \
+  FILE("texts/access-map.js") \
   FILE("texts/access.js") \
+  FILE("texts/activity.js") \
   FILE("texts/approvals.js") \
   FILE("texts/credentials.js") \
   FILE("texts/designs.js") \
@@ -250,6 +269,7 @@
   FILE("texts/secrets.js") \
   FILE("texts/setup.js") \
   FILE("texts/tools.js") \
+  FILE("views.css") \
   FILE("views/absent.js") \
   FILE("views/approvals/inbox.js") \
   FILE("views/approvals/request.js") \
@@ -289,6 +309,7 @@
   FILE("views/operations/snapshots.js") \
   FILE("views/operations/start.js") \
   FILE("views/policies/explain.js") \
+  FILE("views/policies/map.js") \
   FILE("views/policies/policies.js") \
   FILE("views/policies/policy-new.js") \
   FILE("views/policies/policy.js") \
@@ -296,6 +317,7 @@
   FILE("views/policies/refusals.js") \
   FILE("views/secrets/compare.js") \
   FILE("views/secrets/folder.js") \
+  FILE("views/secrets/grid.js") \
   FILE("views/secrets/secret-compare.js") \
   FILE("views/secrets/secret-edit.js") \
   FILE("views/secrets/secret-new.js") \

@@ -143,6 +143,7 @@ function issued(role, made, mayRevoke, release) {
   const parts = [
     [t.certificate, `${name}.crt`, made.certificate],
     [t.chain, `${name}-chain.crt`, chain],
+    [t.fullChain, `${name}-fullchain.crt`, `${made.certificate}\n${chain}`],
     [t.key, `${name}.key`, made.private_key ?? ''],
   ].filter(([, , pem]) => pem);
   const revoke = async () => {

@@ -11,7 +11,6 @@ import { namePicker, namesAt } from '../name-picker.js';
 import { labelOf } from './labels.js';
 import { textOf, valueOf } from './typed-text.js';
 import { nameAmong } from './values.js';
-import { NAME_FIELD } from './values.js';
 
 /** @typedef {import('./values.js').Field} Field */
 /**
@@ -36,7 +35,6 @@ export function controlFor(field, setting) {
   const hint = [
     field.help.split('`').map((part, index) => (index % 2 ? h('code', null, part) : part)),
     field.type === 'map' && ` ${t.mapHint}`,
-    field.name !== NAME_FIELD && !field.isDesigned && [' ', h('code', { class: 'api-name' }, field.name)],
   ];
   const control = drawerOf(field, setting)(field, { ...setting, label: field.label ?? labelOf(field.name), hint });
   control.element.dataset.field = field.name;

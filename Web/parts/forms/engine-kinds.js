@@ -146,7 +146,15 @@ export const ENGINE_KINDS = {
       shows: 'latest_version',
       notInBlock: `min_decryption_version min_encryption_version deletion_allowed context parameter_set
         hybrid_key_type_pqc hybrid_key_type_ec`,
-      fields: { type: { default: 'aes256-gcm96' } },
+      fields: {
+        type: {
+          default: 'aes256-gcm96',
+          help: 'AES and ChaCha20 encrypt. Ed25519 and ECDSA sign, and RSA does both. ML and CMAC need `extended_key_types`.',
+          choices:
+            `aes256-gcm96 aes128-gcm96 chacha20-poly1305 ed25519 ecdsa-p256 ecdsa-p384 ecdsa-p521 rsa-2048 rsa-3072
+            rsa-4096 hmac ml-dsa ml-kem aes128-cmac aes192-cmac aes256-cmac`.split(/\s+/),
+        },
+      },
     },
     action('keys/{name}/rotate', 'rotateKey', { of: 'keys/{name}' }),
     { path: 'config/keys', text: 'keyCreation' },

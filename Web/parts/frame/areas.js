@@ -7,6 +7,7 @@ import { isVersioned, mounts } from '../mounts/mounts.js';
 /**
  * @typedef {object} Page
  * @property {string} path below `/ui/`. It is also the key of the page's name in `texts.pages`.
+ * @property {string} [tabOf] The page has no entry of its own, but is a tab beside the page with this path.
  * @property {[path: string, ...capabilities: string[]]} [need]
  * @property {[path: string, ...capabilities: string[]][]} [alternatives] Each is enough without `need`.
  * @property {(mount: Mount) => boolean} [engine] The person has to see such an engine. `need` is relative to it.
@@ -22,6 +23,9 @@ import { isVersioned, mounts } from '../mounts/mounts.js';
 
 export const CREDENTIAL_ENGINES = ['aws', 'database', 'kubernetes', 'ldap', 'pki', 'rabbitmq', 'ssh', 'totp'];
 
+/** @param {string} tabOf @param {Page[]} pages */
+const tabsOf = (tabOf, pages) => pages.map((page) => ({ ...page, tabOf }));
+
 /** @type {Area[]} */
 export const AREAS = [
   { id: 'home', icon: 'home', key: 'h', isOnePage: true, pages: [{ path: 'home' }] },
@@ -31,20 +35,36 @@ export const AREAS = [
     icon: 'database',
     key: 'c',
     isOnePage: true,
-    pages: [{ path: 'credentials/', engine: ({ type }) => CREDENTIAL_ENGINES.includes(type) }],
+    pages: [
+      { path: 'credentials/', engine: ({ type }) => CREDENTIAL_ENGINES.includes(type) },
+      ...tabsOf('credentials/', [
+        { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/detailed/', 'list'] },
+        { path: 'tools/transit', engine: ({ type }) => type === 'transit' },
+        { path: 'inventory/leases' },
+      ]),
+    ],
   },
   { id: 'approvals', icon: 'check', key: 'p', isOnePage: true, pages: [{ path: 'approvals' }] },
+  {
+    id: 'activity',
+    icon: 'list',
+    key: 'v',
+    isOnePage: true,
+    pages: [
+      { path: 'inventory/audit', need: ['sys/audit-entries', 'sudo'] },
+      ...tabsOf('inventory/audit', [{ path: 'operations/audit', need: ['sys/audit', 'sudo'] }]),
+    ],
+  },
   {
     id: 'access',
     icon: 'shield',
     key: 'a',
     pages: [
+      { path: 'access/people', need: ['identity/entity/id/', 'list'] },
+      { path: 'access/map', need: ['sys/policies/holders/*', 'sudo'] },
       { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },
       { path: 'access/logins', need: ['sys/auth', 'read'] },
-      { path: 'access/people', need: ['identity/entity/id/', 'list'] },
-      { path: 'access/tokens', need: ['auth/token/accessors/', 'sudo'] },
-      { path: 'access/mfa', need: ['identity/mfa/method/', 'list'] },
-      { path: 'access/oidc', need: ['identity/oidc/client/', 'list'] },
+      ...tabsOf('access/logins', [{ path: 'access/mfa', need: ['identity/mfa/method/', 'list'] }]),
       {
         path: 'access/explain',
         need: ['sys/policies/explain-self', 'update'],
@@ -53,30 +73,9 @@ export const AREAS = [
           ['sys/policies/who-can', 'sudo'],
         ],
       },
-      { path: 'access/refusals', need: ['sys/policies/explain/', 'sudo'] },
-    ],
-  },
-  {
-    id: 'inventory',
-    icon: 'list',
-    key: 'i',
-    pages: [
-      { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/detailed/', 'list'] },
-      { path: 'inventory/leases' },
-      { path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] },
-      { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] },
-      { path: 'inventory/kubernetes', need: ['sys/kubernetes/status', 'sudo'] },
-      { path: 'inventory/audit', need: ['sys/audit-entries', 'sudo'] },
-    ],
-  },
-  {
-    id: 'tools',
-    icon: 'terminal',
-    key: 't',
-    pages: [
-      { path: 'tools/compare', engine: ({ type }) => type === 'kv' },
-      { path: 'tools/transit', engine: ({ type }) => type === 'transit' },
-      { path: 'tools/console' },
+      ...tabsOf('access/explain', [{ path: 'access/refusals', need: ['sys/policies/explain/', 'sudo'] }]),
+      { path: 'access/tokens', need: ['auth/token/accessors/', 'sudo'] },
+      ...tabsOf('access/tokens', [{ path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] }]),
     ],
   },
   {
@@ -84,10 +83,13 @@ export const AREAS = [
     icon: 'pulse',
     key: 'o',
     pages: [
-      { path: 'operations/health', need: ['sys/ha-status', 'read'] },
-      { path: 'operations/seals', need: ['sys/key-status', 'read'] },
+      { path: 'operations/health', need: ['sys/ha-status', 'read'], alternatives: [['sys/doctor', 'read']] },
+      ...tabsOf('operations/health', [
+        { path: 'operations/seals', need: ['sys/key-status', 'read'] },
+        { path: 'inventory/kubernetes', need: ['sys/kubernetes/status', 'sudo'] },
+      ]),
       { path: 'operations/snapshots', need: ['sys/storage/raft/snapshot', 'read'] },
-      { path: 'operations/audit', need: ['sys/audit', 'sudo'] },
+      { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] },
     ],
   },
   {
@@ -103,9 +105,16 @@ export const AREAS = [
         need: ['sys/quotas/rate-limit/', 'list'],
         alternatives: [['sys/policies/password/', 'list']],
       },
+      ...tabsOf('setup/server', [
+        { path: 'access/oidc', need: ['identity/oidc/client/', 'list'] },
+        { path: 'tools/console' },
+      ]),
     ],
   },
 ];
+
+/** The pages that share one entry of the navigation with this one. @param {Page} page @param {Page[]} pages */
+export const siblingsOf = (page, pages) => pages.filter((one) => (one.tabOf ?? one.path) === (page.tabOf ?? page.path));
 
 /** Whether a path is that of the page, or of one below it. @param {string} path @param {Page} page */
 export const isAt = (path, page) => `${path}/`.startsWith(page.path.replace(/\/?$/, '/'));

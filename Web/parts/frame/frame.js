@@ -6,10 +6,11 @@ import * as keys from '../../lib/keys.js';
 import { href, namespace } from '../../lib/paths.js';
 import { go, place } from '../../lib/router.js';
 import { cluster, end, person } from '../../lib/session.js';
-import { computed, effect, signal, untracked } from '../../lib/signals.js';
+import { effect, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
-import { followWaiting, waiting } from '../approvals/waiting.js';
-import { AREAS, allowedAreas, isAt } from './areas.js';
+import { followWaiting } from '../approvals/waiting.js';
+import { AREAS } from './areas.js';
+import { followAreas, navigation, siblingTabs } from './navigation.js';
 import '../approvals/held.js';
 import { attempt, button, check } from '../fields.js';
 import { menu } from '../menu.js';
@@ -38,6 +39,7 @@ export function frame(outlet) {
   keys.onKeys('/', find);
   keys.onKeys('?', () => attempt(showKeys));
   followWaiting();
+  const areas = followAreas();
   outlet.classList.add('main');
   return h(
     'div',
@@ -65,8 +67,8 @@ export function frame(outlet) {
       () => cluster.value && h('span', { class: 'badge only-wide', title: t.cluster }, cluster.value),
       account(),
     ),
-    navigation(isOpen),
-    h('main', { id: 'main', tabindex: -1 }, foreignNotice(), outlet),
+    navigation(areas, isOpen),
+    h('main', { id: 'main', tabindex: -1 }, foreignNotice(), siblingTabs(areas), outlet),
   );
 }
 
@@ -81,60 +83,6 @@ function foreignNotice() {
 async function find() {
   const { openFinder } = await import('./finder.js');
   await openFinder();
-}
-
-/** @param {import('../../lib/signals.js').Signal<boolean>} isOpen */
-function navigation(isOpen) {
-  const areas = signal(AREAS.slice(0, 2));
-  // Rights and engines change, and a question that got no answer is asked again on the next page.
-  effect(() => {
-    void place.value;
-    untracked(allowedAreas).then(
-      (allowed) => {
-        if (JSON.stringify(allowed) !== JSON.stringify(areas.peek())) areas.value = allowed;
-      },
-      () => {},
-    );
-  });
-  return h(
-    'nav',
-    { class: () => `nav${isOpen.value ? ' open' : ''}`, 'aria-label': t.menu },
-    h('ul', null, () => areas.value.map(areaEntry)),
-  );
-}
-
-/** Only the present area lists its pages. @param {import('./areas.js').Area} area */
-function areaEntry({ id, icon: image, pages, isOnePage }) {
-  const current = computed(() => pages.find((page) => isAt(place.value.path, page)));
-  const isOpen = computed(() => !isOnePage && current.value !== undefined);
-  const entry = (/** @type {import('./areas.js').Page} */ page) =>
-    h(
-      'li',
-      null,
-      h('a', { href: href(page.path), 'aria-current': () => current.value === page && 'page' }, texts.pages[page.path]),
-    );
-  return h(
-    'li',
-    null,
-    h(
-      'a',
-      { href: href(pages[0].path), 'aria-current': () => isOnePage && current.value && 'page' },
-      icon(image),
-      texts.areas[id],
-      id === 'approvals' && waitingBadge,
-    ),
-    () => isOpen.value && h('ul', null, pages.map(entry)),
-  );
-}
-
-function waitingBadge() {
-  const count = waiting.value?.length ?? 0;
-  return (
-    count > 0 && [
-      h('span', { class: 'hidden-text' }, `: ${texts.waitingCount(count)}`),
-      h('span', { class: 'badge warning push', 'aria-hidden': 'true' }, String(count)),
-    ]
-  );
 }
 
 function account() {

@@ -251,6 +251,7 @@ export const ca = {
     policy(policyOf(answers), [issuePath(answers), `${answers.mount}/sign/${answers.role}`], ['update']),
   ],
   test: {
+    startsAtOnce: true,
     needs: (answers) => [
       [issuePath(answers), 'update'],
       [`${answers.mount}/revoke`, 'update'],

@@ -22,19 +22,23 @@ const CARDS = [
 
 /** @param {Child} [otherwise] for people who can follow none */
 export const guideCards = (otherwise) =>
-  loaded(allowedCards, (allowed) => (allowed.length ? h('div', { class: 'cards' }, allowed.map(card)) : otherwise));
+  loaded(allowedGuides, (allowed) => (allowed.length ? h('div', { class: 'cards' }, allowed.map(card)) : otherwise));
 
-async function allowedCards() {
+export async function allowedGuides() {
   const can = await rights(Object.fromEntries(CARDS.map(([id, , path]) => [id, [path, 'create', 'update']])));
   return CARDS.filter(([id]) => can[id]);
 }
+
+/** @param {(typeof CARDS)[number][0]} id */
+export const addressOfGuide = (id) =>
+  id === 'colleague' ? href('access/people', { add: '' }) : href(`setup/guides/${id}`);
 
 /** @param {(typeof CARDS)[number]} guide */
 function card([id, type]) {
   const { title, about } = guides[id];
   return h(
     'a',
-    { class: 'card tiled', href: href(id === 'colleague' ? 'access/people' : `setup/guides/${id}`) },
+    { class: 'card tiled', href: addressOfGuide(id) },
     h('span', { class: 'tile' }, mountIcon(type)),
     h('b', null, title, h('span', { class: 'hidden-text' }, ': ')),
     h('span', { class: 'muted' }, about),

@@ -63,6 +63,7 @@ export const secret = {
   ],
   items: (answers) => [...applicationSecrets(answers.kv, answers.application), firstVersion(answers)],
   test: {
+    startsAtOnce: true,
     needs: () => [
       [CREATE_TOKEN, 'update'],
       [CREATE_TOKEN, 'sudo'],

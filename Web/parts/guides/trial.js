@@ -43,9 +43,10 @@ export async function* trialLogin({ client_token: token, policies, mfa_requireme
 /**
  * A failure removes what the guide has created, and the next attempt creates it again.
  * @param {Child} introduction
- * @param {{ test: () => Findings, run: import('./run.js').Run, back: Node, next: () => unknown }} options
+ * @param {{ test: () => Findings, run: import('./run.js').Run, back: Node, next: () => unknown,
+ *   startsAtOnce?: boolean }} options
  */
-export function trial(introduction, { test, run, back, next }) {
+export function trial(introduction, { test, run, back, next, startsAtOnce }) {
   const removal = signal('');
   const findings = signal(/** @type {Finding[]} */ ([]));
   const verdict = signal(/** @type {'good' | 'warning' | 'error' | null} */ (null));
@@ -78,12 +79,14 @@ export function trial(introduction, { test, run, back, next }) {
     verdict.value && verdict.value !== 'error'
       ? button(guides.next, next, { kind: 'primary' })
       : button(verdict.value ? t.anyway : t.skip, () => run.create().then(next), { kind: 'quiet' });
-  return form(
+  const element = form(
     { label: t.run, kind: '', submit, more: [forward, back] },
     introduction,
     () => findings.value.length > 0 && h('ul', { class: 'checklist' }, findings.value.map(row)),
     status,
   );
+  if (startsAtOnce) setTimeout(() => element.isConnected && element.requestSubmit());
+  return element;
 }
 
 /** @param {Finding} finding */

@@ -40,7 +40,8 @@ import { trial } from './trial.js';
  * @property {(answers: Answers) => Item[]} items
  * @property {(answers: Answers) => Promise<Child>} [preparation] what the other system needs before the test
  * @property {{ needs: (answers: Answers) => Need[], introduction: (ask: Questions) => Child,
- *   run: (answers: Answers) => import('./trial.js').Findings }} test
+ *   run: (answers: Answers) => import('./trial.js').Findings, startsAtOnce?: boolean }} test Only one that needs
+ *   nothing from the person starts at once.
  * @property {(answers: Answers) => Promise<Child>} usage
  */
 /** @typedef {{ title: string, open: () => Promise<() => Child>, isUnsaved?: boolean }} Step `open` loads its data. */
@@ -111,7 +112,13 @@ export function wizard(guide) {
     if (missing.length)
       return () => asking([preparation, message('warning', [t.trial.forbidden, ...missing].join(' '))], change());
     return () =>
-      trial([preparation, test.introduction(ask)], { test: () => test.run(ask.answers), run, back: change(), next });
+      trial([preparation, test.introduction(ask)], {
+        test: () => test.run(ask.answers),
+        run,
+        back: change(),
+        next,
+        startsAtOnce: test.startsAtOnce,
+      });
   };
   const openUsage = async () => {
     const usage = await guide.usage(ask.answers);

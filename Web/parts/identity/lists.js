@@ -8,7 +8,7 @@ import { badges, facts } from '../page.js';
 import { filteredTable } from '../policies/holders.js';
 import { time } from '../time.js';
 import { entityLink, groupLink, resolved } from './directory.js';
-import { aliasText, nameOf } from './identity.js';
+import { aliasText, methodOf, nameOf } from './identity.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
 /** @typedef {import('./identity.js').Entity} Entity */
@@ -58,7 +58,13 @@ export const entityTable = (rows, none, more = []) =>
             sort: nameOf,
             content: (entity) => withTile(icon('person'), entityLink(entity), ' ', stateOf(entity)),
           },
-          { label: identity.aliases.title, content: ({ aliases = [] }) => badges(aliases.map(aliasText)) },
+          {
+            label: identity.aliases.title,
+            content: (entity) =>
+              badges(
+                (entity.aliases ?? []).map((alias) => (alias.name === nameOf(entity) ? methodOf : aliasText)(alias)),
+              ),
+          },
           ...more,
         ],
         {

@@ -1,11 +1,11 @@
 // The buttons of a row, by the rights that the person has for it.
 
 import { h } from '../../lib/dom.js';
-import { icon } from '../../lib/icons.js';
 import { rights } from '../../lib/rights.js';
 import { identity } from '../../texts/identity.js';
 import { button } from '../fields.js';
 import { loaded } from '../forms/loaded.js';
+import { rowMenu } from '../menu.js';
 
 const t = identity.people;
 
@@ -22,12 +22,10 @@ export const rowActions = (describe) => ({
     return loaded(
       () => rights({ edit: [path, 'update'], discard: [path, 'delete'] }),
       (can) =>
-        h(
-          'span',
-          null,
-          can.edit && button(null, edit, { kind: 'quiet', icon: icon('edit'), name: t.editTitle(name) }),
-          can.discard && button(null, discard, { kind: 'quiet', icon: icon('trash'), name: t.deleteTitle(name) }),
-        ),
+        rowMenu(name, [
+          can.edit && { label: t.editTitle(name), icon: 'edit', action: edit },
+          can.discard && { label: t.deleteTitle(name), icon: 'trash', kind: 'danger', action: discard },
+        ]),
     );
   },
 });

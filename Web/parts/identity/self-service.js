@@ -1,7 +1,6 @@
 // Grants what people need on their account page.
 
 import { identity } from '../../texts/identity.js';
-import { menu } from '../menu.js';
 
 const t = identity.selfService;
 
@@ -18,16 +17,12 @@ async function grant(path) {
 }
 
 /** @param {import('./directory.js').Directory} directory @param {Record<string, boolean>} can */
-export const selfServiceMenu = ({ mounts }, can) =>
-  can.listPolicies &&
-  can.grant &&
-  menu({
-    label: t.title,
-    icon: 'down',
-    items: () => [
-      ...(mounts ?? [])
-        .filter(({ type }) => type === 'userpass')
-        .map(({ name }) => ({ label: t.password(name), action: () => grant(`auth/${name}/change-password`) })),
-      { label: t.totp, action: () => grant('identity/mfa/method/totp/generate') },
-    ],
-  });
+export const selfServiceItems = ({ mounts }, can) =>
+  can.listPolicies && can.grant
+    ? [
+        ...(mounts ?? [])
+          .filter(({ type }) => type === 'userpass')
+          .map(({ name }) => ({ label: t.password(name), action: () => grant(`auth/${name}/change-password`) })),
+        { label: t.totp, action: () => grant('identity/mfa/method/totp/generate') },
+      ]
+    : [];

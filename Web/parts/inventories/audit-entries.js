@@ -9,14 +9,18 @@ import { inventories } from '../../texts/inventories.js';
 import { copyButton } from '../clipboard.js';
 import { button, check, linkButton, select } from '../fields.js';
 import { filterBox } from '../filter.js';
+import { mounts } from '../mounts/mounts.js';
 import { empty, failure, message } from '../states.js';
 import { table } from '../table.js';
 import { exactTime } from '../time.js';
-import { stateBadge, textColumn } from './inventory-table.js';
+import { folded, isRoutine, ROUTINE, sentences } from './activity.js';
+import { stateBadge, timeColumn } from './inventory-table.js';
 
 /**
  * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'person' | 'entity_id' | 'remote_address',
- *   string> & { denied: boolean, failed: boolean }} Entry
+ *   string> & { denied: boolean, failed: boolean, version: number | null }} Entry
+ * @typedef {Entry & { count: number }} Folded
+ * @typedef {import('../mounts/mounts.js').Mount} Mount
  */
 /**
  * @typedef {{ entries: Entry[], node: string, device: string, devices: string[], since: string | null, next: string,
@@ -27,47 +31,35 @@ import { stateBadge, textColumn } from './inventory-table.js';
 
 const t = inventories.audit;
 const PATH = 'sys/audit-entries';
-/** What these pages ask all the time. */
-const ROUTINE = [
-  PATH,
-  'sys/capabilities-self',
-  'sys/internal/ui/',
-  'auth/token/lookup-self',
-  'auth/token/renew-self',
-  'sys/internal/specs/openapi',
-  'sys/policies/check',
-  'sys/control-group/requests',
-  'sys/ha-status',
-  'sys/key-status',
-  'sys/kubernetes/status',
-  'sys/kubernetes/workloads',
-];
-
 /** @param {Subject} [subject] */
 export function auditEntries(subject = {}) {
   const content = signal(/** @type {() => import('../../lib/dom.js').Child} */ (() => null));
   /** @returns {Promise<unknown>} */
   const start = () =>
-    rights({
-      sudo: [PATH, 'sudo'],
-      search: [PATH, 'update'],
-      people: ['identity/entity/id/*', 'read'],
-      devices: ['sys/audit', 'sudo'],
-    }).then(
-      (can) =>
-        (content.value = () => (can.sudo && can.search ? searchable(subject, can) : message('info', t.forbidden))),
+    Promise.all([
+      mounts(),
+      rights({
+        sudo: [PATH, 'sudo'],
+        search: [PATH, 'update'],
+        people: ['identity/entity/id/*', 'read'],
+        devices: ['sys/audit', 'sudo'],
+      }),
+    ]).then(
+      ([engines, can]) =>
+        (content.value = () =>
+          can.sudo && can.search ? searchable(subject, can, engines) : message('info', t.forbidden)),
       (error) => (content.value = () => failure(error, start)),
     );
   void start();
   return h('div', null, () => content.value());
 }
 
-/** @param {Subject} subject @param {Links} can */
-function searchable({ paths, entityId }, can) {
+/** @param {Subject} subject @param {Links} can @param {Mount[]} engines */
+function searchable({ paths, entityId }, can, engines) {
   const typed = signal('');
   const found = signal(/** @type {Found | null} */ (null));
   const problem = signal(/** @type {unknown} */ (null));
-  const choices = { denied: false, hidesRoutine: !paths, device: '' };
+  const choices = { denied: false, hidesRoutine: true, device: '' };
   let running = new AbortController();
   let timer = 0;
   const stop = () => {
@@ -101,6 +93,7 @@ function searchable({ paths, entityId }, can) {
       device,
       // A refusal is never routine.
       except: hidesRoutine && !denied ? ROUTINE : [],
+      limit: 500,
     });
   };
   const toggle = (/** @type {string} */ label, /** @type {'denied' | 'hidesRoutine'} */ name) =>
@@ -119,12 +112,12 @@ function searchable({ paths, entityId }, can) {
     });
   // The server leaves out paths, not operations.
   const shown = computed(() =>
-    (found.value?.entries ?? []).filter((entry) => !(choices.hidesRoutine && isListing(entry))),
+    folded((found.value?.entries ?? []).filter((entry) => !(choices.hidesRoutine && isRoutine(entry, engines)))),
   );
   void search();
   return h(
     'div',
-    { class: 'stack inventory' },
+    { class: 'stack inventory activity' },
     () =>
       deviceCount.value === 0 &&
       empty({
@@ -139,19 +132,19 @@ function searchable({ paths, entityId }, can) {
       box,
       () => deviceCount.value > 1 && devices(),
       toggle(t.onlyDenied, 'denied'),
-      !paths && toggle(t.hideRoutine, 'hidesRoutine'),
+      toggle(t.hideRoutine, 'hidesRoutine'),
       button(inventories.reload, () => search()),
     ),
     () => problem.value && failure(problem.value, () => search()),
     h(
       'div',
       { class: 'stack', hidden: () => deviceCount.value < 1 || Boolean(problem.value) },
-      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value, shown.value.length)),
       table({
         rows: () => shown.value,
         empty: empty({ icon: 'search', title: t.none }),
-        columns: columns(can),
+        columns: columns(can, engines),
       }),
+      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value)),
       h(
         'div',
         { hidden: () => !found.value?.next },
@@ -169,8 +162,8 @@ const joined = (newer, older) => ({
   skipped_lines: newer.skipped_lines + older.skipped_lines,
 });
 
-/** @param {Found} found @param {number} shownCount */
-const coverage = ({ entries, device, node, since, next, filtered, skipped_lines: skipped }, shownCount) =>
+/** @param {Found} found */
+const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped }) =>
   [
     t.source(device, node),
     since && t.since(exactTime(since)),
@@ -178,41 +171,35 @@ const coverage = ({ entries, device, node, since, next, filtered, skipped_lines:
     t.otherNodes,
     filtered && t.filtered,
     skipped && t.skipped(skipped),
-    entries.length > shownCount && t.hiddenListings(entries.length - shownCount),
   ]
     .filter(Boolean)
     .join(' ');
 
-/** @param {Entry} entry */
-const resultOf = ({ denied, failed }) => (denied ? 'denied' : failed ? 'failed' : 'allowed');
-
-/** @param {Entry} entry */
-const isListing = (entry) => entry.operation === 'list' && resultOf(entry) === 'allowed';
-
-/** Lines break after slashes. @param {string} path */
-const breakable = (path) =>
-  h(
-    'code',
-    { class: 'audit-path' },
-    path.split(/(?<=\/)/).flatMap((segment) => [segment, h('wbr')]),
-  );
-
-/** @param {Links} can @returns {import('../table.js').Column<Entry>[]} */
-const columns = (can) => [
-  {
-    label: t.time,
-    sort: ({ time }) => Date.parse(time),
-    content: ({ time }) => h('time', { datetime: time }, exactTime(time)),
-  },
-  {
-    label: t.who,
-    sort: (entry) => entry.person,
-    content: ({ person: name, entity_id: id }) =>
-      id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : name || '–',
-  },
-  textColumn(t.operation, (entry) => entry.operation),
-  { label: t.path, sort: ({ path }) => path, content: ({ path }) => breakable(path) },
-  { label: t.result, sort: resultOf, content: (entry) => stateBadge(resultOf(entry)) },
-  textColumn(t.address, (entry) => entry.remote_address),
-  { label: inventories.actions, isActions: true, content: (entry) => copyButton(() => entry.request_id, t.requestId) },
-];
+/** @param {Links} can @param {Mount[]} engines @returns {import('../table.js').Column<Folded>[]} */
+function columns(can, engines) {
+  const sentence = sentences(engines);
+  const who = (/** @type {Entry} */ { person: name, entity_id: id }) =>
+    id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : t.caller(name);
+  return [
+    {
+      label: t.what,
+      content: (entry) =>
+        h(
+          'span',
+          { title: `${entry.operation} ${entry.path}` },
+          who(entry),
+          ' ',
+          sentence(entry),
+          entry.count > 1 && [' ', h('span', { class: 'badge' }, t.times(entry.count))],
+          (entry.denied || entry.failed) && [' ', stateBadge(entry.denied ? 'denied' : 'failed')],
+        ),
+    },
+    timeColumn(t.time, (entry) => entry.time),
+    { label: t.address, content: (entry) => h('span', { class: 'muted' }, entry.remote_address) },
+    {
+      label: inventories.actions,
+      isActions: true,
+      content: (entry) => copyButton(() => entry.request_id, t.requestId),
+    },
+  ];
+}

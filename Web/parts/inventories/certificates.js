@@ -3,7 +3,7 @@
 import { rights } from '../../lib/rights.js';
 import { mounts } from '../mounts/mounts.js';
 import { assess } from './certificate-states.js';
-import { excerpt, gather, pagesOf } from './listing.js';
+import { gather, pagesOf } from './listing.js';
 
 /** @typedef {import('./certificate-states.js').Certificate} Certificate */
 
@@ -28,12 +28,9 @@ export async function certificates(signal) {
   return gather(sources, sources.length < lists.length);
 }
 
-/** Certificates that end soon and have no successor, issuers that end soon, and default issuers that have ended. */
+/** Certificates that end soon and have no successor, and default issuers that have ended. */
 export async function expiringCertificates() {
-  const listing = await certificates();
-  const all = assess(listing.rows.peek(), Date.now());
-  return excerpt(
-    listing,
-    all.filter((one) => (one.state === 'expiring' && !one.is_issuer) || (one.state === 'expired' && one.is_default)),
+  return assess((await certificates()).rows.peek(), Date.now()).filter(
+    (one) => (one.state === 'expiring' && !one.is_issuer) || (one.state === 'expired' && one.is_default),
   );
 }

@@ -3,7 +3,7 @@
 import { h } from '../../lib/dom.js';
 import { computed, signal } from '../../lib/signals.js';
 import { inventories as t } from '../../texts/inventories.js';
-import { button } from '../fields.js';
+import { button, select } from '../fields.js';
 import { filterBox, fits } from '../filter.js';
 import { empty, message } from '../states.js';
 import { table } from '../table.js';
@@ -12,6 +12,7 @@ import { time } from '../time.js';
 /** @typedef {import('../../lib/dom.js').Child} Child */
 /** @typedef {keyof typeof t.states} State */
 
+const DAY = 86_400_000;
 /** @type {Partial<Record<State, string>>} */
 const COLOURS = {
   valid: 'good',
@@ -68,12 +69,26 @@ export const textColumn = (label, text) => ({
  * @param {(row: T) => (string | undefined)[]} options.words what the filter searches
  * @param {import('../table.js').Column<T>[]} options.columns The state follows the first one.
  * @param {Child} options.none
+ * @param {{ label: (days: number) => string, includes: (row: T, span: number) => boolean }} [options.period]
  */
-export function inventoryTable({ listing, rows, filter, words, columns: [first, ...others], none }) {
+export function inventoryTable({ listing, rows, filter, words, columns: [first, ...others], none, period }) {
   const all = computed(rows);
   const typed = signal('');
   const chosen = signal(/** @type {State | null} */ (null));
-  const found = computed(() => all.value.filter((row) => fits(typed.value, words(row))));
+  const days = signal(0);
+  const found = computed(() =>
+    all.value.filter(
+      (row) => fits(typed.value, words(row)) && (!days.value || period?.includes(row, days.value * DAY)),
+    ),
+  );
+  const periods = () =>
+    select(
+      [0, 7, 30, 90, 365].map((count) => [String(count), (count && period?.label(count)) || t.anyTime]),
+      {
+        'aria-label': t.period,
+        onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => (days.value = Number(target.value)),
+      },
+    );
   const inState = (/** @type {T[]} */ some, /** @type {State | null} */ state) =>
     some.filter((row) => !state || row.state === state);
   const choice = (/** @type {State | null} */ state) =>
@@ -96,6 +111,7 @@ export function inventoryTable({ listing, rows, filter, words, columns: [first, 
       'div',
       { class: 'toolbar', hidden: () => !all.value.length },
       filterBox(typed, filter),
+      period && periods(),
       ...[null, ...states].map(choice),
     ),
     table({

@@ -65,12 +65,3 @@ export async function gather(sources, lacksSources = false) {
   await more();
   return { rows, hasMore, isPartial, more };
 }
-
-/**
- * Some rows of a listing, and whether it was only a part of all.
- * @template T
- * @param {Listing<T>} listing
- * @param {T[]} rows
- */
-export const excerpt = ({ hasMore, isPartial }, rows) =>
-  Object.assign(rows, { isIncomplete: hasMore.peek() || isPartial.peek() });

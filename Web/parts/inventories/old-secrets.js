@@ -3,13 +3,10 @@
 import { request } from '../../lib/api.js';
 import { rights } from '../../lib/rights.js';
 import { isVersioned, mounts } from '../mounts/mounts.js';
-import { excerpt, gather, pagesOf } from './listing.js';
+import { gather, pagesOf } from './listing.js';
 
 /** @typedef {{ path: string, owner?: string, rotation_interval: string, rotated?: string, due?: string | null }} Secret */
 /** @typedef {Secret & { state: 'overdue' | 'current' | 'untracked' }} Aged */
-
-/** Without an interval, a secret counts as old after this time. */
-const YEAR = 365 * 86_400_000;
 
 /** @param {AbortSignal} [signal] @returns {Promise<import('./listing.js').Listing<Secret>>} */
 export async function secretAges(signal) {
@@ -55,11 +52,3 @@ export function byAge(secrets, now) {
 
 /** @param {Secret} secret @param {number} now */
 const age = ({ rotated }, now) => (rotated ? now - Date.parse(rotated) : 0);
-
-/** Secrets that are overdue, or that have no interval and are older than a year. */
-export async function oldSecrets() {
-  const listing = await secretAges();
-  const now = Date.now();
-  const isOld = (/** @type {Aged} */ one) => one.state === 'overdue' || (!one.due && age(one, now) > YEAR);
-  return excerpt(listing, byAge(listing.rows.peek(), now).filter(isOld));
-}

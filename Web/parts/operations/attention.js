@@ -3,46 +3,26 @@
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
 import { readIfAllowed, rights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { operations } from '../../texts/operations.js';
 import { command } from '../command.js';
-import { button, errorText, linkButton } from '../fields.js';
+import { button, linkButton } from '../fields.js';
 import { message } from '../states.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
 import { acceptanceButton, acceptanceNote } from './acceptance.js';
+import { askDoctor } from './doctor.js';
 import { loaded } from './loaded.js';
 import { problemsOf } from './problems.js';
 
-/** @typedef {import('./problems.js').Finding} Finding */
 /** @typedef {import('./problems.js').LockedUsers} LockedUsers */
 
 const t = operations.attention;
 const OPEN_LINES = 2;
 
-/**
- * A failure is a gap like others, so that the page still shows the states of the nodes.
- * @param {boolean} quick
- * @param {AbortSignal} signal
- * @returns {Promise<{ findings?: Finding[], gaps: string[] }>} `gaps` says what was not checked
- */
-async function askDoctor(quick, signal) {
-  const can = await rights({ read: ['sys/doctor', 'read'] });
-  if (!can.read) return { gaps: [t.forbidden(['sys/doctor'])] };
-  try {
-    /** @type {{ findings: Finding[], forbidden: string[] }} */
-    const { findings, forbidden } = (await read('sys/doctor', { signal, query: { quick: String(quick) } })).data;
-    const skipped = findings.filter(({ result }) => result === 'skipped').map((one) => `${one.check}: ${one.message}`);
-    return { findings, gaps: forbidden.length ? [t.forbidden(forbidden), ...skipped] : skipped };
-  } catch (error) {
-    return { gaps: [errorText(error)] };
-  }
-}
-
 /** @param {import('./cluster.js').Cluster} cluster @param {boolean} isQuick @param {AbortSignal} signal */
-export async function examine(cluster, isQuick, signal) {
+async function examine(cluster, isQuick, signal) {
   const [{ findings, gaps }, seals, users, can] = await Promise.all([
     askDoctor(isQuick, signal),
     read('sys/seal-backend-status', { signal }),
@@ -65,7 +45,7 @@ export async function examine(cluster, isQuick, signal) {
 /** @typedef {import('./problems.js').Problem} Problem */
 
 /** @param {Examination} examination @param {string} fine for a list without problems */
-export function attention({ problems, gaps, can }, fine) {
+function attention({ problems, gaps, can }, fine) {
   const [open, accepted] = [problems.filter((one) => !one.accepted), problems.filter((one) => one.accepted)];
   const list = (/** @type {Problem[]} */ some) =>
     h(
@@ -88,22 +68,16 @@ export function attention({ problems, gaps, can }, fine) {
   ];
 }
 
-/** Failures, and what only the slow checks find. Home has the rest. @param {import('./cluster.js').Cluster} cluster */
-export const furtherChecks = (cluster) =>
+/** The quick checks stand in until the slow ones have ended. @param {import('./cluster.js').Cluster} cluster */
+export const needsAttention = (cluster) =>
   loaded(
-    (signal) => Promise.all([examine(cluster, true, signal), examine(cluster, false, signal)]),
-    ([quick, full]) => {
-      const key = (/** @type {Problem} */ { id, title, lines }) => id ?? JSON.stringify([title, lines]);
-      const problems = full.problems.filter(
-        (problem) => problem.kind === 'error' || !quick.problems.map(key).includes(key(problem)),
-      );
-      const count = quick.problems.filter(({ kind }) => kind === 'warning').length;
-      return [
-        count > 0 && message('warning', h('a', { href: href('home') }, t.onHome(count))),
-        attention({ ...full, problems }, quick.problems.length ? t.furtherFine : t.fine),
-      ];
-    },
-    message('info', t.checking),
+    (signal) => examine(cluster, false, signal),
+    (found) => attention(found, t.fine),
+    loaded(
+      (signal) => examine(cluster, true, signal),
+      (found) => attention(found, t.quickFine),
+      message('info', t.checking),
+    ),
   );
 
 /** @param {string} line */

@@ -1,11 +1,11 @@
 // A small chart of the last hour, with one value for each minute.
 
 import { h } from '../../lib/dom.js';
+import { svg } from '../../lib/svg.js';
 import { operations } from '../../texts/operations.js';
 
 const t = operations.health;
 const [WIDTH, HEIGHT] = [240, 56];
-const SVG = 'http://www.w3.org/2000/svg';
 
 /**
  * The lines of a chart. Minutes without a value leave a gap.
@@ -52,12 +52,12 @@ export function chart(name, values) {
   const [now, highest] = [known.at(-1) ?? 0, Math.max(0, ...known)].map((value) => withUnit(name, value));
   const label = t.charts[name] ?? name;
   const { line, area } = pathsOf(values);
-  const picture = draw('svg', {
+  const picture = svg('svg', {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     preserveAspectRatio: 'none',
     'aria-hidden': 'true',
   });
-  picture.append(draw('path', { d: area, class: 'area' }), draw('path', { d: line, class: 'line' }));
+  picture.append(svg('path', { d: area, class: 'area' }), svg('path', { d: line, class: 'line' }));
   return h(
     'figure',
     { class: 'chart card', 'aria-label': t.summary(label, now, highest) },
@@ -71,11 +71,4 @@ export function chart(name, values) {
     picture,
     h('div', { class: 'row small muted' }, t.ago, h('span', { class: 'push' }, t.now)),
   );
-}
-
-/** @param {string} tag @param {Record<string, string>} attributes */
-function draw(tag, attributes) {
-  const element = document.createElementNS(SVG, tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  return element;
 }

@@ -2,7 +2,6 @@
 
 import { remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { icon } from '../../lib/icons.js';
 import { refresh } from '../../lib/router.js';
 import { signal, untracked } from '../../lib/signals.js';
 import { designs } from '../../texts/designs.js';
@@ -10,7 +9,7 @@ import { operations } from '../../texts/operations.js';
 import { radios } from '../choices.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
-import { button } from '../fields.js';
+import { rowMenu } from '../menu.js';
 import { confirmOwned } from '../ownership/owners.js';
 import { empty } from '../states.js';
 import { table } from '../table.js';
@@ -100,11 +99,11 @@ function lastOf({ status }) {
 }
 
 /** @param {Schedule} one */
-const actionsOf = (one) => [
-  one.canEdit && button(null, () => editSchedule(one), { kind: 'quiet', icon: icon('edit'), name: t.edit(one.name) }),
-  one.canDelete &&
-    button(null, () => deleteSchedule(one), { kind: 'quiet', icon: icon('trash'), name: t.remove(one.name) }),
-];
+const actionsOf = (one) =>
+  rowMenu(one.name, [
+    one.canEdit && { label: t.edit(one.name), icon: 'edit', action: () => editSchedule(one) },
+    one.canDelete && { label: t.remove(one.name), icon: 'trash', kind: 'danger', action: () => deleteSchedule(one) },
+  ]);
 
 /** @param {Schedule[]} schedules */
 export const scheduleTable = (schedules) =>

@@ -26,7 +26,7 @@ export function actionsFor(someone, can) {
   // People who offboard themselves could not finish it.
   const isOther = !someone.id || someone.id !== person.peek()?.entity;
   return [
-    ...(someone.disabled ? [] : [item(t.give.action, giveAccess)]),
+    ...(someone.disabled ? [] : [item(t.give.action, giveAccess, 'primary')]),
     ...(can.review ? [item(t.remove.action, removeAccess)] : []),
     ...(can.review && isOther ? [item(t.offboard.action, offboard, 'danger')] : []),
   ];

@@ -6,7 +6,7 @@ import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { people } from '../../texts/people.js';
 import { checkboxes, radios } from '../choices.js';
-import { errorText, field } from '../fields.js';
+import { button, errorText, field } from '../fields.js';
 import { mount, mountAt } from '../guides/items.js';
 import { loadDirectory, personAt } from '../identity/directory.js';
 import { choicesOf, nameOf } from '../identity/identity.js';
@@ -16,7 +16,7 @@ import { CHARACTERS, randomPassword } from '../secrets/password.js';
 import { message } from '../states.js';
 import { valueRow } from '../value-row.js';
 import { applyEdit, membersOf, requireLasting, requireRights } from './edits.js';
-import { allowedBy } from './give-access.js';
+import { allowedBy, giveAccess } from './give-access.js';
 import { joinableGroups } from './groups.js';
 import { taskDialog } from './task-dialog.js';
 
@@ -32,8 +32,8 @@ const userOf = ({ method, name, password }) => ({
   body: { password, token_ttl: 8 * HOUR, token_max_ttl: 24 * HOUR },
 });
 
-/** @param {string} [next] what the result advises @returns {Promise<import('../identity/identity.js').Entity | undefined>} */
-export async function addColleague(next = t.next) {
+/** @param {string} [next] what happens next, instead of an offer to give access @returns {Promise<import('../identity/identity.js').Entity | undefined>} */
+export async function addColleague(next) {
   const directory = await loadDirectory();
   const methods = (directory.mounts ?? []).filter(({ type }) => type === 'userpass').map(({ name }) => name);
   /** @type {import('../identity/identity.js').Entity | undefined} */
@@ -81,7 +81,13 @@ export async function addColleague(next = t.next) {
             [t.name, name],
           ]),
           h('div', { 'data-shown-once': '' }, valueRow(t.password, password).element),
-          h('p', { class: 'muted' }, next),
+          next
+            ? h('p', { class: 'muted' }, next)
+            : h(
+                'div',
+                null,
+                button(people.give.action, () => giveAccess(added)),
+              ),
         ];
       },
     };

@@ -16,6 +16,8 @@ import { confirmSurprises, consequences, previewOf } from '../policies/consequen
 import { replacePolicy } from '../policies/policy-editor.js';
 import { gapsOf } from '../policies/review.js';
 import { ruleList } from '../policies/rules.js';
+import { pathField } from '../secrets/path-field.js';
+import { secretTree } from '../secrets/secret-tree.js';
 import { message } from '../states.js';
 import {
   allOrNothing,
@@ -71,7 +73,12 @@ export function personPicker(all, label) {
 
 /** @param {Entity} [given] @param {string} [path] of the API, to suggest */
 export async function giveAccess(given, path) {
-  const [directory, engines, policies] = await Promise.all([loadDirectory(), mounts(), assignablePolicies()]);
+  const [directory, engines, policies] = await Promise.all([
+    loadDirectory(),
+    mounts(),
+    assignablePolicies(),
+    secretTree().start(),
+  ]);
   const suggested = path ? typedForm(path, engines) : '';
   const isAboutSecrets = path ? suggested !== '' : engines.some(({ type }) => type === 'kv');
   await taskDialog(given ? t.title(nameOf(given)) : t.action, () => {
@@ -96,25 +103,15 @@ export async function giveAccess(given, path) {
 
 /** @param {string} suggested @param {import('../mounts/mounts.js').Mount[]} engines @returns {Way} */
 function toSecrets(suggested, engines) {
-  const [typed, level, problem] = [signal(suggested), signal('read'), signal('')];
-  const input = h('input', {
-    type: 'text',
-    value: suggested,
-    autocomplete: 'off',
-    autocapitalize: 'none',
-    spellcheck: 'false',
-  });
-  input.addEventListener('input', () => ([typed.value, problem.value] = [input.value, '']));
+  const level = signal('read');
+  const { element, typed, error: problem } = pathField(t.path, { name: 'path', value: suggested, hint: t.pathHint });
+  const input = /** @type {HTMLElement} */ (element.querySelector('input'));
   const rules = () => {
     const target = targetOf(typed.value, engines);
     return typeof target !== 'string' && preview(ruleList(rulesAt(target, level.value)));
   };
   return {
-    fields: [
-      field(t.path, { control: input, hint: t.pathHint, error: () => problem.value }),
-      radios(t.level, Object.entries(t.levels), level),
-      rules,
-    ],
+    fields: [element, radios(t.level, Object.entries(t.levels), level), rules],
     async give(someone) {
       const target = targetOf(typed.peek(), engines);
       if (typeof target === 'string') {

@@ -5,8 +5,7 @@ import { may } from '../../lib/rights.js';
 import { people } from '../../texts/people.js';
 import { isVersioned, locate } from '../mounts/mounts.js';
 import { readPolicy } from '../policies/policy-editor.js';
-import { holdersPath } from '../policies/policy-holders.js';
-import { readReview } from '../policies/review.js';
+import { holdersPath, readReview } from '../policies/review.js';
 import { FOLDER_LEVELS, rulesFor } from '../policies/rule-text.js';
 
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */

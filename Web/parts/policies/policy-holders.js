@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { access } from '../../texts/access.js';
 import { removalColumn } from '../people/buttons.js';
 import { holderCell, holderTables, inOrder, oneRowForEachPerson } from './holders.js';
-import { review } from './review.js';
+import { holdersPath, review } from './review.js';
 
 /** @typedef {import('./holders.js').Holder & import('./holders.js').Sourced} Row */
 /** @typedef {import('./review.js').Review & { holders: Row[] }} Holders */
@@ -12,9 +12,6 @@ import { review } from './review.js';
 const t = access.review;
 /** More do not fit a dialog. */
 const NAMED = 8;
-
-/** @param {string} policy */
-export const holdersPath = (policy) => `sys/policies/holders/${policy}`;
 
 /** @param {string} policy */
 export const policyHolders = (policy) =>

@@ -14,6 +14,9 @@ import { failure, message } from '../states.js';
 
 const t = access.review;
 
+/** @param {string} policy */
+export const holdersPath = (policy) => `sys/policies/holders/${policy}`;
+
 /**
  * @template {Review} T
  * @param {string} path

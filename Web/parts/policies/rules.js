@@ -5,7 +5,7 @@ import { h } from '../../lib/dom.js';
 import { access } from '../../texts/access.js';
 import { bullets } from '../page.js';
 
-/** @typedef {{ path: string, capabilities: string[], hidden?: boolean }} Rule */
+/** @typedef {{ path: string, capabilities: string[], hidden?: boolean, needs_approval?: boolean }} Rule */
 
 const t = access.consequences;
 const FULL = ['create', 'read', 'update', 'delete', 'list'];

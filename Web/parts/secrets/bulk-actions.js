@@ -12,6 +12,7 @@ import { openDialog } from '../dialog.js';
 import { button, field, form } from '../fields.js';
 import { message } from '../states.js';
 import { runForEach } from './bulk-run.js';
+import { gridAddress } from './environments.js';
 import { apiPath, readMetadata, secretAt, secretNeeds } from './kv.js';
 import { askToTransfer } from './transfer-dialog.js';
 import { secretsIn } from './walk.js';
@@ -26,11 +27,15 @@ const SAMPLE = 20;
 export async function bulkActions(paths) {
   // As in `mayCreate`, a name that nobody uses stands for the secrets of a folder.
   const sample = await Promise.all(paths.slice(0, SAMPLE).map((path) => secretAt(path.replace(/\/$/, '/new'))));
-  const answers = await Promise.all(sample.map((secret) => rights(secretNeeds(secret))));
+  const [{ map }, ...answers] = await Promise.all([
+    rights({ map: ['sys/policies/holders/*', 'sudo'] }),
+    ...sample.map((secret) => rights(secretNeeds(secret))),
+  ]);
   const can = Object.fromEntries(Object.keys(answers[0]).map((name) => [name, answers.some((one) => one[name])]));
   const { isVersioned } = sample[0];
   /** @type {Item[]} */
   const items = [
+    paths.length === 1 && map && { label: t.access, icon: 'shield', href: href('access/map', { path: paths[0] }) },
     ...transferActions(paths, isVersioned, can),
     can.metadata && can.editMetadata && { label: t.setOwner, icon: 'person', action: () => setOwner(paths) },
     can.removeCurrent && deleteCurrentAction(paths),
@@ -55,22 +60,18 @@ export const deleteCurrentAction = (paths) => ({
 /** @param {string[]} paths @param {boolean} isVersioned @param {Record<string, boolean>} can @returns {Item[]} */
 export function transferActions(paths, isVersioned, can) {
   if (!can.read) return [];
-  const [left, right] = paths;
-  const isPair = paths.length === 2 && left.endsWith('/') === right.endsWith('/');
+  const [first, second] = paths;
+  const areAlike = paths.every((path) => path.endsWith('/') === first.endsWith('/'));
   const mayMove = isVersioned ? can.removeAll : can.remove;
   return [
     !mayMove && can.create && h('div', { class: 'about small muted' }, t.noMove(isVersioned)),
     mayMove && {
-      label: right ? t.move : t.rename,
+      label: second ? t.move : t.rename,
       icon: 'edit',
       action: () => askToTransfer(paths, true),
     },
     { label: t.copy, icon: 'copy', action: () => askToTransfer(paths, false) },
-    (isPair || !right) && {
-      label: isPair ? t.compare : t.compareWith,
-      icon: 'exchange',
-      href: href('tools/compare', { left, right }),
-    },
+    areAlike && { label: second ? t.compare : t.compareWith, icon: 'exchange', href: gridAddress(paths) },
   ];
 }
 

@@ -29,10 +29,7 @@ export function engineList(mounts, canEnable) {
     {
       title: texts.areas.secrets,
       about: t.about,
-      actions: [
-        hasSecrets && linkButton(t.compare, href('tools/compare'), { icon: icon('exchange') }),
-        canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') }),
-      ],
+      actions: [canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') })],
     },
     !hasSecrets &&
       empty({

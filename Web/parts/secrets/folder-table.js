@@ -76,7 +76,7 @@ export function folderTable({ full, isVersioned }, names) {
           h('a', { href: href(`secrets/${full}${name}`) }, name.replace(/(.)\/$/, '$1')),
         ),
     },
-    ...(isVersioned ? summaryColumns(summaries, prepare) : []),
+    ...(isVersioned && !names.peek().every(isFolder) ? summaryColumns(summaries, prepare) : []),
     {
       label: secrets.secret.more,
       isActions: true,

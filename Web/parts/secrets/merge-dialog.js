@@ -13,9 +13,10 @@ const t = secrets.merge;
  * @param {{ values: Record<string, any>, conflicts: string[] }} merged
  * @param {Record<string, any>} mine
  * @param {Record<string, any>} theirs
+ * @param {string} by who has saved `theirs`; empty if that is unknown
  * @returns {Promise<Record<string, any> | undefined>} the values to save
  */
-export function chooseSides({ values, conflicts }, mine, theirs) {
+export function chooseSides({ values, conflicts }, mine, theirs, by) {
   return openDialog(
     t.title,
     (close) => {
@@ -53,7 +54,7 @@ export function chooseSides({ values, conflicts }, mine, theirs) {
             close(result);
           },
         },
-        h('p', null, t.text),
+        h('p', null, t.text(by)),
         ...conflicts.map((name) =>
           h(
             'fieldset',

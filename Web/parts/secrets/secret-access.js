@@ -1,11 +1,16 @@
-// The tab Access of a secret: who can read it, and which workloads get it.
+// The tab Access of a secret: who can read it, and through what.
 
 import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
 import { secrets } from '../../texts/secrets.js';
-import { workloadsOf } from '../operations/workloads.js';
-import { section } from '../page.js';
 import { pathAccess } from '../policies/path-access.js';
+import { apiPath } from './kv.js';
 
-/** @param {string} path of the API */
-export const secretAccess = (path) =>
-  h('div', { class: 'stack wide' }, pathAccess(path), section(secrets.secret.workloads, workloadsOf(path)));
+/** @param {import('./kv.js').Secret} secret */
+export const secretAccess = (secret) =>
+  h(
+    'div',
+    { class: 'stack' },
+    h('p', null, h('a', { href: href('access/map', { path: secret.full }) }, secrets.panels.everyWay)),
+    pathAccess(apiPath(secret, 'data')),
+  );

@@ -103,7 +103,7 @@ export const rotationStatus = async ({ mount, path }) =>
   (await read(`${mount.path}rotation-status/${path}`, { accept: [403, 404] })).data ?? {};
 
 /** @param {Rotation} rotation */
-const dueTime = ({ due }) =>
+export const dueTime = ({ due }) =>
   due ? [time(due), ' ', Date.parse(due) <= Date.now() && h('span', { class: 'badge warning' }, t.overdue)] : null;
 
 /** @param {[string, string]} entry */

@@ -16,14 +16,14 @@ const AT_ONCE = 1000;
 const readSummaries = async (folder, names) =>
   (await write('sys/internal/ui/secret-summaries', { path: folder, names }, { quiet: true })).data.key_info;
 
+/** By version, as far as they are known. @param {import('./kv.js').Secret} secret */
+export const authorsOf = async ({ name, folder }) =>
+  (await readSummaries(folder, [name]).catch(() => null))?.[name]?.authors ?? {};
+
 /** The metadata names the token of each version, not the person. @param {import('./kv.js').Secret} secret */
 export async function metadataWithAuthors(secret) {
-  const { name, full } = secret;
-  const [metadata, summaries] = await Promise.all([
-    readMetadata(secret),
-    readSummaries(full.slice(0, -name.length), [name]).catch(() => null),
-  ]);
-  for (const one of metadata.versions) one.by = summaries?.[name]?.authors?.[one.version] ?? one.by;
+  const [metadata, authors] = await Promise.all([readMetadata(secret), authorsOf(secret)]);
+  for (const one of metadata.versions) one.by = authors[one.version] ?? one.by;
   return metadata;
 }
 

@@ -232,5 +232,6 @@ export function passcodeForm(requirement, namespace, finish, back) {
         maxlength: 10,
       }),
     ]),
+    h('p', { class: 'hint' }, t.noKey),
   );
 }

@@ -2,10 +2,11 @@
 
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { refresh } from '../../lib/router.js';
+import { choiceInAddress, refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
 import { button } from '../../parts/fields.js';
+import { loaded } from '../../parts/forms/loaded.js';
 import { aliasSection } from '../../parts/identity/aliases.js';
 import { loadDirectory } from '../../parts/identity/directory.js';
 import { discard, editEntity } from '../../parts/identity/editing.js';
@@ -18,11 +19,14 @@ import { menu } from '../../parts/menu.js';
 import { facts, page, section } from '../../parts/page.js';
 import { actionsFor } from '../../parts/people/actions.js';
 import { knownSecrets } from '../../parts/people/known-secrets.js';
+import { accessMap } from '../../parts/policies/access-map.js';
+import { mapOfPerson } from '../../parts/policies/access-paths.js';
 import { entityAccess } from '../../parts/policies/entity-access.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
+import { map } from '../../texts/access-map.js';
 import { identity } from '../../texts/identity.js';
 import { people } from '../../texts/people.js';
 
@@ -69,6 +73,11 @@ export function render({ data, can }) {
       'div',
       { class: 'stack wide' },
       aliasSection({ kind: 'entity', id, aliases }, directory, can.addAlias),
+      can.review &&
+        section(
+          map.ofPerson,
+          loaded(() => mapOfPerson(id), accessMap),
+        ),
       entityAccess(id),
       methods.length > 0 &&
         section(
@@ -93,11 +102,15 @@ export function render({ data, can }) {
     },
     entity.disabled && message('warning', h('b', null, t.disabled), h('div', null, t.disabledHint)),
     can.audit
-      ? tabs(nameOf(entity), [
-          { id: 'overview', label: t.overview, content: overview },
-          { id: 'activity', label: t.activity, content: () => auditEntries({ entityId: id }) },
-          { id: 'secrets', label: people.secrets.tab, content: () => knownSecrets(id) },
-        ])
+      ? tabs(
+          nameOf(entity),
+          [
+            { id: 'overview', label: t.overview, content: overview },
+            { id: 'activity', label: t.activity, content: () => auditEntries({ entityId: id }) },
+            { id: 'secrets', label: people.secrets.tab, content: () => knownSecrets(id) },
+          ],
+          { selected: choiceInAddress('tab', ['overview', 'activity', 'secrets']) },
+        )
       : overview(),
   );
 }

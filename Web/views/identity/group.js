@@ -3,7 +3,8 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { button } from '../../parts/fields.js';
+import { href } from '../../lib/paths.js';
+import { button, linkButton } from '../../parts/fields.js';
 import { aliasSection } from '../../parts/identity/aliases.js';
 import { loadDirectory, possibleMembers, resolved } from '../../parts/identity/directory.js';
 import { discard, editGroup } from '../../parts/identity/editing.js';
@@ -12,6 +13,7 @@ import { page, section } from '../../parts/page.js';
 import { consequences, previewOf } from '../../parts/policies/consequences.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { empty } from '../../parts/states.js';
+import { map } from '../../texts/access-map.js';
 import { identity } from '../../texts/identity.js';
 
 export const path = 'access/people/group/:id';
@@ -47,6 +49,7 @@ export function render({ data: { group, directory }, can }) {
       about: t.aboutGroup[type],
       above: [[t.title, 'access/people']],
       actions: [
+        linkButton(map.title, href('access/map', { group: id })),
         can.edit && button(t.edit, () => editGroup(group, directory), { kind: 'primary', icon: icon('edit') }),
         can.remove && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
       ],

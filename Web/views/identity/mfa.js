@@ -11,7 +11,8 @@ import { ENFORCEMENTS, enforcementTable, newEnforcement } from '../../parts/iden
 import { ENROLMENT_NEEDS, enrolmentState, loadEnrolments, mfaMethods } from '../../parts/identity/enrolment.js';
 import { copyable, entityTable, sectionWith, withTile } from '../../parts/identity/lists.js';
 import { rowActions } from '../../parts/identity/row-actions.js';
-import { SELF_SERVICE_NEEDS, selfServiceMenu } from '../../parts/identity/self-service.js';
+import { SELF_SERVICE_NEEDS, selfServiceItems } from '../../parts/identity/self-service.js';
+import { rowMenu } from '../../parts/menu.js';
 import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
@@ -87,7 +88,7 @@ export function render({ data, can }) {
     ),
     sectionWith(
       t.enrolments,
-      selfServiceMenu(names, can),
+      rowMenu(t.enrolments, selfServiceItems(names, can)),
       names.entities
         ? entityTable(everybody(names) ?? [], h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
         : forbidden(),

@@ -1,14 +1,15 @@
 // Entities and groups.
 
 import { icon } from '../../lib/icons.js';
-import { refresh } from '../../lib/router.js';
+import { href } from '../../lib/paths.js';
+import { go, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
-import { button } from '../../parts/fields.js';
+import { attempt, button } from '../../parts/fields.js';
 import { everybody, groupLink, loadDirectory } from '../../parts/identity/directory.js';
 import { newEntity, newGroup } from '../../parts/identity/editing.js';
 import { aliasText, nameOf } from '../../parts/identity/identity.js';
 import { entityTable, withTile } from '../../parts/identity/lists.js';
-import { SELF_SERVICE_NEEDS, selfServiceMenu } from '../../parts/identity/self-service.js';
+import { SELF_SERVICE_NEEDS, selfServiceItems } from '../../parts/identity/self-service.js';
 import { menu } from '../../parts/menu.js';
 import { badges, page } from '../../parts/page.js';
 import { PEOPLE_NEEDS, actionsFor } from '../../parts/people/actions.js';
@@ -38,19 +39,24 @@ export const needs = () => ({
 /** @param {unknown} _place @param {AbortSignal} signal */
 export const load = (_place, signal) => loadDirectory(signal);
 
-/** @param {{ data: import('../../parts/identity/directory.js').Directory, can: Record<string, boolean> }} shown */
-export function render({ data: directory, can }) {
+/** @param {{ place: import('../../lib/paths.js').Place, data: import('../../parts/identity/directory.js').Directory, can: Record<string, boolean> }} shown */
+export function render({ place, data: directory, can }) {
   const [entities, { groups }] = [everybody(directory), directory];
   const primary = () => ({ kind: 'primary', icon: icon('plus') });
+  const add = () => addColleague().then(refresh);
+  if (can.addEntity && place.query.has('add')) {
+    selected.value = 'entities';
+    void attempt(() => go(href(path), { replace: true }).then(add));
+  }
+  const rare = [
+    ...(entities && can.addEntity ? [{ label: t.newEntity, action: newEntity }] : []),
+    ...selfServiceItems(directory, can),
+  ];
   const actions = () =>
     selected.value === 'entities'
       ? [
-          selfServiceMenu(directory, can),
-          entities &&
-            can.addEntity && [
-              button(t.newEntity, newEntity),
-              button(people.add.title, () => addColleague().then(refresh), primary()),
-            ],
+          entities && can.addEntity && button(people.add.title, add, primary()),
+          rare.length > 0 && menu({ name: t.more, items: () => rare }),
         ]
       : groups &&
         can.addGroup && [
@@ -61,7 +67,12 @@ export function render({ data: directory, can }) {
   const menuColumn = {
     label: t.actions,
     isActions: true,
-    content: (one) => menu({ name: people.actionsFor(nameOf(one)), kind: 'quiet', items: () => actionsFor(one, can) }),
+    content: (one) =>
+      menu({
+        name: people.actionsFor(nameOf(one)),
+        kind: 'quiet',
+        items: () => actionsFor(one, can).map((item) => ({ ...item, kind: item.kind.replace('primary', '') })),
+      }),
   };
   const nobody = empty({ icon: 'person', title: t.noEntities, text: t.noEntitiesHint });
   const forbidden = message('info', t.forbidden);

@@ -57,6 +57,10 @@ export function render({ data: listing, can }) {
         Date.now(),
       ),
     filter: t.filter,
+    period: {
+      label: inventories.endsWithin,
+      includes: (one, span) => Date.parse(one.not_after) > Date.now() && Date.parse(one.not_after) < Date.now() + span,
+    },
     // OpenSSL prints serial numbers without colons.
     words: (one) => [
       one.name,

@@ -36,6 +36,10 @@ export const render = ({ data: listing }) =>
       listing,
       rows: () => byAge(listing.rows.value, Date.now()),
       filter: t.filter,
+      period: {
+        label: inventories.olderThan,
+        includes: ({ rotated = '' }, span) => Date.parse(rotated) < Date.now() - span,
+      },
       words: ({ path, owner }) => [path, owner],
       none: empty({
         icon: 'key',

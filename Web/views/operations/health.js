@@ -1,11 +1,11 @@
-// The nodes, then the slow checks, then charts of the last hour.
+// The nodes, then what needs attention, then charts of the last hour.
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { readIfAllowed } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { button } from '../../parts/fields.js';
-import { furtherChecks } from '../../parts/operations/attention.js';
+import { needsAttention } from '../../parts/operations/attention.js';
 import { chart } from '../../parts/operations/chart.js';
 import { readCluster } from '../../parts/operations/cluster.js';
 import { nodeSection } from '../../parts/operations/nodes.js';
@@ -36,7 +36,7 @@ export function render({ data: [cluster, history], can }) {
   return page(
     { title: t.title, actions: [button(null, refresh, { icon: icon('reload'), name: t.reload })] },
     cluster.nodes.length > 0 && nodeSection(cluster, can),
-    section(operations.attention.further, furtherChecks(cluster)),
+    section(operations.attention.title, needsAttention(cluster)),
     history &&
       section(
         t.lastHour,

@@ -1,17 +1,20 @@
-// What needs attention, then what the person works with. The page appears at once, and each part loads by itself.
+// What a person works with, what is left to do, and one line of health. What comes late has its place already, or
+// stands last, so that nothing moves.
 
 import { h } from '../../lib/dom.js';
-import { mountIcon } from '../../lib/icons.js';
+import { icon, mountIcon } from '../../lib/icons.js';
 import { href, namespace } from '../../lib/paths.js';
+import { readIfAllowed, rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
 import { requester, subject } from '../../parts/approvals/requests.js';
 import { waiting } from '../../parts/approvals/waiting.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
 import { CREDENTIAL_ENGINES } from '../../parts/frame/areas.js';
-import { mounts } from '../../parts/mounts/mounts.js';
+import { mounts, plainType } from '../../parts/mounts/mounts.js';
 import { loaded } from '../../parts/operations/loaded.js';
 import { page, section } from '../../parts/page.js';
-import { empty, message } from '../../parts/states.js';
+import { favourites } from '../../parts/secrets/favourites.js';
+import { empty } from '../../parts/states.js';
 import { home as t } from '../../texts/home.js';
 
 /** @typedef {import('../../parts/mounts/mounts.js').Mount} Mount */
@@ -21,42 +24,104 @@ export const path = 'home';
 export const title = () => t.title;
 
 const MOST_SHORTCUTS = 9;
+const BUILT_IN = ['cubbyhole', 'identity', 'system', 'token'];
 
-/** @returns {import('../../lib/rights.js').Needs} */
-export const needs = () => ({ mount: ['sys/mounts/secret', 'update'], appoint: ['identity/group', 'update'] });
+/** @param {unknown} _place @param {AbortSignal} signal */
+export async function load(_place, signal) {
+  const engines = await mounts();
+  const [can, auth] = await Promise.all([
+    rights({
+      mount: ['sys/mounts/secret', 'update'],
+      appoint: ['identity/group', 'update'],
+      doctor: ['sys/doctor', 'read'],
+    }),
+    readIfAllowed('sys/auth', signal),
+  ]);
+  /** @type {string[][]} */
+  const types = [engines, Object.values(auth ?? {})].map((all) => all.map(({ type }) => plainType(type)));
+  const isNew = auth && types.some((all) => all.every((type) => BUILT_IN.includes(type)));
+  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat()) : null;
+  return { engines, can, steps };
+}
 
 const appoint = async () => (await import('../../parts/people/appoint.js')).appoint();
 
-/** @param {{ place: import('../../lib/paths.js').Place, can: Record<string, boolean> }} shown */
-export function render({ place, can }) {
+/** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
+export function render({ place, data: { engines, can, steps } }) {
   const canAppoint = namespace !== '' && can.appoint;
   if (canAppoint && place.query.has('appoint')) void attempt(() => go(href('home'), { replace: true }).then(appoint));
+  const { pinned, recent } = favourites();
+  const loadHealth = async (/** @type {AbortSignal} */ signal) =>
+    (await import('../../parts/home/health-line.js')).healthLine(signal);
+  const loadRest = (/** @type {AbortSignal} */ signal) =>
+    Promise.all([
+      import('../../parts/home/open-work.js').then(({ openWork }) => openWork(signal)),
+      // Administrators would get every role of the server.
+      can.mount ? [] : loadCredentials(engines, signal),
+    ]);
   return page(
     { title: t.title, actions: [canAppoint && button(t.appoint, appoint)] },
-    drawWaiting,
-    loaded(loadOverview, (draw) => draw()),
-    loaded(
-      () => mounts(),
-      (engines) => drawEngines(engines, can.mount),
+    can.doctor && loaded(loadHealth, (draw) => draw(), h('div', { class: 'health' }, t.checking)),
+    h(
+      'div',
+      { class: 'with-panels wide' },
+      h(
+        'div',
+        { class: 'stack wide' },
+        steps?.(),
+        secretList(t.pinned, 'pin', pinned),
+        secretList(
+          t.recent,
+          'key',
+          recent.filter((one) => !pinned.includes(one)),
+        ),
+        drawEngines(engines, can.mount),
+      ),
+      h(
+        'div',
+        { class: 'stack wide' },
+        loaded(loadRest, ([work, credentials]) => [
+          drawWork(work),
+          shortcuts(t.credentials, credentials, 'credentials/'),
+        ]),
+      ),
     ),
-    loaded(loadCredentials, (all) => shortcuts(t.credentials, all, 'credentials/')),
   );
 }
 
-function drawWaiting() {
-  if (!waiting.value) return message('warning', t.waitingUnknown);
-  const row = (/** @type {import('../../parts/approvals/requests.js').HeldRequest} */ held) =>
-    h(
-      'li',
-      null,
-      h('div', null, h('b', null, t.asks(requester(held), subject(held))), h('div', { class: 'muted' }, held.reason)),
-      linkButton(t.review, href(`approvals/${held.accessor}`)),
-    );
-  return waiting.value.length > 0 && section(t.waiting, h('ul', { class: 'card findings' }, waiting.value.map(row)));
+/** @param {string} heading @param {'pin' | 'key'} image @param {string[]} paths */
+function secretList(heading, image, paths) {
+  const row = (/** @type {string} */ full) => {
+    const [, folder, name] = /^(.*\/)(.*)$/s.exec(full) ?? ['', '', full];
+    const text = h('div', null, h('span', { class: 'muted' }, folder), h('b', null, name));
+    return h('li', null, h('a', { href: href(`secrets/${full}`) }, icon(image), text));
+  };
+  return paths.length > 0 && section(heading, h('ul', { class: 'card links' }, paths.map(row)));
 }
 
-/** @param {AbortSignal} signal */
-const loadOverview = async (signal) => (await import('../../parts/operations/overview.js')).overview(signal);
+/** @param {(() => Node)[]} work */
+function drawWork(work) {
+  const request = (/** @type {import('../../parts/approvals/requests.js').HeldRequest} */ held) =>
+    h(
+      'li',
+      { class: 'request' },
+      h(
+        'div',
+        null,
+        h('b', null, t.asks(requester(held), subject(held))),
+        h('div', { class: 'small muted' }, held.reason),
+      ),
+      linkButton(t.review, href(`approvals/${held.accessor}`)),
+    );
+  const rows = () => [
+    ...(waiting.value?.map(request) ?? [h('li', { class: 'request caution' }, t.waitingUnknown)]),
+    ...work.map((draw) => draw()),
+  ];
+  return section(t.openWork, () => {
+    const all = rows();
+    return all.length ? h('ul', { class: 'card links' }, all) : h('p', { class: 'card muted' }, t.noWork);
+  });
+}
 
 /** @param {Mount} mount */
 const hasCredentials = ({ type }) => CREDENTIAL_ENGINES.includes(type);
@@ -76,9 +141,9 @@ function drawEngines(engines, canMount) {
   return shortcuts(t.engines, all, 'secrets/');
 }
 
-/** @param {AbortSignal} signal @returns {Promise<Shortcut[]>} */
-async function loadCredentials(signal) {
-  if (!(await mounts()).some(hasCredentials)) return [];
+/** @param {Mount[]} engines @param {AbortSignal} signal @returns {Promise<Shortcut[]>} */
+async function loadCredentials(engines, signal) {
+  if (!engines.some(hasCredentials)) return [];
   const [{ addressOf, roles }, { credentials }] = await Promise.all([
     import('../../parts/credentials/credentials.js'),
     import('../../texts/credentials.js'),

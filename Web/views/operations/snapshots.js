@@ -11,6 +11,7 @@ import { withUnit } from '../../parts/operations/chart.js';
 import { restoreDialog } from '../../parts/operations/restore.js';
 import { editSchedule, scheduleTable } from '../../parts/operations/schedule-table.js';
 import { mayUseSchedule, readSchedules } from '../../parts/operations/schedules.js';
+import { storedSnapshots } from '../../parts/operations/snapshot-files.js';
 import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { toast } from '../../parts/toast.js';
@@ -63,6 +64,7 @@ export function render({ data, can }) {
       ),
       schedules ? scheduleTable(schedules) : h('p', { class: 'muted' }, operations.schedules.hidden),
     ),
+    schedules?.map(({ name }) => storedSnapshots(name)),
     h('p', { class: 'muted' }, t.keepHint),
   );
 }

@@ -4,10 +4,11 @@ import { href } from '../../lib/paths.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { rights } from '../../lib/rights.js';
+import { go } from '../../lib/router.js';
 import { computed, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { engineDescription, engineList, engineType } from '../../parts/secrets/engine-list.js';
-import { linkButton } from '../../parts/fields.js';
+import { field, form, linkButton } from '../../parts/fields.js';
 import { actionsFor, folderTable } from '../../parts/secrets/folder-table.js';
 import { isKeyValue, mayCreate, secretAt } from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
@@ -55,6 +56,18 @@ export function render({ place: { rest }, data: { engines, canEnable, folder, ca
   };
   const names = computed(() => listing().names);
   const hasNames = computed(() => names.value.length > 0);
+  const hasSecrets = computed(() => names.value.some((name) => !name.endsWith('/')));
+  const isComparable = computed(() => names.value.length > 1);
+  const byName = () =>
+    form(
+      {
+        label: t.open,
+        kind: '',
+        class: 'stack filter',
+        submit: ({ name }) => go(href(`secrets/${rest}${name.trim()}`)),
+      },
+      field(t.known, { name: 'name', required: true }),
+    );
   return h(
     'div',
     { class: 'page' },
@@ -75,6 +88,8 @@ export function render({ place: { rest }, data: { engines, canEnable, folder, ca
       h(
         'div',
         { class: 'actions bar' },
+        () =>
+          isComparable.value && linkButton(t.grid, href(`secrets/${rest}`, { grid: '' }), { icon: icon('exchange') }),
         canCreate &&
           linkButton(t.create, href(`secrets/${rest}`, { new: '' }), { kind: 'primary', icon: icon('plus') }),
         () => hasNames.value && menu({ name: t.actions, items: () => actionsFor([rest]) }),
@@ -83,9 +98,13 @@ export function render({ place: { rest }, data: { engines, canEnable, folder, ca
     () => {
       const { error, isDenied, isLoading } = listing();
       if (error) return failure(error, () => tree.load(rest));
-      if (isDenied) return message('info', t.noList);
+      if (isDenied) return [message('info', t.noList), untracked(byName)];
       return !isLoading && !hasNames.value && empty({ icon: 'folder', title: t.empty, text: canCreate && t.emptyHint });
     },
-    () => hasNames.value && untracked(() => folderTable(folder, names)),
+    () => {
+      // A list of folders has fewer columns.
+      void hasSecrets.value;
+      return hasNames.value && untracked(() => folderTable(folder, names));
+    },
   );
 }

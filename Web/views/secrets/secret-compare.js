@@ -9,6 +9,7 @@ import { button, linkButton } from '../../parts/fields.js';
 import { readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
 import { restore } from '../../parts/secrets/restore.js';
+import { authorsOf } from '../../parts/secrets/summaries.js';
 import { empty } from '../../parts/states.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
@@ -30,15 +31,11 @@ export async function load({ rest, query }, signal) {
   const [before, after, newest] = await Promise.all(
     [from, to, ''].map((version) => readSecret(secret, { version, signal })),
   );
-  return { secret, before, after, newest };
+  return { secret, before, after, newest, authors: await authorsOf(secret) };
 }
 
-/** @typedef {import('../../parts/secrets/kv.js').Content} Content */
-/**
- * @param {{ data: { secret: import('../../parts/secrets/kv.js').Secret, before: Content, after: Content, newest: Content }, can:
- *   Record<string, boolean> }} shown
- */
-export function render({ data: { secret, before, after, newest }, can }) {
+/** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ data: { secret, before, after, newest, authors }, can }) {
   const address = href(`secrets/${secret.full}`);
   const isComplete = before.values && after.values;
   return h(
@@ -51,7 +48,7 @@ export function render({ data: { secret, before, after, newest }, can }) {
         'div',
         { class: 'titles' },
         pathTitle(secret.full),
-        h('div', { class: 'muted' }, t.versions(before.version, after.version)),
+        h('div', { class: 'muted' }, t.versions(before.version, after.version, authors)),
       ),
       h(
         'div',

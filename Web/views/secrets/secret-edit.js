@@ -1,6 +1,5 @@
 // Changes a secret, or writes a new one. Somebody else's changes since then are merged.
 
-import { ApiError } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { isEqual } from '../../lib/json.js';
 import { onKeys } from '../../lib/keys.js';
@@ -14,15 +13,13 @@ import { openDialog } from '../../parts/dialog.js';
 import { diff } from '../../parts/secrets/diff.js';
 import { parseObject } from '../../parts/secrets/env-paste.js';
 import { busy, button, errorBox, linkButton } from '../../parts/fields.js';
-import { patchSecret, readSecret, secretAt, secretNeeds, writeSecret } from '../../parts/secrets/kv.js';
-import { merge, patchFor } from '../../parts/secrets/merge.js';
-import { chooseSides } from '../../parts/secrets/merge-dialog.js';
+import { readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
+import { saveSecret } from '../../parts/secrets/saving.js';
 import { SecretFields } from '../../parts/secrets/secret-fields.js';
 import { secretTree } from '../../parts/secrets/secret-tree.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
-import { toast } from '../../parts/toast.js';
 import { showButton, shownSignal } from '../../parts/value.js';
 import { valueInput } from '../../parts/secrets/value-input.js';
 import { texts } from '../../texts.js';
@@ -127,7 +124,7 @@ export function editor({ secret, content, can, cancel, done, check, start }) {
         await check?.();
         const values = read();
         if (!isChanged() && content.values) return cancel();
-        await send(secret, content, values, can);
+        await saveSecret(secret, content, values, can);
         guardWith(null);
         await secretTree().refresh(secret.full);
         await done();
@@ -212,62 +209,4 @@ export function editor({ secret, content, can, cancel, done, check, start }) {
       button(texts.cancel, cancel, { kind: 'quiet' }),
     ),
   );
-}
-
-/**
- * Writes what changed, and merges if another version came first.
- * @param {Secret} secret
- * @param {Content} content
- * @param {Record<string, any>} values
- * @param {Record<string, boolean>} can
- */
-async function send(secret, content, values, can) {
-  if (content.isDenied) return writeSecret(secret, values);
-  if (!secret.isVersioned) return sendUnversioned(secret, content, values);
-  const base = content.values ?? {};
-  let { version } = content;
-  let [before, after] = [base, values];
-  for (;;) {
-    const patch = can.patch && content.values ? patchFor(before, after) : null;
-    try {
-      await (patch ? patchSecret(secret, patch, version) : writeSecret(secret, after, version));
-      if (version !== content.version) toast(t.merged(version));
-      return;
-    } catch (error) {
-      if (!(error instanceof ApiError) || !/check-and-set/.test(error.message)) throw error;
-      if (!can.read) throw version === 0 ? new Error(t.exists) : error;
-    }
-    const newest = await readSecret(secret);
-    if (newest.version === version) throw new Error(t.conflict);
-    const theirs = newest.values ?? {};
-    [version, before, after] = [newest.version, theirs, await joined(base, values, theirs)];
-  }
-}
-
-/**
- * Version 1 of the engine has no check-and-set, so this reads again just before it writes.
- * @param {Secret} secret
- * @param {Content} content
- * @param {Record<string, any>} values
- */
-async function sendUnversioned(secret, content, values) {
-  let [before, after] = [content.values ?? {}, values];
-  for (;;) {
-    const newest = await readSecret(secret);
-    // Somebody may create secrets without the right to read them.
-    if (newest.isDenied && content.values) throw new Error(t.conflict);
-    const theirs = newest.values ?? {};
-    if (isEqual(theirs, before)) break;
-    [before, after] = [theirs, await joined(before, after, theirs)];
-  }
-  await writeSecret(secret, after);
-  if (after !== values) toast(t.mergedUnversioned);
-}
-
-/** @param {Record<string, any>} base @param {Record<string, any>} mine @param {Record<string, any>} theirs */
-async function joined(base, mine, theirs) {
-  const merged = merge(base, mine, theirs);
-  const chosen = merged.conflicts.length ? await chooseSides(merged, mine, theirs) : merged.values;
-  if (!chosen) throw new Error(t.notSaved);
-  return chosen;
 }

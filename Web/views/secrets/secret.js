@@ -6,25 +6,20 @@ import { icon } from '../../lib/icons.js';
 import { onKeys } from '../../lib/keys.js';
 import { href } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
-import { go } from '../../lib/router.js';
-import { effect, onEnd, signal, untracked } from '../../lib/signals.js';
+import { choiceInAddress, go } from '../../lib/router.js';
+import { signal, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { copyNotes } from '../../parts/secrets/copy-notes.js';
-import { copy } from '../../parts/clipboard.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
-import { filterBox, fits } from '../../parts/filter.js';
 import { apiPath, ENDPOINTS, isKeyValue, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
-import { pagedRows } from '../../parts/pager.js';
+import { isPinned, noteVisit, setPinned } from '../../parts/secrets/favourites.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
+import { secretValues } from '../../parts/secrets/secret-values.js';
 import { metadataWithAuthors } from '../../parts/secrets/summaries.js';
-import { empty, failure, message } from '../../parts/states.js';
+import { failure, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { time } from '../../parts/time.js';
-import { toast } from '../../parts/toast.js';
-import { showButton, shownSignal } from '../../parts/value.js';
-import { valueRow } from '../../parts/value-row.js';
-import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 
 /** @typedef {import('../../parts/secrets/kv.js').Secret} Secret */
@@ -42,17 +37,12 @@ const t = secrets.secret;
 // The values appear without waiting for menus, dialogs and the other tabs.
 const actions = () => import('../../parts/secrets/secret-actions.js');
 
-/** Fewer fields need no filter. */
-const MANY_FIELDS = 5;
-
-/** The open tab stays when the page is drawn again after a change. Each new visit has its own `query`. */
-let visit = { query: new URLSearchParams(), selected: signal('values') };
-
 /** @param {import('../../lib/paths.js').Place} place @returns {Promise<import('../../lib/rights.js').Needs>} */
 export const needs = async ({ rest }) => ({
   ...secretNeeds(await secretAt(rest)),
   explain: ['sys/policies/explain-self', 'update'],
   holders: ['sys/policies/who-can', 'sudo'],
+  map: ['sys/policies/holders/*', 'sudo'],
   workloads: ['sys/kubernetes/workloads', 'read'],
   audit: ['sys/audit-entries', 'sudo'],
 });
@@ -78,15 +68,22 @@ async function newestVersion(secret, signal) {
   return (await read(apiPath(secret, 'metadata'), { signal, accept: [404] })).data?.current_version ?? 0;
 }
 
-/** @param {{ place: import('../../lib/paths.js').Place, data: Data, can: Record<string, boolean> }} shown */
-export function render({ place, data: { secret, content, newest }, can }) {
+/** @param {{ data: Data, can: Record<string, boolean> }} shown */
+export function render({ data: { secret, content, newest }, can }) {
   const canWrite = can.update || can.patch || (can.create && content.isAbsent);
   const isOld = content.version > 0 && content.version < newest;
   const version = isOld && content.values ? String(content.version) : undefined;
   const edit = href(`secrets/${secret.full}`, { edit: '', version });
   if (canWrite) onKeys('e', () => go(edit));
   const metadata = signal(/** @type {import('../../parts/secrets/kv.js').Metadata | null} */ (null));
-  const loadMetadata = async () => (metadata.value = metadata.peek() ?? (await metadataWithAuthors(secret)));
+  /** @type {Promise<import('../../parts/secrets/kv.js').Metadata> | undefined} */
+  let asked;
+  const loadMetadata = async () => {
+    asked ??= metadataWithAuthors(secret);
+    asked.catch(() => (asked = undefined));
+    return (metadata.value = await asked);
+  };
+  noteVisit(secret.full, content);
   const hasMetadata = can.metadata && !content.isAbsent;
   // The tabs that need it try again, and show the error.
   if (hasMetadata) loadMetadata().catch(() => {});
@@ -100,16 +97,32 @@ export function render({ place, data: { secret, content, newest }, can }) {
       !content.isAbsent &&
       linkButton(content.values ? t.edit : t.write, edit, { kind: 'primary', icon: icon('edit') }),
     content.values && can.wrap && button(t.share, () => void attempt(share), { icon: icon('link') }),
+    !content.isAbsent && pinButton(secret.full),
     menu({ name: t.more, items: async () => (await actions()).more(secret, content, can) }),
   );
+  const panels = lazily(async () => {
+    const { secretPanels } = await import('../../parts/secrets/secret-panels.js');
+    return secretPanels(secret, can, hasMetadata ? loadMetadata() : null, (id) => (selected.value = id));
+  });
+  const hasPanels = hasMetadata || (isKeyValue(secret.mount) && !content.isAbsent && (can.holders || can.workloads));
+  const overview = () =>
+    h(
+      'div',
+      { class: hasPanels && 'with-panels' },
+      secretValues(secret, content, can, edit, Boolean(canWrite) && !isOld),
+      hasPanels && h('div', { class: 'stack panels' }, panels()),
+    );
   const parts = [
-    { id: 'values', label: t.values, content: () => values(secret, content, can, edit) },
+    { id: 'values', label: t.values, content: overview },
     ...(hasMetadata ? metadataTabs(secret, can, loadMetadata) : []),
     // The same path of the cubbyhole is another secret for each token.
-    ...(isKeyValue(secret.mount) && (can.holders || can.workloads) ? [accessTab(secret)] : []),
+    ...(isKeyValue(secret.mount) && can.holders ? [accessTab(secret)] : []),
     ...(isKeyValue(secret.mount) && can.audit ? [activityTab(secret)] : []),
   ];
-  if (visit.query !== place.query) visit = { query: place.query, selected: signal('values') };
+  const selected = choiceInAddress(
+    'tab',
+    parts.map(({ id }) => id),
+  );
   return h(
     'div',
     { class: 'page' },
@@ -138,7 +151,7 @@ export function render({ place, data: { secret, content, newest }, can }) {
         ),
       ),
     copyNotes(content),
-    parts.length > 1 ? tabs(secret.name, parts, { selected: visit.selected }) : parts[0].content(),
+    parts.length > 1 ? tabs(secret.name, parts, { selected }) : parts[0].content(),
   );
 }
 
@@ -156,23 +169,28 @@ function about(content, metadata) {
   ];
 }
 
-/**
- * A tab that loads its modules and data when somebody opens it.
- * @param {'versions' | 'details' | 'access' | 'activity'} id
- * @param {() => Promise<() => Child>} prepare
- */
-function lazyTab(id, prepare) {
-  const content = () => {
-    const draw = signal(/** @type {() => Child} */ (() => null));
-    /** @returns {Promise<void>} */
-    const start = async () => {
-      draw.value = await prepare().catch((error) => () => failure(error, start));
-    };
-    void untracked(start);
-    return () => untracked(draw.value);
-  };
-  return { id, label: t[id], content };
+/** @param {string} path */
+function pinButton(path) {
+  const pinned = signal(isPinned(path));
+  const toggle = () => setPinned(path, (pinned.value = !pinned.peek()));
+  return button(null, toggle, { icon: icon('pin'), name: t.pin, 'aria-pressed': () => String(pinned.value) });
 }
+
+/** Content that loads its modules and data when it is first drawn. @param {() => Promise<() => Child>} prepare */
+function lazily(prepare) {
+  const draw = signal(/** @type {(() => Child) | null} */ (null));
+  /** @returns {Promise<void>} */
+  const start = async () => {
+    draw.value = await prepare().catch((error) => () => failure(error, start));
+  };
+  return () => {
+    if (!draw.peek()) void untracked(start);
+    return () => draw.value && untracked(draw.value);
+  };
+}
+
+/** @param {'versions' | 'details' | 'access' | 'activity'} id @param {() => Promise<() => Child>} prepare */
+const lazyTab = (id, prepare) => ({ id, label: t[id], content: () => lazily(prepare)() });
 
 /**
  * @param {Secret} secret
@@ -197,7 +215,7 @@ const metadataTabs = (secret, can, loadMetadata) => [
 const accessTab = (secret) =>
   lazyTab('access', async () => {
     const { secretAccess } = await import('../../parts/secrets/secret-access.js');
-    return () => secretAccess(apiPath(secret, 'data'));
+    return () => secretAccess(secret);
   });
 
 /** @param {Secret} secret */
@@ -206,72 +224,3 @@ const activityTab = (secret) =>
     const { auditEntries } = await import('../../parts/inventories/audit-entries.js');
     return () => auditEntries({ paths: [...new Set(ENDPOINTS.map((endpoint) => apiPath(secret, endpoint)))] });
   });
-
-/** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can @param {string} edit */
-function values(secret, content, can, edit) {
-  if (content.isDenied) {
-    const explain = href('access/explain', { path: apiPath(secret, 'data'), operation: 'read' });
-    return empty({
-      icon: 'lock',
-      title: t.denied,
-      text: can.update || can.create ? t.deniedWriter : t.deniedHint,
-      action: [
-        content.requestId && h('div', { class: 'small' }, texts.errors.request(content.requestId)),
-        can.explain && linkButton(texts.errors.why, explain),
-      ],
-    });
-  }
-  if (content.isAbsent) {
-    return empty({
-      icon: 'search',
-      title: t.absent,
-      text: t.absentHint,
-      action: (can.create || can.update) && linkButton(t.write, edit, { kind: 'primary' }),
-    });
-  }
-  if (!content.values) {
-    const restore =
-      can.undelete &&
-      !content.isDestroyed &&
-      button(t.undelete, async () => (await actions()).undelete(secret, content.version), { kind: 'primary' });
-    return empty({
-      icon: 'trash',
-      title: content.isDestroyed ? t.destroyed : t.deleted,
-      text: content.isDestroyed ? t.destroyedHint : t.deletedHint,
-      action: restore,
-    });
-  }
-  return Object.keys(content.values).length ? fieldList(content.values) : empty({ icon: 'key', title: t.noFields });
-}
-
-/** @param {NonNullable<Content['values']>} fields */
-function fieldList(fields) {
-  const names = Object.keys(fields);
-  const filter = signal('');
-  const areShown = shownSignal();
-  /** Those in the page. @type {Set<ReturnType<typeof valueRow>>} */
-  const rows = new Set();
-  const draw = (/** @type {string} */ name) => {
-    const row = valueRow(name, fields[name]);
-    rows.add(row);
-    onEnd(() => rows.delete(row));
-    effect(() => row.value.show(areShown.value || row.isPublic));
-    return row.element;
-  };
-  onKeys('v', () => (areShown.value = !areShown.peek()));
-  onKeys('c', async () => {
-    const focused = [...rows].find(({ element }) => element.contains(document.activeElement)) ?? [...rows].at(0);
-    if (!focused) return;
-    await copy(focused.value.text);
-    toast(texts.copied(focused.name));
-  });
-  return h(
-    'div',
-    { class: 'stack tight' },
-    h('div', { class: 'toolbar' }, names.length >= MANY_FIELDS && filterBox(filter, t.filter), showButton(areShown)),
-    h('div', { class: 'values' }, () => {
-      const found = names.filter((name) => fits(filter.value, [name]));
-      return found.length ? pagedRows(found, draw) : empty({ icon: 'search', title: secrets.folder.noMatch });
-    }),
-  );
-}

@@ -48,7 +48,7 @@ export function render({ data }) {
     ),
     h('div', { class: 'card wide stack' }, () => {
       if (values.value) return shown(values.value);
-      if (!fragment()) return failure(new Error(t.noToken));
+      if (!fragment()) return isReloaded() ? message('info', t.reloaded) : failure(new Error(t.noToken));
       if (isUsed.value)
         return message(
           'warning',
@@ -64,6 +64,9 @@ export function render({ data }) {
     }),
   );
 }
+
+const isReloaded = () =>
+  performance.getEntriesByType('navigation').some((/** @type {any} */ { type }) => type === 'reload');
 
 /** @param {Record<string, any>} values */
 const shown = (values) => [

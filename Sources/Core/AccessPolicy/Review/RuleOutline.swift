@@ -64,6 +64,11 @@ extension Policy {
 
   /// The path and the capabilities of each rule.
   package var ruleSummary: JSONValue {
-    .array(outlines.map { ["path": .string($0.path), "capabilities": .strings($0.capabilities)] })
+    .array(
+      outlines.map { outline in
+        var rule: JSONObject = ["path": .string(outline.path), "capabilities": .strings(outline.capabilities)]
+        if !outline.rule.permissions.control.factors.isEmpty { rule["needs_approval"] = true }
+        return .object(rule)
+      })
   }
 }

@@ -94,7 +94,7 @@ def test_explains_a_refusal_and_adds_the_missing_rule(site, person):
 def test_adds_and_deletes_users(site, person):
     person.log_in(to="/ui/access/logins")
     person.press("userpass")
-    person.press("Add user")
+    person.press("New user")
     person.fill("Name", "eve")
     person.confirm("Create")
     person.wait("the password is not asked for", lambda: person.focus == "Password")
@@ -113,7 +113,7 @@ def test_adds_and_deletes_users(site, person):
     eve = site.root.login("auth/userpass/login/eve", password="changed")
     assert eve.read("auth/token/lookup-self")["policies"] == ["default", "team"]
     person.press("userpass")
-    person.press("Add user")
+    person.press("New user")
     person.fill("Name", "lea")
     person.fill("Password", "other")
     person.confirm("Create")

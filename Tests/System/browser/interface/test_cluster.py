@@ -52,7 +52,7 @@ def test_a_node_joins_is_sealed_and_is_removed(site, person):
     def await_condition(condition):
         person.wait(f"it is not {condition}", lambda: state()["servers"]["three"].get("condition") == condition)
         assert state()["servers"]["three"]["condition_since"]
-        person.press("Load again")
+        person.press("Reload")
         person.await_text(f"The node three is {condition}")
 
     person.wait("the node does not vote", lambda: len(state()["voters"]) == 3 and state()["healthy"])
@@ -107,6 +107,8 @@ def test_restores_an_uploaded_snapshot(root, person, tmp_path):
         assert person.run("return document.querySelector('dialog [role=alert]') !== null")
         assert root.read("kv/a") == {"value": "new"}
     upload(person, "Snapshot file", tmp_path / "whole.snap")
+    person.await_text("The data goes back to")
+    person.await_text("It is a snapshot of this cluster")
     person.confirm("Restore")
     person.await_text("Restored whole.snap")
     assert root.read("kv/a") == {"value": "old"}
@@ -120,15 +122,19 @@ def test_schedules_snapshots(root, person, tmp_path):
     person.await_text("every 6 h")
     person.wait("no snapshot", lambda: root.read(RAFT + "snapshot-auto/status/disk")["last_snapshot_url"])
     before = root.read(RAFT + "snapshot-auto/config/disk")
+    person.press("Reload")
+    person.await_text(f"This one\t{root.read(RAFT + 'snapshot-auto/status/disk')['last_snapshot_url']}")
+    person.press("Actions for disk")
     person.press("Edit disk")
     person.fill("Snapshots to keep", "3")
     person.confirm("Save")
-    person.element("Delete disk")
+    person.element("Actions for disk")
     assert root.read(RAFT + "snapshot-auto/config/disk") == {**before, "retain": 3}
-    person.follow("/ui/home")
+    person.follow("/ui/operations/health")
     person.await_text("this is a root token")
-    assert "Manage snapshots" not in person.text and "There is no schedule" not in person.text
-    person.press("Last snapshot")
+    assert "Manage snapshots" not in person.text
+    person.press("Snapshots")
+    person.press("Actions for disk")
     person.press("Delete disk")
     person.confirm("Delete")
     person.await_text("No snapshots are scheduled")

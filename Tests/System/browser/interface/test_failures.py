@@ -82,7 +82,7 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
     person.open(person.url)
     person.fill("Share of the unseal key", keys["keys"][0])
     person.press("Unseal")
-    person.await_text("Home lists")
+    person.await_text("Needs attention")
     assert person.url.endswith("/ui/operations/health")
 
 

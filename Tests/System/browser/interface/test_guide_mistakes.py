@@ -30,6 +30,8 @@ def is_refused_at(person, label, reason):
 def fail(person, path, button):
     with person.cut_off(path):
         person.press(button)
+        # The page may still show an earlier failure.
+        person.await_quiet()
         person.await_text("Failed")
         person.await_text(REMOVED)
 
@@ -40,13 +42,17 @@ def test_first_secret(site, person, is_unchanged):
     answer(person, {"Application": "shop", "Field": "a b", "Value": "x", "Path of the KV engine": "kv"})
     is_refused_at(person, "Field", "Use up to 63")
     answer(person, {"Field": "key"})
-    person.press("Create")
-    fail(person, "auth/token/create-orphan", "Run the test")
+    fail(person, "auth/token/create-orphan", "Create")
     assert is_unchanged()
 
-    for name in ("Change the answers", "Continue", "Create"):
-        person.press(name)
-    person.element("Run the test")
+    # Without the right to test, the guide waits after it has created everything.
+    rules = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }\n'
+    site.root.write("sys/policies/acl/careful", policy=rules + 'path "auth/token/create-orphan" { policy = "deny" }')
+    person.log_in(site.root.login("auth/token/create", policies=["careful"]).token, to="/ui/setup/guides/secret")
+    person.press("More options")
+    answer(person, {"Application": "shop", "Field": "key", "Value": "x", "Path of the KV engine": "kv"})
+    person.press("Create")
+    person.element("Change the answers")
     site.root.write("kv/data/theirs", data={"a": "1"})
     person.press("Change the answers")
     person.await_text("Somebody has changed or used kv/")
@@ -127,7 +133,6 @@ def test_certificate_authority(site, person, is_unchanged):
     answer(person, {"Address of Coffer": site.address})
     fail(person, "pki/intermediate/set-signed", "Create")
     assert is_unchanged()
-    person.press("Create")
-    fail(person, "pki/issue/web", "Run the test")
+    fail(person, "pki/issue/web", "Create")
     assert is_unchanged()
     pass_test(person)

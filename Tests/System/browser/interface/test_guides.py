@@ -33,8 +33,9 @@ def answer(person, fields):
     person.press("Continue")
 
 
-def pass_test(person):
-    person.press("Run the test")
+def pass_test(person, starts_at_once=False):
+    if not starts_at_once:
+        person.press("Run the test")
     person.await_text("Everything works")
     person.press("Continue")
 
@@ -61,7 +62,7 @@ def store_secret(person):
     begin(person, "secret")
     answer(person, {"Application": "shop", "Field": "api_key", "Value": " s3cret"})
     person.press("Create")
-    pass_test(person)
+    pass_test(person, starts_at_once=True)
 
 
 def name_workload(person, namespace, more=()):
@@ -182,7 +183,7 @@ def test_sets_up_a_new_server_without_the_command_line(site, person, api_server,
 
     review_authority(person)
     person.press("Create")
-    pass_test(person)
+    pass_test(person, starts_at_once=True)
     assert "(AIA)" not in person.text
     assert warnings(root) == before
     assert all(root.read(f"{mount}/config/auto-tidy")["enabled"] for mount in ("pki", "pki-root"))
@@ -246,7 +247,7 @@ def test_creates_an_authority_after_a_failure_and_a_reload(site, person):
     person.open(person.url)
     for name in ("Continue", "Continue", "Create"):
         person.press(name)
-    pass_test(person)
+    pass_test(person, starts_at_once=True)
     for keys in ("pki/keys", "pki-root/keys"):
         assert len(site.root.request("LIST", keys)["data"]["keys"]) == 1
     begin(person, "ca")

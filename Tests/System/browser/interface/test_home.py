@@ -1,6 +1,7 @@
-"""The home page, and what it says about Kubernetes."""
+"""The home page, the list of problems behind it, and what both say about Kubernetes."""
 
 from . import contents, kubernetes_cluster
+from .test_environments import api_calls
 
 
 def test_leads_an_administrator_to_each_remedy_without_a_refusal(site, person):
@@ -14,34 +15,78 @@ def test_leads_an_administrator_to_each_remedy_without_a_refusal(site, person):
     root.write("sys/config/watchers/git", interval="1m", error="a.hcl:1: unknown block")
     person.log_in(root.login("auth/token/create", policies=["admin"]).token)
     person.await_text("Get started")
+    person.await_text("secret/old")
+    person.element("Secrets to rotate")
+    assert "unknown" not in person.text.replace("unknown block", "") and len(api_calls(person)) <= 15, api_calls(person)
+    person.click(".health")
     person.await_text("a.hcl:1: unknown block\nfiles_not_applied:git")
-    person.await_text("1\nsecret/old")
     person.element("Open pki")
     assert not person.has("Accept: The certificate authority pki has critical problems")
     assert person.text.index("critical problems") < person.text.index("No audit device is enabled")
     person.press("Manage audit devices")
     person.await_path("/ui/operations/audit")
-    for page, text in {"health": "Home lists", "seals": "Encryption key"}.items():
-        person.follow(f"/ui/operations/{page}")
-        person.await_text(text)
+    person.follow("/ui/operations/seals")
+    person.await_text("Encryption key")
     assert root.answer("LIST", "sys/policies/explain").status == 404
     with person.cut_off("sys/doctor*"):
         person.follow("/ui/home")
-        person.await_text("Some checks were left out")
+        person.await_text("The server could not be checked")
 
 
-def test_can_be_emptied_by_accepting_warnings(person):
-    person.log_in()
+def test_nothing_moves_while_it_loads(site, person):
+    contents.add_secrets(site)
+    person.log_in(to=contents.DATABASE)
+    person.press("Pin to Home")
+    person.follow("/ui/secrets/secret/web/session")
+    person.element("Copy key")
+    person.run("""window.shifts = 0;
+      new PerformanceObserver(list => list.getEntries().forEach(entry => {
+        if (entry.sources.some(({node}) => node?.closest?.('main'))) window.shifts += 1
+      })).observe({type: 'layout-shift'})""")
+    person.follow("/ui/home")
+    person.await_text("Pinned\nsecret/billing/production/database\nRecent\nsecret/web/session")
+    person.await_gone("is checking itself")
+    person.await_text("Open work")
+    assert person.run("return window.shifts") == 0
+
+
+def test_is_well_once_the_warnings_are_accepted(person):
+    person.log_in(to="/ui/operations/health")
     while person.has("Accept"):
         person.press("Accept")
         person.fill("Reason", "only a lab")
         person.press("7 days")
         person.confirm("Accept")
-    person.await_text("Nothing needs attention now")
+    person.press("Home")
+    person.press("No problems are known")
     person.press("Accepted warnings")
     person.await_text("“only a lab”. It returns in 7 days")
     person.press("Reopen")
     person.element("Accept")
+
+
+def test_adds_a_colleague_and_offers_to_give_access(site, person):
+    person.log_in()
+    person.press("Add a colleague")
+    person.fill("Username", "ann")
+    person.confirm("Add")
+    person.confirm("Give access")
+    person.fill("Secret or folder", "secret/")
+    person.confirm("Give access")
+    person.await_text("Checked: ann can now read secret/")
+
+
+def test_an_administrator_has_at_most_18_destinations(site, person):
+    contents.add_pki(site)
+    person.log_in()
+    person.await_quiet()
+    links = "return [...document.querySelectorAll('.nav a')].map(link => link.pathname)"
+    destinations = set(person.run(links))
+    for area in ("Access", "Operations", "Setup"):
+        person.act("click", area, ".nav a")
+        person.await_quiet()
+        destinations.update(person.run(links))
+    assert 15 < len(destinations) <= 18, destinations
 
 
 def test_shows_developers_their_engines_and_credentials(site, person):
@@ -51,7 +96,7 @@ def test_shows_developers_their_engines_and_credentials(site, person):
     person.log_in(site.root.login("auth/token/create", policies=["developer"]).token)
     person.element("secret/")
     person.element("pki/web")
-    assert "Needs attention" not in person.text and "Get started" not in person.text
+    assert "The server" not in person.text and "Get started" not in person.text
     assert site.root.answer("LIST", "sys/policies/explain").status == 404
     person.press("pki/web")
     person.await_path("/ui/credentials/pki/web")
@@ -61,14 +106,13 @@ def test_shows_what_is_out_of_sync_in_kubernetes(site, person):
     person.log_in(to="/ui/inventory/kubernetes")
     person.await_text("The state of Kubernetes is unknown")
     kubernetes_cluster.visit(site, person, to="/ui/home")
-    person.await_text("at least 1")
-    person.press("Kubernetes: not ready")
+    person.await_text("shop/mail")
+    person.press("Not ready in Kubernetes")
     person.await_text("the server may not list cronjobs")
     assert person.text.index("correct the path") < person.text.index("Deployment/web")
     person.fill("Filter resources", "deployment web")
     person.await_gone("correct the path")
     person.press("secret/data/shop/database")
     person.await_path("/ui/secrets/secret/shop/database")
-    person.act("click", "Access", "[role=tab]")
     person.await_text("VaultStaticSecret/database")
     assert "Deployment/web" in person.text and "VaultStaticSecret/mail" not in person.text

@@ -30,6 +30,7 @@ def submit(person, opener, fields, action="Create"):
 def test_creates_merges_and_deletes_an_entity(site, person, ann):
     site.root.write(f"identity/entity/id/{entity_of(ann)}", name="old", policies=["lost"])
     person.log_in(to="/ui/access/people")
+    person.press("More actions")
     submit(person, "New entity", {"Name": "OLD", "staff": True})
     person.await_text("There is an entity with this name")
     person.fill("Name", "Ann Lee")
@@ -87,7 +88,7 @@ def test_a_user_changes_the_own_password_and_enrols(site, person, ann):
     assert site.root.answer("LIST", "sys/policies/explain").status == 404
     person.log_in(to="/ui/access/people")
     for grant in ("Let users of userpass change their password", "Let people enrol in TOTP themselves"):
-        person.press("Self-service")
+        person.press("More actions")
         person.press(grant)
         person.choose("Policy", "default")
         person.confirm("Add the rule")
@@ -164,14 +165,16 @@ def test_maps_an_external_group(site, person):
     person.choose("Auth method", "sso")
     person.fill("Name", "ops")
     person.confirm("Save")
+    person.press("Actions for sso: ops")
     submit(person, "Edit sso: ops", {"Name": "operators"}, "Save")
-    person.element("Edit sso: operators")
+    person.element("Actions for sso: operators")
     group = site.root.read("identity/group/name/admins")
     assert (group["type"], group["alias"]["name"], group["alias"]["mount_path"]) == (
         "external",
         "operators",
         "auth/sso/",
     )
+    person.press("Actions for sso: operators")
     submit(person, "Delete sso: operators", {}, "Delete")
     person.await_text("until it has an alias")
 
@@ -183,7 +186,9 @@ def test_editing_second_factors_keeps_their_other_settings(site, person, ann):
     site.root.write(paths[1], mfa_method_ids=[method], auth_method_types=["userpass"])
     before = [site.root.read(path) for path in paths]
     person.log_in(to="/ui/access/mfa")
+    person.press("Actions for phone")
     submit(person, "Edit phone", {"Issuer": "Other"}, "Save")
+    person.press("Actions for staff")
     submit(person, "Edit staff", {"Entities": "ann"}, "Save")
     person.confirm("Enforce anyway")
     person.await_text("Saved staff")
@@ -216,7 +221,7 @@ def test_a_user_with_few_rights_is_never_refused_and_learns_what_a_token_inherit
     site.root.write(f"identity/entity/id/{entity_of(ann)}", policies=["maker"])
     person.log_in(ann.token, to=f"/ui/access/people/{entity_of(ann)}")
     person.await_text("Policies set on the entity")
-    assert not any(map(person.has, ("Edit", "Merge", "Add alias", "Delete userpass: ann")))
+    assert not any(map(person.has, ("Edit", "Merge", "Add alias", "Actions for userpass: ann")))
     for page in ("people", "mfa", "oidc", "tokens"):
         person.follow("/ui/access/" + page)
         person.await_quiet()

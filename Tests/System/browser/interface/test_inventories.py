@@ -66,12 +66,12 @@ def test_searches_the_audit_log(site, person):
     site.root.login("auth/token/create", policies=["default"]).is_refused("GET", "secret/data/payroll")
     site.root.request("LIST", "secret/metadata/")
     person.log_in(to="/ui/inventory/audit")
-    person.await_text("secret/data/wifi")
-    assert "Hidden listings" in person.text and "secret/metadata/" not in person.text
+    person.await_text("A token created secret/wifi")
+    assert "secret/metadata/" not in person.text
     assert "on the active node" in person.text and "Searched back to" in person.text
     person.press("Only denied")
-    person.await_gone("secret/data/wifi")
-    assert "secret/data/payroll" in person.text
+    person.await_gone("secret/wifi")
+    assert "tried to read secret/payroll" in person.text
     person.fill("Find a path, person or request ID", "wifi")
     person.await_text("No entry fits")
 

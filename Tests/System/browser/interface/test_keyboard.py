@@ -30,7 +30,7 @@ def test_keeps_the_focus_where_the_work_is(site, person):
     person.await_text("The link is ready")
     person.await_focus("Copy link")
     person.keys(ESCAPE)
-    reach(person, "Show a", most=5)
+    reach(person, "Show a", most=6)
     person.keys(ENTER)
     person.await_focus("Hide a")
     person.keys("e")

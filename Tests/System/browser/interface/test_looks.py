@@ -12,6 +12,7 @@ import pytest
 from harness.programs import Missing
 
 from . import contents, scenes, tools
+from .shop import add_shop
 from .site import Site
 
 # Widths and their colour schemes. 320 pixels is what remains of 1280 at a zoom of 400 %.
@@ -120,6 +121,7 @@ def full_site(module_servers, pytestconfig):
     contents.add_rotation_intervals(site)
     contents.add_staff(site)
     contents.add_teams(site)
+    add_shop(site.root)
     contents.add_totp(site)
     contents.add_ssh(site)
     contents.add_pki(site)

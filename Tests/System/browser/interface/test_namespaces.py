@@ -36,7 +36,9 @@ def test_a_tenant_logs_in_and_gets_only_pages_that_work(site, person):
     log_in_as_ann(person)
     person.await_path("/ui/home?namespace=team")
     person.element("Namespace: team/")
-    assert not person.has("Operations")
+    person.press("Operations")
+    person.await_path("/ui/inventory/old-secrets?namespace=team")
+    assert not any(map(person.has, ("Health", "Snapshots")))
     person.run("performance.setResourceTimingBufferSize(5000)")
     for page in PAGES.split():
         person.follow(f"/ui/{page}?namespace=team")

@@ -6,20 +6,21 @@ from . import contents
 
 
 def test_shows_problems_nodes_and_charts(site, person):
-    """Warnings are counted, and leave when they are solved."""
+    """Warnings are listed, and leave when they are solved."""
     person.log_in(to="/ui/operations/")
-    person.await_text("Home lists 2 warnings")
+    person.await_text("No audit device is enabled")
     person.await_text("Only node")
     person.wait(
         "no samples",
         lambda: any(value is not None for value in site.root.read("sys/metrics/history")["requests_per_second"]),
     )
-    person.press("Load again")
+    person.press("Reload")
     person.await_text("Requests per second")
     path = os.path.join(site.server.folder, "audit.log")
     site.root.write("sys/audit/file", type="file", options={"file_path": path})
-    person.press("Load again")
-    person.await_text("Home lists 1 warning")
+    person.press("Reload")
+    person.await_gone("No audit device is enabled")
+    person.press("Activity")
     person.press("Audit devices")
     person.await_text(path)
     person.fill("Value", "find me")
@@ -34,7 +35,7 @@ def test_unlocks_people(site, person):
         site.root.is_refused(
             "POST", "auth/userpass/login/mona", {"password": "wrong"}, status=400 if attempt < 5 else 403, error=""
         )
-    person.log_in()
+    person.log_in(to="/ui/operations/health")
     person.press("Unlock mona")
     person.await_text("Unlocked mona")
     assert site.root.login("auth/userpass/login/mona", password="pa55")
@@ -56,6 +57,9 @@ def test_lists_overdue_secrets(site, person):
     assert "payments" in person.text and "secret/billing/production/smtp" not in person.text
     person.press("All")
     person.await_text("secret/billing/production/smtp")
+    person.choose("Filter by time", "Older than 30 days")
+    person.await_text("Nothing fits the filter")
+    person.choose("Filter by time", "Any time")
     person.press("secret/billing/production/stripe")
     person.await_text("You may not read this secret")
 

@@ -135,18 +135,6 @@ def test_takes_values_from_files_and_generators(site, person):
     assert saved == {"n": 12345678901234567890, "text": "ä\r\nb"}
 
 
-def test_compares_environments_without_their_values(site, person):
-    site.root.write("secret/data/billing/staging/database", data={"password": "pa55-x", "port": 5432, "debug": "1"})
-    person.log_in(to="/ui/secrets/secret/billing/")
-    press(person, "Select all", "Actions for 2 selected", "Compare")
-    person.await_text("1 different · 5 only in the first · 1 only in the second · 1 equal")
-    assert "pa55" not in person.run("return document.documentElement.outerHTML")
-    person.press("Show values")
-    assert ["database", "password", "pa55-3", "pa55-x", "different", ""] in rows(person)
-    person.follow("/ui/tools/compare?left=secret/billing/staging/database&right=secret/typo")
-    person.await_text("secret/typo does not exist")
-
-
 def test_explains_what_a_writer_cannot_do(site, person):
     policy = """path "secret/data/billing/*" { capabilities = ["create", "read", "delete"] }
                 path "sys/policies/who-can" { capabilities = ["update", "sudo"] }"""

@@ -83,7 +83,7 @@ def test_keeps_the_secret_and_the_changes_of_others(site, person):
 def test_an_approle_gets_its_credentials_and_errors_stand_at_their_fields(site, person):
     site.root.write("sys/auth/approle", type="approle")
     person.log_in(to="/ui/access/logins/approle/")
-    person.press("Add role")
+    person.press("New role")
     person.fill("Name", "web")
     person.fill("Token TTL", "soon")
     person.fill("Uses of a secret ID", "-1")
@@ -143,7 +143,7 @@ def test_a_reader_is_offered_no_change_and_causes_no_refusal(site, person):
     site.root.write("sys/policies/acl/reader", policy='path "pki/roles/*" { capabilities = ["read", "list"] }')
     person.log_in(site.root.login("auth/token/create", policies=["reader"]).token, to="/ui/setup/engines/pki/")
     person.await_text("example.com")
-    assert not any(map(person.has, ("Tune", "Disable", "Add role", "Delete web", "Generate a root CA", "URLs")))
+    assert not any(map(person.has, ("Tune", "Disable", "New role", "Delete web", "Generate a root CA", "URLs")))
     person.press("web")
     person.await_text("but not change it")
     assert not person.has("Save")

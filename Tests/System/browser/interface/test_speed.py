@@ -166,7 +166,7 @@ def test_time_that_a_large_value_blocks_the_page(site, person, report, kind):
 
     measure("shown", address, "Show a", "Next part")
     measure("versions compared", address + "?compare=1..2", "Show values")
-    measure("secrets compared", "/ui/tools/compare?left=secret/large&right=secret/other", "Show a", "Close")
+    measure("secrets compared", "/ui/tools/compare?left=secret/large&right=secret/other", "Compare values")
     measure("edited", address + "?edit", "Edit in parts", typing("Value of a"), "Show values")
     measure("pasted", pasting("Value of a", value), pasting("Name", f"a='{value}'"))
     measure("as JSON", "JSON", "Edit in parts", "Next part", "Show values", "Fields")

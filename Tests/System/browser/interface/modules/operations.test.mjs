@@ -4,7 +4,6 @@ import { test } from 'node:test';
 const FILES = '../../../../../Web/parts/';
 const { nodesOf, pageAt } = await import(`${FILES}operations/cluster.js`);
 const { hasQuorum } = await import(`${FILES}operations/nodes.js`);
-const { countOf } = await import(`${FILES}operations/overview.js`);
 const { publicKeyOf } = await import(`${FILES}operations/pgp-key.js`);
 const { problemsOf } = await import(`${FILES}operations/problems.js`);
 const { ago } = await import(`${FILES}time.js`);
@@ -76,16 +75,6 @@ test('warnings are known by their commands, and appear once', () => {
       ['/ui/inventory/certificates', '/ui/inventory/old-secrets', 'coffer migrate finish'],
     );
   }
-});
-
-test('a part of a list never counts as all well', () => {
-  assert.equal(countOf([], false, '').figure, '0');
-  assert.equal(countOf([], true, '').figure, 'unknown');
-  assert.deepEqual(countOf([...'abcd'], true, ''), {
-    figure: 'at least 4',
-    lines: ['a', 'b', 'and 2 more'],
-    isAlarming: true,
-  });
 });
 
 test('times are rounded, in a unit that is fine enough', () => {

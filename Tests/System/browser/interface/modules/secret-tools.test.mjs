@@ -3,7 +3,8 @@ import { test } from 'node:test';
 
 const part = (name) => import(`../../../../../Web/parts/${name}.js`);
 const { isLong, partsOf } = await part('pager');
-const { rowsOf } = await part('secrets/comparison');
+const { differs, environmentsAmong, rowsOf } = await part('secrets/environments');
+const { concerns } = await part('policies/access-paths');
 const { isMoreThanName, pastedFields } = await part('secrets/env-paste');
 const { isPlainPath } = await part('secrets/kv');
 const { equalEnds, merge, patchFor } = await part('secrets/merge');
@@ -64,8 +65,34 @@ test('secrets keep their names in a folder, and a single folder is renamed', () 
 });
 
 test('a secret that cannot be read is not missing', () => {
-  assert.deepEqual(rowsOf('a', { b: 1 }, 'denied'), [{ secret: 'a', kind: 'unknown' }]);
-  assert.deepEqual(rowsOf('a', {}, 'absent'), [{ secret: 'a', kind: 'removed' }]);
+  const [{ cells }] = rowsOf('a', [{ fields: ['b'] }, { obstacle: 'denied' }, {}, { fields: [] }]);
+  assert.deepEqual(
+    cells.map(({ state }) => state),
+    ['set', 'denied', 'unread', 'missing'],
+  );
+});
+
+test('two pairs of equal values differ', () => {
+  const rowOf = (...all) =>
+    rowsOf(
+      '',
+      all.map((b) => ({ fields: ['b'], content: { values: { b } } })),
+    )[0];
+  assert.deepEqual([rowOf(1, 1, 1), rowOf(1, 1, 2, 2), rowOf(1, '1')].map(differs), [false, true, true]);
+});
+
+test('environments are ordered from development to production', () => {
+  const names = ['eu/', 'prod/', 'readme', 'staging/', 'dev/'];
+  assert.deepEqual(environmentsAmong(names), ['dev/', 'staging/', 'eu/', 'prod/']);
+});
+
+test('the map of a folder has the rules that can match in it', () => {
+  const rules = ['*', 'kv/*', 'kv/sh*', 'kv/+/key', 'kv/shop/a/b', 'kv/{{identity.entity.name}}/*'];
+  const others = ['kv/shop', 'kv/shopping/*', 'kv/+', 'other/*'];
+  assert.deepEqual(
+    [...rules, ...others].filter((rule) => concerns(rule, 'kv/shop/')),
+    rules,
+  );
 });
 
 test('the larger number of versions and the shorter time apply', () => {

@@ -1,0 +1,133 @@
+// What stands beside the values of a secret. The panels appear together, so that none moves another.
+
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { signal } from '../../lib/signals.js';
+import { secrets } from '../../texts/secrets.js';
+import { button, errorText } from '../fields.js';
+import { drawUses, readUses } from '../operations/workloads.js';
+import { holderName, inOrder, oneRowForEachPerson } from '../policies/holders.js';
+import { gapsOf, readReview } from '../policies/review.js';
+import { time } from '../time.js';
+import { describeChanges, readChanges } from './field-changes.js';
+import { apiPath, hasPassed, isKeyValue } from './kv.js';
+import { dueTime, rotationStatus } from './secret-details.js';
+
+/** @typedef {import('../../lib/dom.js').Child} Child */
+/** @typedef {import('./kv.js').Secret} Secret */
+/** @typedef {import('./kv.js').Metadata} Metadata */
+/** @typedef {() => Promise<(() => Child) | null>} Load Null hides the panel. */
+
+const t = secrets.panels;
+const MOST_LINES = 5;
+
+/**
+ * @param {Secret} secret
+ * @param {Record<string, boolean>} can
+ * @param {Promise<Metadata> | null} metadata
+ * @param {(tab: string) => unknown} open
+ * @returns {Promise<() => Child>}
+ */
+export async function secretPanels(secret, can, metadata, open) {
+  const path = apiPath(secret, 'data');
+  const isShared = isKeyValue(secret.mount);
+  const link = (/** @type {string} */ label, /** @type {string} */ tab) =>
+    button(label, () => open(tab), { kind: 'link' });
+  /** @type {[title: string, load: Load | false | null][]} */
+  const all = [
+    [t.readers, isShared && can.holders && (() => readers(secret, can, link))],
+    [
+      t.workloads,
+      isShared && can.workloads && can.read && (() => readUses(path).then((uses) => uses && (() => drawUses(uses)))),
+    ],
+    [t.age, metadata && (async () => age(secret, await metadata))],
+    [t.changes, metadata && (async () => timeline(secret, can, await metadata))],
+  ];
+  const failed = (/** @type {unknown} */ error) => () => h('p', { class: 'caution' }, errorText(error));
+  const drawers = await Promise.all(all.map(([, load]) => (load ? load().catch(failed) : null)));
+  return () =>
+    drawers.map(
+      (draw, index) =>
+        draw &&
+        h('section', { class: 'card stack tight', 'aria-label': all[index][0] }, h('h2', null, all[index][0]), draw()),
+    );
+}
+
+/** @typedef {(label: string, tab: string) => Node} Link */
+
+/** @param {Secret} secret @param {Record<string, boolean>} can @param {Link} link @returns {ReturnType<Load>} */
+async function readers(secret, can, link) {
+  /** @type {import('../policies/path-access.js').Answer | null} */
+  const answer = await readReview('sys/policies/who-can', { path: apiPath(secret, 'data') });
+  if (!answer) return null;
+  const all = oneRowForEachPerson(answer.holders).filter((row) => [...row.allowed, ...row.possible].includes('read'));
+  // A group reads nothing itself. Its members name it.
+  const named = inOrder(all.filter(({ kind }) => kind !== 'token' && kind !== 'group')).slice(0, MOST_LINES);
+  const rest = all.filter((row) => row.kind !== 'group' && !named.includes(row));
+  const tokens = rest.filter(({ kind }) => kind === 'token').length;
+  const line = (/** @type {(typeof all)[number]} */ row) => {
+    const groups = row.sources.filter(({ kind }) => kind === 'group').map(({ name = '' }) => name);
+    const isCertain = row.allowed.includes('read');
+    return h(
+      'li',
+      null,
+      holderName(row),
+      (row.conditions.includes('approval') || !isCertain) && [
+        ' ',
+        h('span', { class: 'badge warning' }, row.conditions.includes('approval') ? t.afterApproval : t.perhaps),
+      ],
+      h('div', { class: 'small muted' }, t.why(groups, row.policies)),
+    );
+  };
+  return () => [
+    gapsOf(answer),
+    all.length === 0 && h('p', { class: 'muted' }, t.nobody),
+    named.length > 0 && h('ul', { class: 'stack tight' }, named.map(line)),
+    h(
+      'div',
+      { class: 'row spread' },
+      link(t.otherReaders(rest.length - tokens, tokens), 'access'),
+      can.map && h('a', { href: href('access/map', { path: secret.full }) }, t.map),
+    ),
+  ];
+}
+
+/** @param {Secret} secret @param {Metadata} metadata @returns {ReturnType<Load>} */
+async function age(secret, { custom, updated, versions }) {
+  const isTracked = Object.keys(custom).some((name) => name.startsWith('rotation_'));
+  const rotation = isTracked ? await rotationStatus(secret) : {};
+  return () => [
+    h('p', null, t.written, ' ', time(rotation.rotated ?? versions[0]?.created ?? updated)),
+    h('p', { class: !rotation.due && 'muted' }, rotation.due ? [t.due, ' ', dueTime(rotation)] : t.notTracked),
+    !!rotation.last_error && h('p', { class: 'problem' }, t.rotationFails),
+    custom.owner && h('p', { class: 'muted' }, t.owner(custom.owner)),
+  ];
+}
+
+/** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata @returns {ReturnType<Load>} */
+async function timeline(secret, can, { versions }) {
+  const count = signal(MOST_LINES);
+  const changes = can.read ? await readChanges(secret) : {};
+  const line = (/** @type {Metadata['versions'][number]} */ { version, by, created, deleted, isDestroyed }) =>
+    h(
+      'li',
+      null,
+      h('b', null, by || t.somebody),
+      ' ',
+      version === 1 ? t.created : (describeChanges(changes[version]) ?? t.saved),
+      h(
+        'div',
+        { class: 'small muted' },
+        secrets.folder.versionNumber(version),
+        ' · ',
+        time(created),
+        (isDestroyed || hasPassed(deleted)) && t.gone,
+      ),
+    );
+  const more = () =>
+    button(t.olderVersions(versions.length - count.value), () => (count.value = versions.length), { kind: 'link' });
+  return () => [
+    h('ol', { class: 'timeline' }, () => versions.slice(0, count.value).map(line)),
+    () => versions.length > count.value && h('div', null, more()),
+  ];
+}

@@ -1,0 +1,50 @@
+// The verbs of the sentences about audit entries: what was done, and what was only tried.
+
+/** @typedef {[past: string, attempt: string]} Verbs */
+
+export const activity = {
+  /** @param {string} attempt */
+  tried: (attempt) => `tried to ${attempt}`,
+  created: 'created',
+  in: ' in',
+  plain: /** @type {Record<string, Verbs>} */ ({
+    read: ['read', 'read'],
+    list: ['listed', 'list'],
+    scan: ['listed', 'list'],
+    update: ['wrote to', 'write to'],
+    delete: ['deleted', 'delete'],
+  }),
+  /** By the operation, and the first segment of the path in a KV engine. */
+  secrets: /** @type {Record<string, Verbs | undefined>} */ ({
+    'read data': ['read', 'read'],
+    'update data': ['changed', 'change'],
+    'delete data': ['deleted', 'delete'],
+    'update metadata': ['changed the details of', 'change the details of'],
+    'delete metadata': ['deleted all versions of', 'delete all versions of'],
+    'update delete': ['deleted a version of', 'delete a version of'],
+    'update undelete': ['undeleted a version of', 'undelete a version of'],
+    'update destroy': ['destroyed a version of', 'destroy a version of'],
+  }),
+  /** The group of a pattern follows the verb. @type {[operation: string, path: RegExp, verbs: Verbs][]} */
+  others: [
+    ['update', /^auth\/(.+?\/)login(\/|$)/, ['logged in at', 'log in at']],
+    ['read', /^auth\/(.+?\/)oidc\/callback$/, ['logged in at', 'log in at']],
+    ['update', /^auth\/token\/revoke-self$/, ['logged out', 'log out']],
+    ['update', /^auth\/token\/create/, ['created a token', 'create a token']],
+    ['update', /^auth\/token\/revoke/, ['revoked a token', 'revoke a token']],
+    ['update', /^auth\/.+?\/users\/([^/]+)$/, ['saved the user', 'save the user']],
+    ['update', /^sys\/(?:policy|policies\/acl)\/(.+)/, ['saved the policy', 'save the policy']],
+    ['delete', /^sys\/(?:policy|policies\/acl)\/(.+)/, ['deleted the policy', 'delete the policy']],
+    ['update', /^identity\/group(?:$|\/id\/)/, ['saved a group', 'save a group']],
+    ['update', /^identity\/group\/name\/(.+)/, ['saved the group', 'save the group']],
+    ['update', /^identity\/entity(?:$|\/id\/)/, ['saved a person', 'save a person']],
+    ['update', /^sys\/mounts\/([^/]+)$/, ['enabled the secrets engine', 'enable the secrets engine']],
+    ['update', /^sys\/auth\/([^/]+)$/, ['enabled the auth method', 'enable the auth method']],
+    ['update', /^sys\/audit\/(.+)/, ['enabled the audit device', 'enable the audit device']],
+    ['update', /^sys\/access\/request\/(.+)/, ['requested the access', 'request the access']],
+    ['update', /^sys\/control-group\/authorize$/, ['approved a request', 'approve a request']],
+    ['read', /^sys\/storage\/raft\/snapshot$/, ['downloaded a snapshot', 'download a snapshot']],
+    ['read', /^(.+\/(?:static-)?creds\/.+)/, ['got credentials from', 'get credentials from']],
+    ['update', /^(.+\/issue\/.+)/, ['got a certificate from', 'get a certificate from']],
+  ],
+};

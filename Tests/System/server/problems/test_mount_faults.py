@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import itertools
 import json
 import re
 import subprocess
@@ -273,8 +274,9 @@ def failing_responder_that_no_client_has_met(lab):
     responder = lab.keep(Service(503))
     with open(ServerCertificate(lab.folder, ["127.0.0.1"], days=90).certificate) as file:
         lab.method("cert", "certs/web", certificate=file.read(), ocsp_enabled=True, ocsp_servers_override=responder.url)
-    lab.root.write("sys/problems/check")
-    lab.clock.shift(700)
+    # The first hour begins whenever the mount's background work does.
+    hours = itertools.count(3700, 3700)
+    eventually(lambda: responder.requests or lab.clock.shift(next(hours)), "the hourly probe runs", every=10)
     yield None
     responder.status = 400
 

@@ -64,6 +64,22 @@ final class FrameClient {
     send(Self.headers, ends ? 5 : 4, stream, block)
   }
 
+  /// Sends a body and ends the stream. It keeps to the stream's window, because the server resets a stream that exceeds
+  /// it, and enlarges it only when it has admitted the body.
+  func sendBody(_ body: [UInt8], on stream: Int) throws {
+    var window = 65_535
+    for start in stride(from: 0, to: body.count, by: 1 << 14) {
+      let piece = Array(body[start...].prefix(1 << 14))
+      while window < piece.count {
+        let next = try #require(frame())
+        guard next.type == Self.windowUpdate, next.stream == stream else { continue }
+        window += next.payload.reduce(0) { $0 << 8 | Int($1) }
+      }
+      window -= piece.count
+      send(Self.data, start + piece.count == body.count ? 1 : 0, stream, piece)
+    }
+  }
+
   /// Nil at the end of the connection.
   func frame() -> Frame? {
     guard let head = raw.take(9), let payload = raw.take(Int(head[0]) << 16 | Int(head[1]) << 8 | Int(head[2])) else {
@@ -147,11 +163,7 @@ final class FrameClient {
     #expect(client.responses(1)[1]?.text == "LIST /v1/a%20b ?list=true HTTP/2.0 h 1,2")
     let body = RandomSource.seeded(3).bytes(1 << 20)
     client.request(3, "/echo", method: "PUT", ends: false)
-    // Exactly one window, so the client never has to wait for a larger one.
-    for start in stride(from: 0, to: body.count, by: 1 << 14) {
-      let end = start + 1 << 14
-      client.send(FrameClient.data, end == body.count ? 1 : 0, 3, Array(body[start..<end]))
-    }
+    try client.sendBody(body, on: 3)
     #expect(client.responses(1)[3]?.body == body)
     client.request(5, "/stream")
     #expect(client.responses(1)[5]?.text == "onetwothree")

@@ -61,6 +61,13 @@ public final class ConditionLocked<Value>: @unchecked Sendable {
     return waitByPolling(until: end, ready)
   }
 
+  /// Like `wait`, but it also pauses the other fibers of a carrier. Use it only for microseconds of another thread's
+  /// work.
+  package func blockThread<R>(atMost timeout: TimeSpan, until ready: (inout Value) -> R?) -> R? {
+    LockedSection.mustBeOutside()
+    return waitOnThread(until: Deadline(after: timeout).nanoseconds, ready)
+  }
+
   /// For a fiber if no thread is available. It polls and lets the carrier's other fibers run between, because one of
   /// them may have to change the value.
   private func waitByPolling<R>(until end: UInt64?, _ ready: (inout Value) -> R?) -> R? {

@@ -273,7 +273,7 @@ package final class AuditBroker: Sendable {
   ///   the
   ///     client gets its response only after both entries are written.
   package func request(
-    _ request: consuming AuditRequest, by caller: AuditCaller?, error: String = "", writesWithResponse: Bool = false
+    _ request: AuditRequest, by caller: AuditCaller?, error: String = "", writesWithResponse: Bool = false
   ) throws(AuditFailure) -> AuditReceipt {
     let state = current
     if state.devices.isEmpty { return AuditReceipt(request: request, caller: caller, parts: []) }
@@ -305,8 +305,7 @@ package final class AuditBroker: Sendable {
     let start = waitLimit.now()
     let isList = receipt.request.operation == "list" || receipt.request.operation == "scan"
     let time = clock.now()
-    var lines: [AuditDelivery.Line] = []
-    for device in state.recipients(receipt.request) {
+    let lines = state.recipients(receipt.request).map { device in
       // The request has no part for this device if the device was enabled later.
       var part =
         receipt.parts.first { $0.device === device }
@@ -316,9 +315,8 @@ package final class AuditBroker: Sendable {
       let last = AuditEntry(
         kind: "response", time: time, error: error, part: part, response: response, isList: isList)
       let entries = first.map { [$0, last] } ?? [last]
-      lines.append(
-        AuditDelivery.Line(
-          device: device, bytes: device.lines(for: entries, cachedHashes: part.hashedTexts, about: receipt.request)))
+      return AuditDelivery.Line(
+        device: device, bytes: device.lines(for: entries, cachedHashes: part.hashedTexts, about: receipt.request))
     }
     let kinds: EntryMetrics.Kinds = receipt.pending == nil ? .response : .both
     try delivery.deliver(lines, kinds, since: start, spent: receipt.spent, mayUseReserve: receipt.request.isEssential)
@@ -346,7 +344,7 @@ package final class AuditBroker: Sendable {
     _ device: AuditDeviceHandle, _ request: AuditRequest, _ caller: AuditCaller?, _ sharedData: SharedData
   ) -> AuditReceipt.Part {
     let auth = caller?.serialized(for: device)
-    let cachedHashes = auth?.hashedTexts(of: request) ?? []
+    let cachedHashes = auth?.hashedTexts(token: request.clientToken, accessor: request.clientTokenAccessor) ?? []
     var writer = EntryWriter(device, cachedHashes: cachedHashes, reserving: 768 &+ (sharedData.data?.bytes.count ?? 0))
     writer.request(request, data: sharedData.data, headers: sharedData.headers)
     return AuditReceipt.Part(

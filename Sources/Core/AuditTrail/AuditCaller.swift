@@ -1,14 +1,14 @@
 import Primitives
 
 /// The client that makes a request.
-package struct AuditCaller: Sendable {
+package struct AuditCaller {
   fileprivate let memory: AuditCallerCache
-  private let auth: @Sendable () -> AuditAuth
+  let auth: () -> AuditAuth
 
   /// - Parameters:
   ///   - memory: a cache for the same client with the same policies.
   ///   - auth: called if the cache has nothing for a device.
-  package init(_ memory: AuditCallerCache, auth: @escaping @Sendable () -> AuditAuth) {
+  package init(_ memory: AuditCallerCache, auth: @escaping () -> AuditAuth) {
     self.memory = memory
     self.auth = auth
   }
@@ -46,12 +46,12 @@ package final class AuditCallerCache: Sendable {
       self.accessor = accessor
     }
 
-    /// Values of this client's request that need not be hashed again.
-    func hashedTexts(of request: AuditRequest) -> [HashedText] {
+    /// The client's own token and accessor with their hashes, so that they need not be hashed again.
+    func hashedTexts(token tokenText: String, accessor accessorText: String) -> [HashedText] {
       var texts: [HashedText] = []
       texts.reserveCapacity(2)
-      if !token.isEmpty { texts.append(HashedText(text: request.clientToken, quoted: token)) }
-      if !accessor.isEmpty { texts.append(HashedText(text: request.clientTokenAccessor, quoted: accessor)) }
+      if !token.isEmpty { texts.append(HashedText(text: tokenText, quoted: token)) }
+      if !accessor.isEmpty { texts.append(HashedText(text: accessorText, quoted: accessor)) }
       return texts
     }
   }

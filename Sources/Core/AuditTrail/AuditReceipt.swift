@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// The record of a request. The caller passes it on with the response.
-package final class AuditReceipt: Sendable {
+package final class AuditReceipt {
   /// The parts of a request that both entries of a device contain.
   final class Part: Sendable {
     let device: AuditDeviceHandle
@@ -23,8 +23,12 @@ package final class AuditReceipt: Sendable {
 
     /// A copy with another caller.
     func by(_ caller: AuditCaller) -> Part {
-      Part(
-        device: device, auth: caller.serialized(for: device).json, request: request, hashedTexts: hashedTexts,
+      let serialized = caller.serialized(for: device)
+      // The response to a login repeats the token and the accessor of its caller.
+      let auth = caller.auth()
+      return Part(
+        device: device, auth: serialized.json, request: request,
+        hashedTexts: hashedTexts + serialized.hashedTexts(token: auth.clientToken, accessor: auth.accessor),
         isUnauthenticated: isUnauthenticated)
     }
 

@@ -50,7 +50,9 @@ package final class AuditMount: Sendable {
 }
 
 /// What an entry contains about a request. Empty values are omitted.
-package struct AuditRequest: Sendable {
+///
+/// A class, because copying its many members would be slow.
+package final class AuditRequest {
   package var id: String
   package var operation: String
   /// The full path, including the mount, relative to the namespace.
@@ -70,7 +72,7 @@ package struct AuditRequest: Sendable {
   /// Fields that are not hashed, instead of those of the mount.
   package var clearKeys: [String]?
   /// Returns the values of a header by its lower-case name. Only called for headers that operators have configured.
-  package var headers: @Sendable (String) -> [String] = { _ in [] }
+  package var headers: (String) -> [String] = { _ in [] }
   package var policyOverride = false
   /// Nil if the client did not request wrapping.
   package var wrapTTL: TimeSpan?

@@ -53,8 +53,6 @@ final class DeviceWriter: Sendable {
   /// Whether the device has its own thread. Otherwise, the requests' threads write.
   let hasThread: Bool
   private let queue = ConditionLocked(Queue())
-  /// Whether a write is running. It can be read without the lock.
-  private let isWriting = Atomic(false)
 
   init(device: any AuditDevice, waitLimit: WaitLimit) {
     self.device = device
@@ -96,7 +94,6 @@ final class DeviceWriter: Sendable {
     }
     let isLast = queue.update { queue in
       queue.writeStart = nil
-      isWriting.store(false, ordering: .releasing)
       return queue.isClosed && queue.collecting.entries == 0
     }
     if isLast { device.close() }
@@ -158,13 +155,12 @@ final class DeviceWriter: Sendable {
   func wait(for batch: Batch, until deadline: UInt64) -> Progress {
     if !hasThread { Fiber.yield() }
     while true {
-      spin(batch)
       if batch.isDone.load(ordering: .acquiring), let outcome = batch.outcome { return .finished(outcome) }
       var action = queue.withLock { nextAction(&$0, batch) }
       if action == nil {
-        let waitTime = waitTime(until: deadline)
         queue.withLock { $0.waiters += 1 }
-        action = queue.wait(atMost: waitTime) { nextAction(&$0, batch) }
+        if !hasThread { action = queue.blockThread(atMost: Self.promptWriteTime) { nextAction(&$0, batch) } }
+        if action == nil { action = queue.wait(atMost: waitTime(until: deadline)) { nextAction(&$0, batch) } }
         queue.withLock { $0.waiters -= 1 }
       }
       switch action {
@@ -175,21 +171,9 @@ final class DeviceWriter: Sendable {
     }
   }
 
-  /// Writing to a file takes a few microseconds. Sleeping and waking takes longer and uses more processor time.
-  private func spin(_ batch: Batch) {
-    if hasThread { return }
-    let isFiber = Fiber.current != nil
-    var remaining = isFiber ? Self.fiberSpins : Self.threadSpins
-    while remaining > 0, !batch.isDone.load(ordering: .acquiring), isWriting.load(ordering: .relaxed) {
-      if isFiber { Fiber.yield() }
-      remaining &-= 1
-    }
-  }
-
-  /// About ten microseconds.
-  private static let threadSpins = 20_000
-  /// Less than a millisecond if the carrier has nothing else to do.
-  private static let fiberSpins = 1_000
+  /// How long a carrier sleeps while another one writes. That delays its fibers no more than a write of its own would,
+  /// and costs less than spinning, or than a helper thread for each of them.
+  private static let promptWriteTime: TimeSpan = .milliseconds(1)
 
   private func waitTime(until deadline: UInt64) -> TimeSpan {
     let remainingTime = waitLimit.remaining(until: deadline)
@@ -217,10 +201,7 @@ final class DeviceWriter: Sendable {
     if isIdle { device.close() }
   }
 
-  private func markWriting(_ queue: inout Queue) {
-    queue.writeStart = waitLimit.now()
-    isWriting.store(true, ordering: .relaxed)
-  }
+  private func markWriting(_ queue: inout Queue) { queue.writeStart = waitLimit.now() }
 
   private func takeBatch(_ queue: inout Queue) -> (Batch, [[UInt8]]) {
     let batch = queue.collecting
@@ -247,7 +228,6 @@ final class DeviceWriter: Sendable {
         queue.writeStart = nil
         let isEmpty = queue.collecting.entries == 0
         if !isEmpty, round < Self.maxRounds { return (takeBatch(&queue), queue.waiters > 0, false) }
-        isWriting.store(false, ordering: .releasing)
         return (nil, queue.waiters > 0, queue.isClosed && isEmpty && !hasThread)
       }
       if mustWake { queue.update { _ in } }

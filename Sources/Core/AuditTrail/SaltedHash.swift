@@ -3,13 +3,18 @@ internal import Primitives
 internal import SecretMemory
 
 /// Hashes values with the device's salt, so they can be compared, but not read.
-struct SaltedHash: Sendable {
+final class SaltedHash: Sendable {
   private static let prefix: StaticString = "hmac-sha256:"
   private static let quotedBytes = 78
 
   private let key: HMACKey
+  /// The digits for an empty value, which most responses contain.
+  private let emptyDigits: [UInt8]
 
-  init(salt: SecretBytes) { key = HMACKey(salt) }
+  init(salt: SecretBytes) {
+    key = HMACKey(salt)
+    emptyDigits = Array(Hex.encode(key.authenticate("")).utf8)
+  }
 
   /// `hmac-sha256:` and 64 hexadecimal digits.
   func text(of value: String) -> String {
@@ -36,6 +41,7 @@ struct SaltedHash: Sendable {
   private func append(_ value: UnsafeRawBufferPointer, to out: inout ByteBuffer) {
     let length = key.hash.outputBytes
     out.append(Self.prefix)
+    if value.isEmpty { return out.append(emptyDigits) }
     out.append(upTo: 2 * length) { digits in
       withUnsafeTemporaryAllocation(byteCount: length, alignment: 8) { code in
         key.authenticate(value, into: code)

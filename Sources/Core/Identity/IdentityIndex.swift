@@ -24,9 +24,7 @@ struct IdentityIndex: Sendable {
   func entity(aliasID: String) -> Entity? { entityByAliasID[aliasID].flatMap { entities[$0] } }
   /// The entity of a token that contains this id: the entity itself, or the one into which it was merged.
   func entity(ofTokens id: String) -> Entity? { entities[id] ?? entityByMergedID[id].flatMap { entities[$0] } }
-  func personName(of entity: Entity) -> String {
-    entity.personName(hasNamesake: namesakes[entity.readableName.lowercased()] ?? 0 > 1)
-  }
+  func hasNamesakes(_ lowercaseName: String) -> Bool { namesakes[lowercaseName] ?? 0 > 1 }
 
   func group(name: String) -> Group? { groupByName[name.lowercased()].flatMap { groups[$0] } }
   func group(alias key: AliasKey) -> Group? { groupByAlias[key].flatMap { groups[$0] } }

@@ -126,7 +126,9 @@ package final class IdentityStore: Sendable {
   }
   /// What tables, approvals and audit entries call the entity of a token. Empty without an entity.
   package func personName(of entityID: String) -> String {
-    index.withLock { index in index.entity(ofTokens: entityID).map(index.personName) ?? "" }
+    guard let entity = entity(ofTokens: entityID) else { return "" }
+    // Every request needs the lock, so only the lookup takes it.
+    return entity.personName { lowercaseName in index.withLock { $0.hasNamesakes(lowercaseName) } }
   }
 
   /// `groups(containing:orGroups:)` as it would be after these groups were stored.
@@ -145,6 +147,10 @@ package final class IdentityStore: Sendable {
 
   /// Sorted by id.
   package var entities: [Entity] { index.withLock { Array($0.entities.values) }.sorted { $0.id < $1.id } }
+  /// Sorted. Looking them up one at a time needs far less memory than `entities`.
+  package var entityIDs: [String] { index.withLock { Array($0.entities.keys) }.sorted() }
+  package var entityCount: Int { index.withLock { $0.entities.count } }
+  /// Sorted by id.
   package var groups: [Group] { index.withLock { Array($0.groups.values) }.sorted { $0.id < $1.id } }
 
   package func directGroupIDs(of entityID: String) -> [String] { index.withLock { $0.directGroups(of: entityID) } }

@@ -33,13 +33,15 @@ extension Entity {
 
   /// Returns the name under which an entity is shown to other people. Users choose their alias names in other systems,
   /// so a name that could pass for another person's is followed by the unique entity name in parentheses.
-  func personName(hasNamesake: Bool) -> String {
+  /// - Parameter hasNamesakes: whether several entities have this readable name, in lower case.
+  func personName(hasNamesakes: (String) -> Bool) -> String {
     let readable = readableName
+    let lowercase = readable.lowercased()
     // Tokens without a person appear under such names in the same columns.
-    if ["root", "token", "initialize"].contains(readable.lowercased()) || readable.lowercased().hasPrefix("token-") {
+    if lowercase == "root" || lowercase == "token" || lowercase == "initialize" || lowercase.hasPrefix("token-") {
       return "\(readable) (\(readable == name ? "person" : name))"
     }
     let isPlain = !readable.containsByte { $0 <= 0x20 || $0 > 0x7E || $0 == UInt8(ascii: "(") }
-    return readable == name || isPlain && !hasNamesake ? readable : "\(readable) (\(name))"
+    return readable == name || isPlain && !hasNamesakes(lowercase) ? readable : "\(readable) (\(name))"
   }
 }

@@ -7,17 +7,19 @@ internal import Primitives
 /// listener's remaining rules. The leader processes it without consulting its own listeners, which may differ.
 package struct ResolvedRequest: Sendable {
   /// The request with the client's own address and certificates, instead of a proxy's.
-  package private(set) var request: HTTPRequest
-  private(set) var rules: ListenerBehaviour = ListenerBehaviour()
+  package let request: HTTPRequest
+  let rules: ListenerBehaviour
 
   init(_ received: HTTPRequest, _ behaviour: ListenerBehaviour) throws(EngineError) {
     let proxies = behaviour.forwarding
-    request = received
-    (request.remoteAddress, request.remotePort) = try Forwarding.client(of: received, proxies)
-    request.clientCertificates = try Forwarding.clientCertificates(of: received, proxies) ?? []
+    let client = try Forwarding.client(of: received, proxies)
+    var headers = received.headers
     if let header = proxies.clientCertificateHeader, !Forwarding.isFromProxy(received, proxies) {
-      request.headers = HTTPHeaders(received.headers.all.filter { $0.name != header.name })
+      headers = HTTPHeaders(headers.all.filter { $0.name != header.name })
     }
+    request = received.with(
+      headers: headers, remoteAddress: client.address, remotePort: client.port,
+      clientCertificates: try Forwarding.clientCertificates(of: received, proxies) ?? [])
     rules = behaviour
   }
 
@@ -56,19 +58,15 @@ package struct ResolvedRequest: Sendable {
     func texts(_ value: JSONValue?) throws -> [String] {
       try required(value?.arrayValue).map { try required($0.stringValue) }
     }
-    var request = carrier
+    let request: HTTPRequest
     var rules = ListenerBehaviour()
     do {
-      request.method = try text("method")
-      request.path = try text("path")
-      request.query = try text("query")
-      request.headers = HTTPHeaders(
-        try required(object["headers"]?.arrayValue).map(texts).map { (try required($0.first), try required($0.last)) })
-      request.remoteAddress = try text("address")
-      request.remotePort = try number("port")
-      request.isTLS = try flag("tls")
-      request.protocolName = try text("protocol")
-      request.clientCertificates = try texts(object["certificates"]).map { try Base64.decode($0) }
+      let headers = try required(object["headers"]?.arrayValue).map(texts)
+      request = try carrier.with(
+        method: text("method"), path: text("path"), query: text("query"),
+        headers: HTTPHeaders(headers.map { (try required($0.first), try required($0.last)) }),
+        remoteAddress: text("address"), remotePort: number("port"), isTLS: flag("tls"), protocolName: text("protocol"),
+        clientCertificates: texts(object["certificates"]).map { try Base64.decode($0) })
       rules.jsonLimits = try JSONLimits(
         depth: number("json_depth"), stringBytes: number("json_string_bytes"),
         objectEntries: number("json_object_entries"), arrayElements: number("json_array_elements"),

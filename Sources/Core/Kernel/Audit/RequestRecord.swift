@@ -7,7 +7,7 @@ internal import Primitives
 package import Tokens
 
 /// Writes the two audit entries of one request.
-struct RequestRecord {
+final class RequestRecord {
   private let broker: AuditBroker
   private let exchange: Exchange
   private let mount: AuditMount?
@@ -24,10 +24,10 @@ struct RequestRecord {
   /// Records the request. Call this before the request is performed.
   /// - Parameter refusal: the reason for which the request will not be performed, if any.
   /// - Throws: `AuditFailure`. The request must then not be performed.
-  mutating func request(refusal: (any Error)?) throws {
+  func request(refusal: (any Error)?) throws {
     self.refusal = refusal.map { Self.text(ofRefusal: $0) }
     let inbound = exchange.request
-    var request = AuditRequest(id: inbound.id, operation: exchange.operation.rawValue, path: exchange.path)
+    let request = AuditRequest(id: inbound.id, operation: exchange.operation.rawValue, path: exchange.path)
     if exchange.path != inbound.path, !exchange.operation.listsNames || exchange.path != inbound.path + "/" {
       request.requestURI = "/v1/" + exchange.namespace.path.description + inbound.path
     }
@@ -134,27 +134,34 @@ struct RequestRecord {
     let namespace = exchange.namespace
     let decision = TokenAuditCache.Decision(
       isAllowed: isAllowed, granting: exchange.grantingPolicies, identity: exchange.identityPolicies,
-      namespace: namespace.id, below: token.entry.namespaceID == namespace.id ? [] : policiesBelow(token.entry))
-    let home =
-      namespace.enclosing(token.entry.namespaceID)?.path ?? (try? state.namespace(of: token.entry).path)
-    let text = exchange.request.token
-    return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) {
-      var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: decision.identity)
-      auth.namespacePath = home?.description ?? ""
-      for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
-      auth.person = namespace.personName(of: token.entry)
-      auth.remainingUses = token.entry.numberOfUses
-      auth.tokenTTL = token.entry.ttl
-      auth.tokenIssueTime = token.entry.issueTime
-      auth.policyResults = AuditAuth.PolicyResults(
-        allowed: isAllowed, grantingPolicies: decision.granting.map(namespace.audited))
-      return auth
+      namespace: namespace.id,
+      below: token.entry.namespaceID == namespace.id ? [] : Self.policiesBelow(token.entry, namespace))
+    return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) { [exchange] in
+      Self.auditAuth(of: token, after: decision, in: exchange)
     }
   }
 
-  private func policiesBelow(_ token: TokenEntry) -> [PolicyName] {
+  /// Only the first request of a token with a decision needs this.
+  private static func auditAuth(
+    of token: CachedToken, after decision: TokenAuditCache.Decision, in exchange: Exchange
+  ) -> AuditAuth {
+    let namespace = exchange.namespace
+    let entry = token.entry
+    let home = namespace.enclosing(entry.namespaceID) ?? (try? exchange.state.namespace(of: entry))
+    var auth = auditAuth(of: entry, text: exchange.request.token, identityPolicies: decision.identity)
+    auth.namespacePath = home?.path.description ?? ""
+    for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
+    auth.person = namespace.personName(of: entry)
+    auth.remainingUses = entry.numberOfUses
+    auth.tokenIssueTime = entry.issueTime
+    auth.policyResults = AuditAuth.PolicyResults(
+      allowed: decision.isAllowed, grantingPolicies: decision.granting.map(namespace.audited))
+    return auth
+  }
+
+  private static func policiesBelow(_ token: TokenEntry, _ namespace: Namespace) -> [PolicyName] {
     guard !token.entityID.isEmpty else { return [] }
-    return exchange.namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).dropFirst().flatMap {
+    return namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).dropFirst().flatMap {
       level in
       var names = level.policies
       if let (id, added) = token.accessBelow, id == level.namespace.id { names = StringSet(names + added).sorted() }

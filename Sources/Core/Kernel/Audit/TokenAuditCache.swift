@@ -27,10 +27,10 @@ final class TokenAuditCache: Sendable {
 
   static func memory(of token: CachedToken, after decision: Decision) -> AuditCallerCache {
     token.derivedData.withLock { derivedData in
-      let entries = (derivedData as? TokenAuditCache)?.entries ?? []
+      let entries = (derivedData.audit as? TokenAuditCache)?.entries ?? []
       for index in entries.indices where entries[index].decision == decision { return entries[index].memory }
       let memory = AuditCallerCache()
-      derivedData = TokenAuditCache(Array(entries.suffix(capacity - 1)) + [(decision, memory)])
+      derivedData.audit = TokenAuditCache(Array(entries.suffix(capacity - 1)) + [(decision, memory)])
       return memory
     }
   }

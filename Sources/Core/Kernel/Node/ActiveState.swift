@@ -173,6 +173,12 @@ package final class ActiveState: Sendable {
     snapshotScheduler.start()
   }
 
+  /// Returns the memory that a burst of different clients has left. Tokens in use keep their compiled policies.
+  func trimCaches() {
+    tokens.trimCache()
+    rootNamespace.policies.cache.compiled.trim(above: 500)
+  }
+
   func stop(leaving remaining: Int, atMost limit: TimeSpan) {
     events.bus.close(.sealed)
     gate.close(leaving: remaining, atMost: limit)

@@ -131,7 +131,7 @@ package final class Node: Sendable {
     (state ?? followers.reads?.state)?.isValid(token: token, from: address)
   }
 
-  /// Does regular maintenance of the barrier's keys and the audit files. Call this every few seconds.
+  /// Does regular maintenance of the barrier's keys, the audit files and the caches. Call this every few seconds.
   package func maintain() {
     gauges.update()
     wrapping.maintainSeals()
@@ -139,6 +139,7 @@ package final class Node: Sendable {
     let isAhead = time.isAhead
     if !isAhead { audit?.maintain() }
     guard let state else { return }
+    state.trimCaches()
     PlaintextCheck(context: lifecycle.context, barrier: state.barrier).upgrade()
     wrapping.retryIfDue()
     if !isAhead { clusterRole.removeDeadNode(state) }

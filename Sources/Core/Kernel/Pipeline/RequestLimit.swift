@@ -57,7 +57,7 @@ extension Exchange {
 
   func refuse(_ limit: RateLimitResult, _ refusal: EngineError) -> WireResponse {
     if limit.isRecorded && state.audit.isEnabled {
-      var record = RequestRecord(self, broker: state.audit.broker)
+      let record = RequestRecord(self, broker: state.audit.broker)
       do {
         try record.request(refusal: refusal)
         try record.response(Outcome(failure: refusal))

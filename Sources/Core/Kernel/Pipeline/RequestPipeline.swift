@@ -53,8 +53,10 @@ final class Exchange {
   var captures: StringMap<String> { match?.captures ?? [:] }
   var fields: JSONObject = [:]
   var cachedToken: CachedToken?
+  /// Nil until the token's entity is checked.
+  private var access: TokenAccess?
   /// The policies that the token's entity adds.
-  var identityPolicies: [String] = []
+  var identityPolicies: [String] { access?.identityPolicies ?? [] }
   var grantingPolicies: [PolicyName] = []
   private var nameFilter: (any NameFilter)?
   /// The factors whose approvals the request needs. Its handler runs only after `requireApproval`.
@@ -137,7 +139,7 @@ final class Exchange {
       try authorise()
     } catch { refusal = error }
 
-    var record = isRecorded ? RequestRecord(self, broker: state.audit.broker) : nil
+    let record = isRecorded ? RequestRecord(self, broker: state.audit.broker) : nil
     do { try record?.request(refusal: refusal) } catch { return Failures.auditResponse }
     var outcome: Outcome
     if let refusal {
@@ -333,9 +335,10 @@ final class Exchange {
   }
 
   private func checkEntity(of token: CachedToken) throws {
-    guard !token.entry.entityID.isEmpty else { return }
-    identityPolicies = try state.identityPolicies(of: token.entry)
-    guard state.hasUsableEntity(token.entry) else {
+    let home = token.entry.namespaceID == namespace.id ? namespace : try state.namespace(of: token.entry)
+    let access = TokenAccess.of(token, home: home)
+    self.access = access
+    guard access.hasUsableEntity else {
       denial = .entityUnusable
       throw EngineError.denied
     }
@@ -359,9 +362,15 @@ final class Exchange {
       denial = .operation
       throw Failures.denied
     }
-    let acl = try state.acl(for: cachedToken.entry, in: namespace)
+    let acl = try acl(of: cachedToken)
     let isLong = acl.takesLong(path: path, parameters: fields)
     try compute(isLong: isLong) { try authorise(operation, by: acl) }
+  }
+
+  private func acl(of token: CachedToken) throws -> CompiledACL {
+    func compile() throws -> CompiledACL { try state.acl(for: token.entry, in: namespace) }
+    guard let access, token.entry.namespaceID == namespace.id else { return try compile() }
+    return try access.acl(compile: compile)
   }
 
   private func authorise(_ operation: AccessOperation, by acl: CompiledACL) throws {

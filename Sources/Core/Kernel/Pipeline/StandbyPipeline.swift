@@ -43,7 +43,7 @@ extension Exchange {
     // The leader counts last, because it would count a request again that is passed on to it.
     guard reads.isValid(since: mark), let admission = admitOnLeader(limit) else { return nil }
     if state.audit.isEnabled {
-      var record = RequestRecord(self, broker: state.audit.broker)
+      let record = RequestRecord(self, broker: state.audit.broker)
       try record.request(refusal: nil)
       try record.response(outcome)
     }

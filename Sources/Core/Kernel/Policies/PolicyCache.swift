@@ -21,6 +21,15 @@ final class PolicyCache: Sendable {
       }
       return value
     }
+
+    /// Empties the table if it has more than `count` values.
+    func trim(above count: Int) {
+      // They are freed after the lock.
+      _ = entries.withLock { entries in
+        defer { if entries.count > count { entries = [:] } }
+        return entries
+      }
+    }
   }
 
   struct PolicyKey: Hashable {

@@ -78,7 +78,7 @@ enum TokenRecord {
   /// Nil if the bytes are not a valid record.
   static func decode(_ bytes: [UInt8], key: String) -> TokenEntry? {
     guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue else { return nil }
-    var members: StringMap<JSONValue> = [:]
+    var members = StringMap<JSONValue>(minimumCapacity: object.members.count)
     for member in object.members { members[member.name] = member.value }
     func text(_ name: String) -> String { members[name]?.stringValue ?? "" }
     func number(_ name: String) -> Int64 { members[name]?.int64Value ?? 0 }

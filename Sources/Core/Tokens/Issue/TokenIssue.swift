@@ -4,14 +4,15 @@ package import JSONText
 package import Primitives
 internal import StorageAPI
 
-/// A new token with the response for the client that requested it.
-package struct IssuedToken: AuthResponse {
+/// A new token with the response for the client that requested it. It is a class, because copies of the entry
+/// would make each response larger and slower.
+package final class IssuedToken: AuthResponse {
   /// The token itself, which is not stored anywhere. Empty if only its accessor is known.
-  package var text: String
+  package let text: String
   /// The envelope's `auth`.
-  package var authObject: JSONText
-  package var warnings: [String]
-  package var entry: TokenEntry
+  package let authObject: JSONText
+  package let warnings: [String]
+  package let entry: TokenEntry
 
   package init(text: String, authObject: JSONText, warnings: [String], entry: TokenEntry) {
     self.text = text

@@ -12,8 +12,13 @@ package final class CachedToken: Sendable {
   package var isRoot: Bool { principal.isRoot }
   /// Stored, because asking the entry copies it.
   package let isWrapping: Bool
-  /// Data that other parts derive from the token and cache with it.
-  package let derivedData: Locked<(any AnyObject & Sendable)?> = Locked(nil)
+  package let derivedData: Locked<DerivedData> = Locked(DerivedData())
+
+  /// What the kernel derives from the token, and caches with it.
+  package struct DerivedData: Sendable {
+    package var access: (any AnyObject & Sendable)?
+    package var audit: (any AnyObject & Sendable)?
+  }
 
   package convenience init(inQuestion entry: TokenEntry) { self.init(entry: entry, index: CommitIndex(0)) }
 
@@ -78,6 +83,20 @@ final class TokenCache: Sendable {
       part.writes &+= 1
       let recent = part.recent.removeValue(forKey: key)
       return part.older.removeValue(forKey: key) != nil || recent != nil
+    }
+  }
+
+  /// Drops the tokens that were not used since the last call.
+  func dropUnused() {
+    for part in parts {
+      // They are freed after the lock.
+      _ = part.withLock { part in
+        defer {
+          part.older = part.recent
+          part.recent = [:]
+        }
+        return part.older
+      }
     }
   }
 

@@ -237,15 +237,22 @@ package final class TokenStore: Sendable {
 
   /// The token with this key if it and all tokens that it depends on are valid.
   func live(_ key: String, now: Timestamp) throws -> CachedToken? {
-    guard let token = try load(key), token.isAlive(now) else { return nil }
-    var parent = token.entry.parent
+    guard let token = try load(key), token.isAlive(now), try isValid(parent: token.entry.parent, now: now) else {
+      return nil
+    }
+    return token
+  }
+
+  /// True if the parent and all its ancestors are valid, and for an orphan.
+  func isValid(parent: TokenEntry.Parent?, now: Timestamp) throws -> Bool {
+    var parent = parent
     while let link = parent {
       guard let ancestor = try load(link.key), ancestor.entry.accessor == link.accessor, ancestor.isAlive(now) else {
-        return nil
+        return false
       }
       parent = ancestor.entry.parent
     }
-    return token
+    return true
   }
 
   func key(accessor: String) throws -> String? {
@@ -257,6 +264,9 @@ package final class TokenStore: Sendable {
   func clientID(_ entry: TokenEntry) -> String {
     entry.entityID.isEmpty ? TokenSecrets.clientID(policies: entry.policies, in: entry.namespaceID) : entry.entityID
   }
+
+  /// Returns the memory of the cached tokens that were not used since the last call.
+  package func trimCache() { cache.dropUnused() }
 
   /// Another node has changed the value with this storage key.
   /// - Returns: true if this node may be using the token, or if the change concerns all tokens.

@@ -55,9 +55,14 @@ extension Connection {
     }
   }
 
-  private func request(_ head: RequestHead, body: [UInt8]) -> HTTPRequest {
-    HTTPRequest(
-      method: head.method, path: head.path, query: head.query, headers: head.headers, body: body, listener: listener,
+  /// - Parameter file: has the beginning of a large body. It gets the rest, too.
+  private func request(
+    _ head: RequestHead, body: [UInt8], after file: SpoolFile? = nil, reservation: (any HTTPBodyReservation)? = nil
+  ) -> HTTPRequest {
+    file?.append(body[...])
+    return HTTPRequest(
+      method: head.method, path: head.path, query: head.query, headers: head.headers, body: file == nil ? body : [],
+      spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
       protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
       arrived: requestStart)
@@ -85,10 +90,8 @@ extension Connection {
   private func respond(
     _ head: RequestHead, _ body: [UInt8], _ rest: UnsafeBufferPointer<UInt8>, _ worker: Worker
   ) -> Outcome? {
-    var request = request(head, body: body)
-    request.bodyReservation = intake.reservation
+    let request = request(head, body: body, after: parser.spooledBody.take(), reservation: intake.reservation)
     intake = BodyIntake()
-    request.completeBody(in: parser.spooledBody.take())
     guard let response = reactor.respond(to: request, for: .http1(self, unsent: worker.output), worker) else {
       worker.output = []
       return .transferred

@@ -72,9 +72,12 @@ enum ResponseEncoder {
 
   /// Replaces line breaks and NUL, so that a value cannot inject other headers.
   static func appendText(_ text: String, to out: inout [UInt8]) {
-    let start = out.count
-    out.append(contentsOf: text.utf8)
-    for at in start..<out.count where out[at] == 13 || out[at] == 10 || out[at] == 0 { out[at] = 32 }
+    func isUnsafe(_ byte: UInt8) -> Bool { byte == 13 || byte == 10 || byte == 0 }
+    var text = text
+    text.withUTF8 { bytes in
+      guard bytes.contains(where: isUnsafe) else { return out.append(contentsOf: bytes) }
+      out += bytes.map { isUnsafe($0) ? 32 : $0 }
+    }
   }
 
   static func append(_ text: StaticString, to out: inout [UInt8]) {

@@ -424,9 +424,15 @@ final class HTTP2Session: @unchecked Sendable {
     }
   }
 
-  private func request(of stream: HTTP2Stream, _ headers: HTTPHeaders, body: [UInt8]) -> HTTPRequest {
-    HTTPRequest(
-      method: stream.method, path: stream.path, query: stream.query, headers: headers, body: body, listener: listener,
+  /// - Parameter file: has the beginning of a large body. It gets the rest, too.
+  private func request(
+    of stream: HTTP2Stream, _ headers: HTTPHeaders, body: [UInt8], after file: SpoolFile? = nil,
+    reservation: (any HTTPBodyReservation)? = nil
+  ) -> HTTPRequest {
+    file?.append(body[...])
+    return HTTPRequest(
+      method: stream.method, path: stream.path, query: stream.query, headers: headers, body: file == nil ? body : [],
+      spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS, protocolName: "HTTP/2.0",
       clientCertificates: certificates, arrived: stream.started)
   }
@@ -450,11 +456,11 @@ final class HTTP2Session: @unchecked Sendable {
     running += 1
     let body = stream.body
     stream.body = []
-    var request = request(of: stream, stream.takeHeaders(), body: body)
-    request.bodyReservation = stream.intake.reservation
-    stream.intake = BodyIntake()
-    request.completeBody(in: stream.spooledBody.take())
+    let request = request(
+      of: stream, stream.takeHeaders(), body: body, after: stream.spooledBody.take(),
+      reservation: stream.intake.reservation)
     ready.append((stream.id, request))
+    stream.intake = BodyIntake()
   }
 
   fileprivate func resetByClient() {

@@ -116,13 +116,3 @@ package final class SpoolFile: Sendable {
     }
   }
 }
-
-extension HTTPRequest {
-  /// Puts the end of the body behind its beginning, if that is in a file.
-  mutating func completeBody(in file: SpoolFile?) {
-    guard let file else { return }
-    file.append(body[...])
-    body = []
-    spooledBody = file
-  }
-}

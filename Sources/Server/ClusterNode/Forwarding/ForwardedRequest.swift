@@ -53,15 +53,11 @@ enum ForwardedRequest {
   static func read(_ request: HTTPRequest) -> HTTPRequest? {
     let parts = request.headers[client]?.split(separator: " ").map(String.init) ?? []
     guard parts.count == 5, let listener = Int(parts[0]), let port = Int(parts[3]) else { return nil }
-    var original = request
-    original.listener = listener
-    original.isTLS = parts[1] == "true"
-    original.protocolName = parts[2]
-    original.remotePort = port
-    original.remoteAddress = parts[4] == "-" ? "" : parts[4]
-    original.clientCertificates = request.headers.values(certificate).compactMap { try? Base64.decode($0) }
-    original.headers = HTTPHeaders(request.headers.all.filter { !$0.name.hasPrefix(prefix) })
-    return original
+    return request.with(
+      headers: HTTPHeaders(request.headers.all.filter { !$0.name.hasPrefix(prefix) }), listener: listener,
+      remoteAddress: parts[4] == "-" ? "" : parts[4], remotePort: port, isTLS: parts[1] == "true",
+      protocolName: parts[2],
+      clientCertificates: request.headers.values(certificate).compactMap { try? Base64.decode($0) })
   }
 
   static func response(_ response: OutboundResponse) -> HTTPResponse {

@@ -33,10 +33,7 @@ final class ForwardedUploads: Sendable {
   /// The request with its body. Nil if it names an upload that is not complete.
   func complete(_ request: HTTPRequest) -> HTTPRequest? {
     guard request.headers[Self.nameField] != nil else { return request }
-    guard let file = take(request) else { return nil }
-    var request = request
-    request.spooledBody = file
-    return request
+    return take(request).map { request.with(spooledBody: $0) }
   }
 
   private func take(_ request: HTTPRequest) -> SpoolFile? {

@@ -135,7 +135,7 @@ import Testing
   let second = Tape()
   let trail = Trail(["first": first, "second": second])
   try trail.enable("first")
-  var write = request()
+  let write = request()
   write.data = ["a": 1]
   let receipt = try trail.broker.request(write, by: AuditCaller(tokenAuth()))
   try trail.enable("second")

@@ -15,7 +15,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape])
   try trail.enable("tape")
-  var write = request("create")
+  let write = request("create")
   write.data = ["data": ["user": "mona", "n": 5, "flag": true, "none": nil, "list": ["a", 1]], "options": ["cas": 0]]
   let receipt = try trail.broker.request(write, by: AuditCaller(tokenAuth()))
   let auth: JSONValue = [
@@ -71,7 +71,7 @@ private func hmac(_ text: String) -> JSONValue {
   var before = AuditAuth()
   before.policyResults = AuditAuth.PolicyResults(allowed: true)
   before.tokenType = "default"
-  var login = request("update", "auth/userpass/login/mona")
+  let login = request("update", "auth/userpass/login/mona")
   login.clientToken = ""
   login.clientTokenAccessor = ""
   let receipt = try trail.broker.request(login, by: AuditCaller(before))
@@ -101,7 +101,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape])
   try trail.enable("tape", options: ["hmac_accessor": "false"])
-  var read = request("read")
+  let read = request("read")
   read.wrapTTL = .seconds(60)
   read.policyOverride = true
   read.namespaceID = "abc123"
@@ -135,7 +135,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape])
   try trail.enable("tape", options: ["log_raw": "true"])
-  var write = request()
+  let write = request()
   write.data = ["user": "mona", "n": 5]
   let receipt = try trail.broker.request(write, by: AuditCaller(tokenAuth()))
   #expect(try tape.last()["request"]?["data"] == ["user": "mona", "n": 5])
@@ -151,7 +151,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape])
   try trail.enable("tape")
-  var write = request()
+  let write = request()
   write.mount = AuditMount(
     point: "secret/", type: "kv", accessor: "kv_12345678", mountClass: "secret", version: "v1+builtin",
     clearRequestKeys: ["data", "ke\"y", "list"], clearResponseKeys: ["metadata", "user"])
@@ -207,7 +207,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape])
   try trail.enable("tape", options: ["log_raw": "true"])
-  var read = request("read")
+  let read = request("read")
   let sent: StringMap<[String]> = [
     "user-agent": ["test"], "x-secret": ["hush"], "x-trace": ["a", "b"], "cookie": ["no"],
   ]
@@ -232,7 +232,7 @@ private func hmac(_ text: String) -> JSONValue {
   let tape = Tape()
   let trail = Trail(["tape": tape], allowsPrefix: true)
   try trail.enable("tape", options: ["format": "jsonx", "prefix": "P: ", "log_raw": "true"])
-  var write = request()
+  let write = request()
   write.data = ["a": "<&\"'\n\u{1}", "b": nil, "c": [true, 1]]
   _ = try trail.broker.request(write, by: nil)
   let line = try #require(tape.lines.first)
@@ -253,7 +253,7 @@ private func hmac(_ text: String) -> JSONValue {
      {"condition": "operation == read", "fields": ["/request/id", "/no/such"]}]
     """
   try trail.enable("tape", options: ["exclude": exclude, "log_raw": "true"])
-  var write = request()
+  let write = request()
   write.data = ["a/b": "x", "c": "y"]
   _ = try trail.broker.request(write, by: AuditCaller(tokenAuth()))
   #expect(try tape.last()["request"]?["data"] == ["c": "y"])

@@ -93,7 +93,7 @@ struct Trail {
 func request(_ operation: String = "update", _ path: String = "secret/data/app") -> AuditRequest {
   let mount = AuditMount(
     point: "secret/", type: "kv", accessor: "kv_12345678", mountClass: "secret", version: "v1+builtin")
-  var request = AuditRequest(id: "9f1d2c3b-0000-4000-8000-000000000000", operation: operation, path: path)
+  let request = AuditRequest(id: "9f1d2c3b-0000-4000-8000-000000000000", operation: operation, path: path)
   request.mount = mount
   request.clientToken = "hvs.token"
   request.clientTokenAccessor = "accessor"

@@ -35,7 +35,7 @@ struct AuditContentTests {
       node: server.node, state: try #require(server.node.state), request: server.request(.read, "a"))
     for status in [400, 403, 404, 429, 500] {
       let refusal = EngineError(status: status, messages: ["MARKED"])
-      var record = RequestRecord(exchange, broker: exchange.state.audit.broker)
+      let record = RequestRecord(exchange, broker: exchange.state.audit.broker)
       try record.request(refusal: refusal)
       try record.response(Outcome(failure: refusal))
       #expect(server.auditDevice.entries.last?["error"] != nil)

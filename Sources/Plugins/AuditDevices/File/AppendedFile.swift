@@ -10,6 +10,7 @@ final class AppendedFile: Sendable {
   private let closesDescriptor: Bool
   /// True if the last entry is incomplete. The next one then starts on a new line.
   private let isTorn = Locked(false)
+  private let writeback: Locked<(pendingBytes: Int, isRunning: Bool)> = Locked((0, false))
   let isRegular: Bool
   /// True for a regular file on a local disk, not on a network or FUSE file system.
   let isOnLocalDisk: Bool
@@ -81,6 +82,26 @@ final class AppendedFile: Sendable {
       isTorn.withLock { $0 = false }
     }
     try writeAll(entries)
+    if isOnLocalDisk { startWriteback(after: entries.count) }
+  }
+
+  private static let writebackBytes: Int = 2 << 20
+
+  /// Sends the entries to the disk in small portions. The kernel would collect hundreds of megabytes of a busy log, and
+  /// the syncs of the storage would then wait behind them. A thread does it, because a slow disk can block the call.
+  private func startWriteback(after count: Int) {
+    let isDue = writeback.withLock { writeback in
+      writeback.pendingBytes += count
+      guard writeback.pendingBytes >= Self.writebackBytes, !writeback.isRunning else { return false }
+      writeback = (0, true)
+      return true
+    }
+    guard isDue else { return }
+    let thread = BackgroundThread { [self] in
+      coffer_start_writeback(descriptor)
+      writeback.withLock { $0.isRunning = false }
+    }
+    if let thread { thread.detach() } else { writeback.withLock { $0.isRunning = false } }
   }
 
   /// Appends all entries. After a failure, removes the written part if possible.

@@ -39,6 +39,11 @@ package struct NamespaceTokens: Sendable {
     own(try tokens.revalidated(entry, now: now))
   }
 
+  /// Unlike `revalidated`, this leaves the token out of the cache, from which a scan would push the tokens in use.
+  package func hasValidAncestors(_ entry: TokenEntry, now: Timestamp) throws -> Bool {
+    try tokens.isValid(parent: checked(entry).parent, now: now)
+  }
+
   package func loginTime(of entry: TokenEntry) throws -> Timestamp? { try tokens.loginTime(of: checked(entry)) }
 
   // MARK: Listing
@@ -115,7 +120,9 @@ package struct NamespaceTokens: Sendable {
 
   package func revokeOrphan(_ entry: TokenEntry) throws { try tokens.revokeOrphan(checked(entry)) }
   package func revokePrefix(_ path: String) throws { try tokens.revokePrefix(path, in: namespace) }
-  package func revokeAll() throws { try tokens.forEachAccessor(in: namespace) { try tokens.revoke(key: $0.key) } }
+  package func revokeAll() throws {
+    try tokens.revokeInBatches { add in try tokens.forEachAccessor(in: namespace) { try add($0.key) } }
+  }
 
   /// Starts tidying in the background. Returns false if it is already running.
   package func startTidying() -> Bool {

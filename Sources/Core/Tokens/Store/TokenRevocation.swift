@@ -37,7 +37,22 @@ extension TokenStore {
   /// Revokes all tokens that were created by an API path or a path below it, for example all logins of an auth mount,
   /// and the tokens that depend on them.
   func revokePrefix(_ path: String, in namespace: NamespaceID) throws {
-    try eachOrigin(below: TokenPaths.origin(path, in: namespace)) { key in try revoke(key: key) }
+    try revokeInBatches { add in try eachOrigin(below: TokenPaths.origin(path, in: namespace), add) }
+  }
+
+  /// Revokes the tokens whose keys `find` passes to its argument. Several share a commit, which waits for the disk.
+  func revokeInBatches(_ find: ((_ key: String) throws -> Void) throws -> Void) throws {
+    var keys: [String] = []
+    func revokeFound() throws {
+      // A token that keeps changing must not keep the others of its batch valid.
+      if try !revokeIfUnchanged(keys) { for key in keys { try revoke(key: key) } }
+      keys = []
+    }
+    try find { key in
+      keys.append(key)
+      if keys.count == Self.removalsPerBatch { try revokeFound() }
+    }
+    try revokeFound()
   }
 
   /// Deletes what is left of invalid tokens from storage: expired tokens that were missed, and tokens without their
@@ -64,17 +79,21 @@ extension TokenStore {
     log("finished tidying tokens: \(removed) removed")
   }
 
-  func revoke(key: String) throws {
-    while let token = try read(key) {
-      var batch = WriteBatch()
-      batch.writes = removal(token.entry)
-      if try hasChildren(key) { batch.writes.append(.marker(TokenPaths.revocation(key))) }
-      guard try commit(batch, ifUnchanged: [token]) else { continue }
-      announceRevocation([token.entry])
-      break
+  func revoke(key: String) throws { while try !revokeIfUnchanged([key]) {} }
+
+  /// Returns false, and revokes nothing, if one of the tokens has changed meanwhile.
+  private func revokeIfUnchanged(_ keys: [String]) throws -> Bool {
+    let tokens = try keys.compactMap(read)
+    var batch = WriteBatch()
+    for token in tokens {
+      batch.writes += removal(token.entry)
+      if try hasChildren(token.entry.key) { batch.writes.append(.marker(TokenPaths.revocation(token.entry.key))) }
     }
-    expiry.withLock { $0.next.cancel(key) }
-    try finishRevocation(key)
+    guard try batch.isEmpty || commit(batch, ifUnchanged: tokens) else { return false }
+    announceRevocation(tokens.map(\.entry))
+    expiry.withLock { state in for key in keys { state.next.cancel(key) } }
+    for key in keys { try finishRevocation(key) }
+    return true
   }
 
   /// Continues all interrupted revocations.

@@ -135,7 +135,63 @@ func tokenTreeMatchesAModel(seed: UInt64) throws {
   }
   let inside = try (0..<300).map { try login("auth/userpass/login/u\($0 % 3)") }
   let outside = try [login("auth/userpass2/login/u"), login("auth/user/login/u")]
+  // Each commit waits for the disk, so the tokens have to share them.
+  f.store.failAfter(commits: 10)
   try f.rootTokens.revokePrefix("auth/userpass/")
   #expect(try inside.filter { try f.isAlive($0) }.isEmpty)
   #expect(try outside.allSatisfy { try f.isAlive($0) })
+}
+
+@Test func revokingAPrefixLeavesNothingOfParentsAndChildrenInOneBatch() throws {
+  let f = try Fixture()
+  let before = try f.store.keys("")
+  var all: [String] = []
+  for _ in 0..<20 {
+    var parent = f.root
+    for _ in 0..<3 {
+      parent = try f.make(parent) { $0.path = "auth/token/create/below" }.text
+      all.append(parent)
+    }
+    all.append(try f.make(parent).text)
+  }
+  try f.rootTokens.revokePrefix("auth/token/create/below")
+  #expect(try all.filter { try f.isAlive($0) }.isEmpty)
+  #expect(try f.store.keys("") == before)
+}
+
+@Test func revokingAPrefixRevokesATokenThatChangesMeanwhile() throws {
+  let f = try Fixture()
+  let all = try (0..<5).map { _ in try f.make(f.root) }
+  let tokens = f.rootTokens
+  let now = f.clock.now
+  let renewals = Locked(0)
+  f.store.afterNextRead.withLock {
+    $0 = {
+      for token in all
+      where
+        (try? tokens.renew(
+          token.entry, increment: .hours(2), terms: nil, defaultTTL: .hours(9), maxTTL: .hours(9), now: now)) != nil
+      {
+        renewals.withLock { $0 += 1 }
+      }
+    }
+  }
+  try tokens.revokePrefix("auth/token/create")
+  #expect(renewals.withLock { $0 } == 5)
+  #expect(try all.filter { try f.isAlive($0.text) }.isEmpty)
+  #expect(try f.store.keys("sys/token/expiry/").isEmpty)
+}
+
+@Test func theCacheKeepsOnlyTokensInUse() throws {
+  let f = try Fixture()
+  let used = try f.make(f.root)
+  let idle = try f.make(f.root)
+  #expect(try f.isAlive(idle.text))
+  for _ in 0..<2 {
+    #expect(try f.isAlive(used.text))
+    f.tokens.trimCache()
+  }
+  #expect(f.tokens.cache.find(used.entry.key) != nil)
+  #expect(f.tokens.cache.find(idle.entry.key) == nil)
+  #expect(try f.isAlive(idle.text))
 }

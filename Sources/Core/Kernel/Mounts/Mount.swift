@@ -52,6 +52,8 @@ package final class Mount: Sendable {
   let relocation = FiberMutex(())
   /// See `Exchange.compute`.
   let computation: FiberMutex<Void> = FiberMutex(())
+  /// That of the entry, which never changes. Searches compare it without a lock.
+  let uuid: String
   package let type: EngineType
   /// True if the program contains the mount's engine.
   package let hasEngine: Bool
@@ -61,6 +63,7 @@ package final class Mount: Sendable {
     entry: MountEntry, in namespace: NamespacePath, type: EngineType?,
     context: (Locked<MountSnapshot>, Gate) -> MountContext
   ) throws {
+    uuid = entry.uuid
     hasEngine = type != nil
     self.type = type ?? AbsentEngine.type(entry.type, entry.mountClass)
     current = Locked(MountSnapshot(entry, in: namespace, version: self.type.version))

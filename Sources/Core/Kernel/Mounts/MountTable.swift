@@ -5,9 +5,28 @@ import StorageAPI
 
 /// All mounts of a namespace by path. Mounts are never nested, so a path belongs to at most one mount.
 package final class MountTable: Sendable {
-  /// Each change replaces the whole value, so requests hold the lock only briefly.
+  /// Readers take a copy, so they hold the lock only briefly.
   private struct Snapshot: Sendable {
-    var byPath: StringMap<Mount> = [:]
+    private(set) var byPath: StringMap<Mount> = [:]
+    /// The same mounts in the order of their paths. The server's checks walk them every few seconds.
+    private(set) var sorted: [(path: String, mount: Mount)] = []
+
+    /// - Parameter mount: nil removes the one at the path.
+    mutating func set(_ mount: Mount?, at path: String) {
+      let index = firstIndex(from: path)
+      if byPath[path] != nil { sorted.remove(at: index) }
+      if let mount { sorted.insert((path, mount), at: index) }
+      byPath[path] = mount
+    }
+
+    private func firstIndex(from path: String) -> Int {
+      var range = sorted.indices
+      while !range.isEmpty {
+        let middle = range.lowerBound + range.count / 2
+        range = sorted[middle].path < path ? middle + 1..<range.upperBound : range.lowerBound..<middle
+      }
+      return range.lowerBound
+    }
   }
 
   private let types: [EngineType]
@@ -56,12 +75,13 @@ package final class MountTable: Sendable {
 
   /// All mounts of a class, by path.
   package func all(_ mountClass: MountClass) -> [Mount] {
-    snapshot.withLock { Array($0.byPath.values) }.filter { $0.entry.mountClass == mountClass }
-      .sorted { $0.entry.path < $1.entry.path }
+    mounts.filter { $0.type.mountClass == mountClass }
   }
 
+  private var mounts: [Mount] { snapshot.withLock { $0.sorted }.map(\.mount) }
+
   package func mount(accessor: String) -> Mount? {
-    snapshot.withLock { Array($0.byPath.values) }.first { $0.entry.accessor == accessor }
+    mounts.first { $0.snapshot.entry.accessor == accessor }
   }
 
   /// The mount of a lease. It may have moved since the lease was created.
@@ -109,12 +129,9 @@ package final class MountTable: Sendable {
   /// keep their paths.
   /// - Parameter moving: the mount that moves to this path, which does not conflict with itself.
   package func conflict(with requestPath: String, moving: Mount? = nil) -> MountEntry? {
-    let moved = moving?.entry.uuid
-    return snapshot.withLock { table in
-      table.byPath.values.lazy.map(\.entry).first {
-        $0.uuid != moved && (requestPath.hasPrefix($0.requestPath) || $0.requestPath.hasPrefix(requestPath))
-      }
-    }
+    snapshot.withLock { $0.sorted }.first {
+      (requestPath.hasPrefix($0.path) || $0.path.hasPrefix(requestPath)) && $0.mount.uuid != moving?.uuid
+    }?.mount.entry
   }
 
   package func settings(of entry: MountEntry) -> MountSettings {
@@ -144,8 +161,8 @@ package final class MountTable: Sendable {
       guard let entry = try? MountEntry(encoded: stored.bytes) else {
         throw StoreError.damaged("the mount table's entry \(name) cannot be read; restore a snapshot")
       }
-      loaded.byPath[entry.requestPath] = try start(
-        entry, entry.isUnconverted ? nil : type(entry.engineName, entry.mountClass)?.type)
+      let mount = try start(entry, entry.isUnconverted ? nil : type(entry.engineName, entry.mountClass)?.type)
+      loaded.set(mount, at: entry.requestPath)
     }
     snapshot.withLock { $0 = loaded }
     requestAllWork()
@@ -153,14 +170,14 @@ package final class MountTable: Sendable {
 
   /// Replaces all engines on a standby, after the leader has changed the table.
   func reload() throws {
-    let previous: [Mount] = snapshot.withLock { Array($0.byPath.values) }
+    let previous = mounts
     try load()
     for mount in previous { mount.engine.close() }
   }
 
   /// Lets every engine look for work that is due.
   func requestAllWork() {
-    for mount in snapshot.withLock({ Array($0.byPath.values) }) { requestWork(of: mount) }
+    for mount in mounts { requestWork(of: mount) }
   }
 
   private func requestWork(of mount: Mount) {
@@ -169,12 +186,12 @@ package final class MountTable: Sendable {
 
   /// Makes all engines release resources outside of the storage.
   func close() {
-    for mount in snapshot.withLock({ Array($0.byPath.values) }) { mount.engine.close() }
+    for mount in mounts { mount.engine.close() }
   }
 
   /// Does the background work of a mount that is due.
   func work(_ uuid: String, now: Timestamp) throws -> Timestamp? {
-    let mount = snapshot.withLock { Array($0.byPath.values) }.first { $0.entry.uuid == uuid }
+    let mount = mounts.first { $0.uuid == uuid }
     guard let mount, mount.takesRequests else { return nil }
     return try mount.engine.work(now)
   }
@@ -224,7 +241,7 @@ package final class MountTable: Sendable {
       var batch = WriteBatch()
       batch.put(entry.storageKey, entry.encoded)
       _ = try dependencies.store.commit(batch)
-      snapshot.withLock { $0.byPath[entry.requestPath] = mount }
+      snapshot.withLock { $0.set(mount, at: entry.requestPath) }
       requestWork(of: mount)
     }
   }
@@ -248,8 +265,8 @@ package final class MountTable: Sendable {
       _ = try dependencies.store.commit(batch)
       mount.replace(entry)
       snapshot.withLock { table in
-        if entry.requestPath != old.requestPath { table.byPath[old.requestPath] = nil }
-        table.byPath[entry.requestPath] = mount
+        table.set(nil, at: old.requestPath)
+        table.set(mount, at: entry.requestPath)
       }
     }
     try mount.engine.tuned()
@@ -339,7 +356,7 @@ package final class MountTable: Sendable {
       batch.delete(entry.storageKey)
       batch.writes.append(.deletePrefix(entry.storagePrefix))
       _ = try dependencies.store.commit(batch)
-      snapshot.withLock { $0.byPath[entry.requestPath] = nil }
+      snapshot.withLock { $0.set(nil, at: entry.requestPath) }
     }
   }
 }

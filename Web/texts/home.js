@@ -36,6 +36,7 @@ export const home = {
     kubernetes: 'Not ready in Kubernetes',
   },
   failed: 'The server has not answered.',
+  tooMany: 'There are too many to check here. Open the list.',
   /** @param {string[]} names @param {number} others */
   some: (names, others) => names.join(', ') + (others > 0 ? ` and ${others} more` : ''),
 };

@@ -180,19 +180,28 @@ struct PathTemplate: Sendable, Equatable {
     }
   }
 
+  /// A template, and whether it stands between two slashes.
+  struct Placement: Hashable {
+    let selector: ByteKey
+    let isSegment: Bool
+  }
+
+  /// All that decides whether a subject's values are empty or have slashes in the wrong place.
+  var placements: [Placement] {
+    let slash = UInt8(ascii: "/")
+    return pieces.indices.compactMap { index in
+      guard case .selector(let selector) = pieces[index] else { return nil }
+      guard index > 0, index + 1 < pieces.count, case .text(let before) = pieces[index - 1],
+        case .text(let after) = pieces[index + 1]
+      else { return Placement(selector: ByteKey(selector), isSegment: false) }
+      return Placement(selector: ByteKey(selector), isSegment: before.last == slash && after.first == slash)
+    }
+  }
+
   /// Whether a value is empty in a place where that changes the rest of the path, as in `{{…}}/*` or `home/{{…}}*`.
   /// Between two slashes it only gives a segment that nobody else has.
   func hasVanishingValue(of subject: TemplateSubject?) -> Bool {
-    let slash = UInt8(ascii: "/")
-    return pieces.indices.contains { index in
-      guard case .selector(let selector) = pieces[index], subject?.value(of: selector)?.isEmpty == true else {
-        return false
-      }
-      guard index > 0, index + 1 < pieces.count, case .text(let before) = pieces[index - 1],
-        case .text(let after) = pieces[index + 1]
-      else { return true }
-      return before.last != slash || after.first != slash
-    }
+    placements.contains { !$0.isSegment && subject?.value(of: $0.selector.string)?.isEmpty == true }
   }
 
   func hasUnexpectedSlash(of subject: TemplateSubject?) -> Bool {

@@ -58,7 +58,7 @@ export async function secretPanels(secret, can, metadata, open) {
 /** @param {Secret} secret @param {Record<string, boolean>} can @param {Link} link @returns {ReturnType<Load>} */
 async function readers(secret, can, link) {
   /** @type {import('../policies/path-access.js').Answer | null} */
-  const answer = await readReview('sys/policies/who-can', { path: apiPath(secret, 'data') });
+  const answer = await readReview('sys/policies/who-can', { path: apiPath(secret, 'data'), quick: 'true' });
   if (!answer) return null;
   const all = oneRowForEachPerson(answer.holders).filter((row) => [...row.allowed, ...row.possible].includes('read'));
   // A group reads nothing itself. Its members name it.

@@ -12,13 +12,13 @@ import { readMetadata } from './kv.js';
 /** The most names that the server takes in one request. */
 const AT_ONCE = 1000;
 
-/** @param {string} folder with its mount @param {string[]} names @returns {Promise<Record<string, Summary>>} */
-const readSummaries = async (folder, names) =>
-  (await write('sys/internal/ui/secret-summaries', { path: folder, names }, { quiet: true })).data.key_info;
+/** @param {string} path a folder with its mount @param {string[]} names @returns {Promise<Record<string, Summary>>} */
+const readSummaries = async (path, names, all_authors = false) =>
+  (await write('sys/internal/ui/secret-summaries', { path, names, all_authors }, { quiet: true })).data.key_info;
 
 /** By version, as far as they are known. @param {import('./kv.js').Secret} secret */
 export const authorsOf = async ({ name, folder }) =>
-  (await readSummaries(folder, [name]).catch(() => null))?.[name]?.authors ?? {};
+  (await readSummaries(folder, [name], true).catch(() => null))?.[name]?.authors ?? {};
 
 /** The metadata names the token of each version, not the person. @param {import('./kv.js').Secret} secret */
 export async function metadataWithAuthors(secret) {

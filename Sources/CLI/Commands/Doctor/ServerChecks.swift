@@ -152,7 +152,10 @@ struct ServerChecks {
 
   private func rights() -> [DoctorFinding] { policies() + (isQuick ? [] : orphans()) }
 
-  private func policies() -> [DoctorFinding] { check("policies", "sys/policies/review", [], policies(in:)) }
+  /// The review fills in the templates for each entity.
+  private func policies() -> [DoctorFinding] {
+    isQuick ? [] : check("policies", "sys/policies/review", [], policies(in:))
+  }
 
   private func policies(in review: JSONObject) -> [DoctorFinding] {
     let findings = (review["findings"]?.arrayValue ?? []).map { rule in

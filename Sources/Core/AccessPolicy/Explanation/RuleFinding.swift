@@ -1,4 +1,3 @@
-package import IdentityTemplates
 internal import Primitives
 
 /// A rule that does not do just what it says.
@@ -20,8 +19,7 @@ extension Policy {
   /// The normal form of a path, what its route declares, and whether its object can be reached at other paths.
   package typealias RouteOfPath = (path: String, meaning: RequestMeaning, hasOtherPaths: Bool)
 
-  /// - Parameter subjects: all entities, for templates.
-  package func findings(subjects: [TemplateSubject], route: (String) throws -> RouteOfPath) rethrows -> [RuleFinding] {
+  package func findings(_ withheld: WithheldRules, route: (String) throws -> RouteOfPath) rethrows -> [RuleFinding] {
     try rules.flatMap { rule in
       if let key = restrictionsWithoutEffect.first(where: { $0.path == rule.text })?.key {
         return [
@@ -30,7 +28,7 @@ extension Policy {
             text: "Coffer cannot enforce \(key), so the rule denies its path.")
         ]
       }
-      return try rule.changes(subjects, route).map {
+      return try rule.changes(withheld, route).map {
         RuleFinding(line: rule.line, path: rule.text, kind: .changed, text: $0)
       }
     }
@@ -38,7 +36,7 @@ extension Policy {
 }
 
 extension Policy.Rule {
-  fileprivate func changes(_ subjects: [TemplateSubject], _ route: (String) throws -> Policy.RouteOfPath) rethrows
+  fileprivate func changes(_ withheld: WithheldRules, _ route: (String) throws -> Policy.RouteOfPath) rethrows
     -> [String]
   {
     var texts: [String] = []
@@ -64,7 +62,7 @@ extension Policy.Rule {
     if !limited.isEmpty {
       texts.append("It compares the converted values of \(limited.joined(separator: ", ")), also under older names.")
     }
-    let affected = path.isTemplated ? subjects.count { isWithheld(from: $0) } : 0
+    let affected = withheld.entityCount(of: self)
     if affected > 0 {
       texts.append("It grants nothing to entities whose value is empty or has a slash. There are \(affected) of them.")
     }

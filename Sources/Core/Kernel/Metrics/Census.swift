@@ -106,10 +106,10 @@ struct Census {
   }
 
   private mutating func countEntities(in namespace: Namespace) {
-    let entities = namespace.identity.entities
-    add(entities.count, to: .entities, namespaces.labels(namespace.path))
+    let ids = namespace.identity.entityIDs
+    add(ids.count, to: .entities, namespaces.labels(namespace.path))
     var aliases = Tally()
-    for alias in entities.flatMap(\.aliases) { aliases.add(alias.mountAccessor) }
+    for id in ids { for alias in namespace.identity.entity(id: id)?.aliases ?? [] { aliases.add(alias.mountAccessor) } }
     for (accessor, count) in aliases.counts {
       let mount = namespace.mounts.mount(accessor: accessor)?.entry
       let labels = namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")

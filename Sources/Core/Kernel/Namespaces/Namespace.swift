@@ -11,6 +11,8 @@ package final class Namespace: Sendable {
   package let path: NamespacePath
   /// See `Exchange.compute`.
   let computation: FiberMutex<Void> = FiberMutex(())
+  /// See `runningOneReport`.
+  let isReporting: ConditionLocked<Bool> = ConditionLocked(false)
   /// Nil for the root.
   let parent: Namespace?
   /// Its own folder of the barrier.

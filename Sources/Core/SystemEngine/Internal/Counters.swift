@@ -21,7 +21,7 @@ extension SystemEngine {
       [.read: { .data(counters("service_tokens", try $1.tokens.accessors().count)) }]),
     Route(
       "internal/counters/entities", summary: "The number of entities",
-      [.read: { .data(counters("entities", try $1.namespace.identity.entities.count)) }]),
+      [.read: { .data(counters("entities", try $1.namespace.identity.entityCount)) }]),
     // The server does not count clients, because it needs no licence.
     Route(
       "internal/counters/activity", fields: [Fields.start.description, Fields.end.description],

@@ -13,13 +13,14 @@ private enum Fields {
     guard let items = raw.arrayValue else { return try Coercion.strings(raw, splitting: false) }
     return try items.map { (item) throws(FieldMismatch) in try Coercion.string(item) }
   }
+  static let allAuthors: Field<Bool> = .bool("all_authors", "False names only the author of the current version.")
 }
 
 extension SystemEngine {
   static let secretSummaryRoutes: [Route<SystemEngine>] = [
     Route(
       "internal/ui/secret-summaries", traits: .optionalToken,
-      fields: [Fields.path.description, Fields.names.description],
+      fields: [Fields.path.description, Fields.names.description, Fields.allAuthors.description],
       summary: "The current version, its time and author, and the owner of secrets whose metadata the caller may read",
       [.update: { try summarizeSecrets($1) }])
   ]
@@ -36,19 +37,21 @@ extension SystemEngine {
     guard !names.contains(where: { ["", ".", ".."].contains($0) || $0.contains("/") }) else {
       throw EngineError.invalid("a name cannot be empty, . or .., or contain a slash")
     }
+    let namesAllAuthors = try call[Fields.allAuthors] ?? true
+    let people = try call.namespace.identity
     var summaries: [(String, JSONValue)] = []
     for folder in reader.folders(at: path) where folder.path == path {
       let filter = try call.origin.nameFilter(.list, folder.apiPath("metadata/"))
       for name in StringSet(names).sorted() where try filter?.shows(name) != false {
         if let metadata = try reader.metadata(of: name, in: folder) {
-          summaries.append((name, secretSummary(metadata, people: try call.namespace.identity)))
+          summaries.append((name, secretSummary(metadata, people: people, namesAllAuthors: namesAllAuthors)))
         }
       }
     }
     return .data(["key_info": .object(JSONObject(summaries))])
   }
 
-  private static func secretSummary(_ metadata: JSONObject, people: IdentityStore) -> JSONValue {
+  private static func secretSummary(_ metadata: JSONObject, people: IdentityStore, namesAllAuthors: Bool) -> JSONValue {
     let number = metadata["current_version"]?.int64Value ?? 0
     let version = metadata["versions"]?[String(number)]
     var summary: JSONObject = ["version": .int(number)]
@@ -56,7 +59,8 @@ extension SystemEngine {
     summary["created_by"] = version?["created_by"]?["actor"]
     summary["owner"] = metadata["custom_metadata"]?["owner"]
     var authors: JSONObject = [:]
-    for version in metadata["versions"]?.objectValue?.members ?? [] {
+    for version in metadata["versions"]?.objectValue?.members ?? []
+    where namesAllAuthors || version.name == String(number) {
       let name = people.personName(of: version.value["created_by"]?["entity_id"]?.stringValue ?? "")
       if !name.isEmpty { authors[version.name] = .string(name) }
     }

@@ -15,9 +15,10 @@ extension SystemEngine {
   private static func review(_ call: Call) throws -> Reply {
     let namespace = try call.namespace
     let policies = try namespace.policies.names().compactMap { try namespace.policies.policy($0) }
-    let subjects = namespace.identity.entities.compactMap { namespace.templateSubject($0.id) }
+    let withheld = WithheldRules(
+      of: policies, subjects: namespace.identity.entityIDs.lazy.compactMap { namespace.templateSubject($0) })
     let findings = try policies.flatMap { policy in
-      try policy.findings(subjects: subjects) { path in
+      try policy.findings(withheld) { path in
         let destination = try call.destination(of: path)
         let rights = PathRights(.read, path: destination.path, in: try destination.call.session)
         let prefix = destination.prefix

@@ -63,10 +63,14 @@ extension SystemEngine {
     let id = call.capture("entity_id")
     let entity = try call.namespace.identity.entity(id: id)
     // The shares of a token without an entity belong to its accessor.
-    let created = try entity.map { try HolderDirectory(for: $0, call).createdTokens.map(\.id) } ?? []
+    var created: [String] = []
+    let gaps = try entity.map {
+      try LiveTokens(call).forEach(of: $0) { token, relation in if relation == .created { created.append(token.id) } }
+    }
     let shares = try ([id] + (entity?.mergedIDs ?? []) + created).flatMap {
       try call.tokens.waitingShares(ofEntity: $0, withdraws: withdraws, now: call.now)
     }
+    if let gap = gaps?.first { throw EngineError.busy("there may be more shares: " + gap) }
     return .data(["shares": .array(shares.map { .object($0.json) })])
   }
 

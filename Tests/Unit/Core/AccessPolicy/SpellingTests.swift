@@ -51,7 +51,8 @@ import Testing
     let text =
       "path \"*\" { capabilities = [\"read\"] }\npath \"a\" {\n capabilities = [\"read\"]\n mfa_methods = [\"m\"]\n}"
     #expect(try acl(text).capabilities("a") == ["deny"])
-    let findings = try Policy(name: "p", text: text).findings(subjects: []) { ($0, RequestMeaning(), false) }
+    let policy = try Policy(name: "p", text: text)
+    let findings = policy.findings(WithheldRules(of: [policy], subjects: [])) { ($0, RequestMeaning(), false) }
     #expect(findings.map(\.kind) == [.unenforceable])
     #expect(throws: PolicyError.self) { try Policy(new: "p", text: text) }
   }

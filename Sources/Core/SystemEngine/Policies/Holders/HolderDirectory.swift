@@ -3,26 +3,18 @@ internal import Identity
 internal import JSONText
 internal import Kernel
 internal import Primitives
-internal import StorageAPI
-internal import Tokens
 
-/// The holders of policies in a namespace, and how their policies come together in tokens.
+/// The holders of policies in a namespace, and how their policies come together in tokens. Entities and tokens are too
+/// numerous to be kept here: reports bring them one at a time.
 struct HolderDirectory {
-  /// For each stage: auth methods, tokens, and the evaluation.
+  /// For reading the auth methods, and for each evaluation.
   static let timeLimit: TimeSpan = .seconds(5)
-  private static let maxTokens: Int = 50_000
 
   private let identity: IdentityStore
   /// By the accessor of their mount.
   private var methods: StringMap<AuthMethodHolders> = [:]
   private(set) var groups: StringMap<PolicyHolder> = [:]
   private let accessRoles: [PolicyHolder]
-  private(set) var tokensByEntity: StringMap<[PolicyHolder]> = [:]
-  /// For a directory of one entity: the tokens that it has created, but that do not have its identity.
-  private(set) var createdTokens: [PolicyHolder] = []
-  /// Orphans from before tokens recorded their creator. Any of them could be the entity's.
-  private(set) var orphansOfUnknownCreators: Int = 0
-  /// The numerous kinds come last, so that a limit of time cuts off only those.
   private(set) var all: [PolicyHolder] = []
   /// What could not be read.
   private(set) var gaps: [String] = []
@@ -44,11 +36,7 @@ struct HolderDirectory {
       groups[group.id] = holder
       all.append(holder)
     }
-    if entity == nil {
-      all += try Self.emergencyAccesses(call) + accessRoles
-      all += namespace.identity.entities.map { PolicyHolder($0) }
-    }
-    try readTokens(of: entity, call)
+    if entity == nil { all += try Self.emergencyAccesses(call) + accessRoles }
   }
 
   /// The sets of policies with which the holder can send requests.
@@ -60,7 +48,7 @@ struct HolderDirectory {
         methods[$0.mountAccessor]?.logins(of: $0) ?? []
       }
       if logins.allSatisfy({ $0.uncertain != nil }) { logins.append(PolicyCombination(sources: [])) }
-      logins += (tokensByEntity[holder.id] ?? []).map { PolicyCombination(sources: [$0]) }
+      logins += holder.tokens.map { PolicyCombination(sources: [$0]) }
       let own = StringSet(inherited.groupIDs)
       logins += accessRoles.filter { role in
         role.details.texts("requester_groups").contains { own.contains(identity.group(name: $0)?.id ?? "") }
@@ -120,44 +108,6 @@ struct HolderDirectory {
         details: [
           "requester_groups": .strings(fields.texts("requester_groups")), "approvals": fields["approvals"] ?? 0,
         ])
-    }
-  }
-
-  private mutating func readTokens(of wanted: Entity?, _ call: Call) throws {
-    struct LimitReached: Error {}
-    let tokens = try call.tokens
-    let namespace = try call.namespace
-    let deadline = Deadline(after: Self.timeLimit)
-    var found: [PolicyHolder] = []
-    var created: [PolicyHolder] = []
-    var unknown = 0
-    do {
-      try tokens.forEachStored { token in
-        if found.count + created.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
-        let entity = namespace.identity.entity(ofTokens: token.entityID)
-        let isOther = wanted.map { $0.id != entity?.id ?? "" } == true
-        let isCreated = isOther && token.creatorID.flatMap(namespace.identity.entity(ofTokens:))?.id == wanted?.id
-        let isUnknown = isOther && token.orphan && token.creatorID == nil
-        if isOther, !isCreated, !isUnknown { return }
-        guard !token.isWrapping, token.entityID.isEmpty || entity != nil,
-          token.isAlive(call.now), token.numberOfUses >= 0,
-          // Only the check of a parent needs the cache, from which it would push the tokens in use.
-          try token.orphan || tokens.revalidated(token, now: call.now) != nil
-        else { return }
-        if isUnknown { unknown += 1 }
-        if isCreated { created.append(PolicyHolder(token, entity: entity)) }
-        if !isOther { found.append(PolicyHolder(token, entity: entity)) }
-      }
-    } catch is LimitReached {
-      gaps.append("There are too many tokens to examine them all.")
-    } catch StoreError.damaged {
-      gaps.append("The record of a token is damaged, so not all tokens were examined.")
-    }
-    all += found
-    createdTokens = created
-    orphansOfUnknownCreators = unknown
-    for token in found {
-      if let id = token.entity?.id { tokensByEntity[id, default: []].append(token) }
     }
   }
 }

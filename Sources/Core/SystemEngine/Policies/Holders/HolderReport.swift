@@ -8,8 +8,12 @@ internal import Tokens
 
 /// Builds a response about holders. It has a limited size, and says what it leaves out.
 final class HolderReport {
-  private static let maxRowsOfKind: Int = 2000
-  private static let maxSources: Int = 20
+  /// Builds what a row says about its holder. It is called only for the rows that are shown.
+  typealias Fields = () throws -> JSONObject
+  /// Returns nil for a holder that the report leaves out.
+  typealias Judge = (PolicyHolder) throws -> Fields?
+
+  static let maxSources: Int = 20
   private static let caveats: [String] = [
     "Batch tokens are not stored. They keep their policies until they expire, also after a role has changed.",
     "Other systems decide who can log in with a role, and who is in an external group. Memberships and values for "
@@ -38,25 +42,27 @@ final class HolderReport {
     gaps = directory.gaps
   }
 
-  /// - Parameter fields: what the row says about the holder; nil to leave it out.
-  func rows(_ holders: [PolicyHolder], fields: (PolicyHolder) throws -> JSONObject?) rethrows -> [JSONValue] {
+  func rows(_ holders: [PolicyHolder], judge: Judge) throws -> [JSONValue] {
     let deadline = Deadline(after: HolderDirectory.timeLimit)
-    var rows: [JSONValue] = []
-    var counts: [PolicyHolder.Kind: Int] = [:]
+    var rows = HolderRows()
     for (index, holder) in holders.enumerated() {
       if deadline.hasPassed {
         gaps.append("\(holders.count - index) of \(holders.count) holders were not examined in time.")
         break
       }
-      guard let more = try fields(holder) else { continue }
-      counts[holder.kind, default: 0] += 1
-      if counts[holder.kind, default: 0] > Self.maxRowsOfKind { continue }
-      rows.append(.object(JSONObject(members: description(of: holder).members + more.members)))
+      if let fields = try judge(holder) { try add(holder, to: &rows, fields: fields) }
     }
-    gaps += counts.filter { $0.value > Self.maxRowsOfKind }.map {
-      "Only \(Self.maxRowsOfKind) of \($0.value) holders of the kind \"\($0.key.rawValue)\" are listed."
-    }.sorted()
-    return rows
+    return finish(rows)
+  }
+
+  func add(_ holder: PolicyHolder, to rows: inout HolderRows, fields: Fields) rethrows {
+    try rows.add(holder.kind) { JSONObject(members: description(of: holder).members + (try fields().members)) }
+  }
+
+  /// Notes what the rows leave out.
+  func finish(_ rows: HolderRows) -> [JSONValue] {
+    gaps += rows.gaps
+    return rows.rows
   }
 
   /// The rows of the namespaces above in which the caller may ask the same question. They name their namespace.
@@ -77,8 +83,7 @@ final class HolderReport {
   }
 
   /// Temporary access that this namespace has granted to tokens which `rowsAbove` leaves out.
-  func rowsOfGrants(_ call: Call, fields: (PolicyHolder, _ home: Namespace) throws -> JSONObject?) throws -> [JSONValue]
-  {
+  func rowsOfGrants(_ call: Call, judge: (PolicyHolder, _ home: Namespace) throws -> Fields?) throws -> [JSONValue] {
     let state = try call.active.state
     let tokens = try call.accessGrants().map(\.token).filter {
       try call.repeated(in: $0.namespaceID) == nil && state.hasUsableEntity($0)
@@ -86,9 +91,12 @@ final class HolderReport {
     return try tokens.flatMap { token in
       let home = try state.namespace(of: token)
       return try rows([PolicyHolder(token, entity: home.identity.entity(ofTokens: token.entityID))]) { holder in
-        var row = try fields(holder, home)
-        row?["namespace"] = home.path.shown
-        return row
+        guard let fields = try judge(holder, home) else { return nil }
+        return {
+          var row = try fields()
+          row["namespace"] = home.path.shown
+          return row
+        }
       }
     }
   }
@@ -98,8 +106,15 @@ final class HolderReport {
     let all = (holders.filter { $0.kind != .token } + holders.filter { $0.kind == .token }).distinct
     return [
       "sources": .array(all.prefix(Self.maxSources).map { .object(description(of: $0)) }),
-      "more_sources": .int(max(0, all.count - Self.maxSources)),
+      "more_sources": .int(all.reduce(max(0, all.count - Self.maxSources)) { $0 + $1.omittedTokens }),
     ]
+  }
+
+  /// The same without the holder of the row, and with the field `direct`.
+  func sources(_ holders: [PolicyHolder], of holder: PolicyHolder, isDirect: Bool) -> JSONObject {
+    var fields = sources(holders.filter { $0 !== holder })
+    fields["direct"] = .bool(isDirect)
+    return fields
   }
 
   func reply(_ fields: JSONObject, caveats more: [String] = []) -> Reply {

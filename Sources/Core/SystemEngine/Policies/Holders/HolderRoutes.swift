@@ -10,6 +10,7 @@ private enum Fields {
   static let entity: Field<String> = Field.string("entity_id", "The ID of the entity.")
   static let name: Field<String> = Field.string("name", "The policy's name.")
   static let path: Field<String> = Field.string("path", "The API path, without /v1/.", required: true)
+  static let quick: Field<Bool> = Field.bool("quick", "Stop early if there are more than 2,000 tokens or entities.")
 }
 
 /// Who has which access. The responses tell about identities, roles and tokens of others, so they need `sudo`.
@@ -24,9 +25,9 @@ extension SystemEngine {
     Route(
       "policies/holders/{name...}", names: [.lowercased, .trimmed], traits: .sudo, fields: [Fields.name.description],
       summary: "List the entities, groups, roles, users and live tokens that hold a policy",
-      [.read: { try policyHolders($1) }]),
+      [.read: { _, call in try call.namespace.runningOneReport { try policyHolders(call) } }]),
     Route(
-      "policies/who-can", traits: .sudo, fields: [Fields.path.description],
+      "policies/who-can", traits: .sudo, fields: [Fields.path.description, Fields.quick.description],
       summary: "List who can read or change a path", [.read: { try whoCan($1) }]),
     AccessPreview.route,
   ]
@@ -36,9 +37,21 @@ extension SystemEngine {
     guard let entity = namespace.identity.entity(id: call.capture("entity_id")) else { return .none }
     let directory = try HolderDirectory(for: entity, call)
     let report = try HolderReport(directory, call)
-    let holder = PolicyHolder(entity)
-    if report.hides(holder) { throw EngineError.denied }
-    let combinations = directory.combinations(of: holder)
+    if report.hides(PolicyHolder(entity)) { throw EngineError.denied }
+    var samples = TokenSamples()
+    var tokens = HolderRows()
+    var created = HolderRows()
+    var unknown = 0
+    report.gaps += try LiveTokens(call).forEach(of: entity) { token, relation in
+      switch relation {
+      case .own:
+        samples.add(token)
+        report.add(token, to: &tokens) { ["policies": .strings(token.policies)] }
+      case .created: report.add(token, to: &created) { ["policies": .strings(token.policies)] }
+      case .unknown: unknown += 1
+      }
+    }
+    let combinations = directory.combinations(of: PolicyHolder(entity, tokens: samples[entity.id]))
 
     func policies(of sources: [PolicyHolder], except known: StringSet = []) throws -> JSONValue {
       var byPolicy: StringMap<[PolicyHolder]> = [:]
@@ -55,17 +68,14 @@ extension SystemEngine {
         })
     }
     let certain = combinations.flatMap(\.sources).distinct
-    let tokens = report.rows(directory.tokensByEntity[entity.id] ?? []) {
-      ["policies": .strings($0.policies)]
-    }
     var data: JSONObject = [
       "id": .string(entity.id), "name": .string(entity.name), "disabled": .bool(entity.isDisabled),
       "person": .string(namespace.identity.personName(of: entity.id)), "policies": try policies(of: certain),
       "possible_policies": try policies(
         of: combinations.compactMap(\.uncertain), except: StringSet(certain.flatMap(\.policies))),
-      "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),
-      "created_tokens": .array(report.rows(directory.createdTokens) { ["policies": .strings($0.policies)] }),
-      "orphans_of_unknown_creators": .int(directory.orphansOfUnknownCreators),
+      "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)),
+      "tokens": .array(report.finish(tokens)), "created_tokens": .array(report.finish(created)),
+      "orphans_of_unknown_creators": .int(unknown),
     ]
     var below = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
       .flatMap { membership in membership.policies.map { PolicyName($0, in: membership.namespace.path.description) } }
@@ -87,19 +97,17 @@ extension SystemEngine {
     let name = call.capture("name")
     let directory = try HolderDirectory(policy: name, call)
     let report = try HolderReport(directory, call)
-    var holders = report.rows(directory.all) { holder in
+    var holders = try report.rows(ofAllIn: directory, call) { holder in
       let sources = directory.combinations(of: holder).flatMap(\.sources).filter {
         $0.policies.contains(name)
       }
       if sources.isEmpty { return nil }
-      var row = report.sources(sources.filter { $0 !== holder })
-      row["direct"] = .bool(holder.policies.contains(name))
-      return row
+      return { report.sources(sources, of: holder, isDirect: holder.policies.contains(name)) }
     }
     let namespace = try call.namespace
     holders += try report.rowsAbove(call) { above, directoryAbove, reportAbove in
       let home = try above.namespace.id
-      return reportAbove.rows(directoryAbove.all) { holder in
+      return try reportAbove.rows(ofAllIn: directoryAbove, above) { holder in
         let own = directoryAbove.combinations(of: holder).flatMap(\.sources).distinct
         let tokens = own.filter { $0.temporaryPolicies(in: namespace).contains(name) }
         let groups =
@@ -108,13 +116,12 @@ extension SystemEngine {
           $0.policies.contains(name)
         }
         if sources.isEmpty, tokens.isEmpty { return nil }
-        var row = report.sources(sources + tokens.filter { $0 !== holder })
-        row["direct"] = .bool(tokens.contains { $0 === holder })
-        return row
+        return { report.sources(sources + tokens, of: holder, isDirect: tokens.contains { $0 === holder }) }
       }
     }
     holders += try report.rowsOfGrants(call) { holder, _ in
-      holder.temporaryPolicies(in: namespace).contains(name) ? ["sources": [], "more_sources": 0, "direct": true] : nil
+      guard holder.temporaryPolicies(in: namespace).contains(name) else { return nil }
+      return { report.sources([], of: holder, isDirect: true) }
     }
     return report.reply([
       "name": .string(name), "exists": .bool(try call.namespace.policies.exists(name)), "holders": .array(holders),
@@ -128,44 +135,48 @@ extension SystemEngine {
       throw EngineError.invalid("the path can have at most \(maxQuestionBytes) bytes, and no control characters")
     }
     let destination = try call.authorisedDestination(of: path)
-    return try whoCan(at: destination.path, destination.call)
+    if try call[Fields.quick] == true { return try whoCan(at: destination.path, destination.call, isQuick: true) }
+    return try destination.call.namespace.runningOneReport {
+      try whoCan(at: destination.path, destination.call, isQuick: false)
+    }
   }
 
   private static func rows(
-    with access: inout PathAccess, _ directory: HolderDirectory, _ report: HolderReport
+    with access: inout PathAccess, _ directory: HolderDirectory, _ report: HolderReport, _ call: Call, isQuick: Bool
   ) throws -> [JSONValue] {
     if access.needsTokens {
       report.gaps.append("Rules alone do not decide about this path: only live tokens were tried.")
     }
-    return try report.rows(directory.all) {
-      row(of: $0, try access.verdict(of: $0, directory.combinations(of: $0)), access, report)
+    return try report.rows(ofAllIn: directory, call, isQuick: isQuick) {
+      row(of: $0, try access.verdict(of: $0, directory.combinations(of: $0)), access.actions, report)
     }
   }
 
   private static func row(
-    of holder: PolicyHolder, _ verdict: PathAccess.Verdict, _ access: PathAccess, _ report: HolderReport
-  ) -> JSONObject? {
-    let names = access.actions.map(\.name)
+    of holder: PolicyHolder, _ verdict: PathAccess.Verdict, _ actions: [PathAction], _ report: HolderReport
+  ) -> HolderReport.Fields? {
     if verdict.isEmpty { return nil }
-    var row = report.sources(verdict.sources.filter { $0 !== holder })
-    row["direct"] = .bool(verdict.sources.contains { $0 === holder })
-    row["allowed"] = .strings(names.filter { verdict.allowed.contains($0) })
-    row["possible"] = .strings(names.filter { verdict.possible.contains($0) })
-    row["conditions"] = .strings(verdict.conditions.map(\.rawValue).sorted())
-    row["policies"] = .strings(verdict.policies.sorted())
-    if !verdict.policiesBelow.isEmpty { row["policies_below"] = listed(verdict.policiesBelow) }
-    return row
+    return {
+      let names = actions.map(\.name)
+      var row = report.sources(verdict.sources, of: holder, isDirect: verdict.sources.contains { $0 === holder })
+      row["allowed"] = .strings(names.filter { verdict.allowed.contains($0) })
+      row["possible"] = .strings(names.filter { verdict.possible.contains($0) })
+      row["conditions"] = .strings(verdict.conditions.map(\.rawValue).sorted())
+      row["policies"] = .strings(verdict.policies.sorted())
+      if !verdict.policiesBelow.isEmpty { row["policies_below"] = listed(verdict.policiesBelow) }
+      return row
+    }
   }
 
-  private static func whoCan(at path: String, _ call: Call) throws -> Reply {
+  private static func whoCan(at path: String, _ call: Call, isQuick: Bool) throws -> Reply {
     var access = try PathAccess(path, call, holdersOf: call.namespace)
     let names = access.actions.map(\.name)
     let directory = try HolderDirectory(call)
     let report = try HolderReport(directory, call)
-    var holders = try rows(with: &access, directory, report)
+    var holders = try rows(with: &access, directory, report, call, isQuick: isQuick)
     holders += try report.rowsAbove(call) { above, directory, report in
       var access = try PathAccess(path, call, holdersOf: above.namespace)
-      return try rows(with: &access, directory, report)
+      return try rows(with: &access, directory, report, above, isQuick: isQuick)
     }
     holders += try report.rowsOfGrants(call) { holder, home in
       var access = try PathAccess(path, call, holdersOf: home)
@@ -173,7 +184,7 @@ extension SystemEngine {
       // The policies above are not for this caller.
       verdict.policies = []
       verdict.policiesBelow = try verdict.policiesBelow.filter { try $0.namespace == call.namespace.path.description }
-      return row(of: holder, verdict, access, report)
+      return row(of: holder, verdict, access.actions, report)
     }
     let rights = access.actions.map(\.rights)
     let openTo =

@@ -74,6 +74,9 @@ struct PathAccess {
     var approvalID: ByteKey?
   }
 
+  /// With templates, each entity has a verdict of its own.
+  private static let maxVerdicts: Int = 2000
+
   let actions: [PathAction]
   /// True if the rules for the path do not decide who has access, so that only real tokens can be tried.
   let needsTokens: Bool
@@ -156,6 +159,7 @@ struct PathAccess {
       approvalID: token.map { ByteKey($0.approvalID) })
     if let known = verdicts[key] { return known }
     let result = isTemplated ? try evaluate(granted, for: holder) : try evaluate(granted, subject: nil)
+    if verdicts.count >= Self.maxVerdicts { verdicts = [:] }
     verdicts[key] = result
     return result
   }

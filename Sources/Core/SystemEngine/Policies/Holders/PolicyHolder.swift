@@ -30,9 +30,12 @@ final class PolicyHolder {
   let entity: Entity?
   /// Only its own. For a token role, those from which a request can choose.
   let policies: [String]
-  /// What tells people who is behind it, such as the ServiceAccounts of a role.
-  let details: JSONObject
+  private let givenDetails: JSONObject
   private(set) var token: TokenEntry?
+  /// For an entity: those of its live tokens that matter to the report.
+  private(set) var tokens: [PolicyHolder] = []
+  /// For a token: how many others of its entity it stands for.
+  var omittedTokens: Int = 0
 
   init(
     _ kind: Kind, name: String, id: String = "", path: String, mount: Mount? = nil, entity: Entity? = nil,
@@ -48,14 +51,14 @@ final class PolicyHolder {
     self.policies = StringSet(policies.map { $0.lowercased() }).sorted().filter {
       kind == .token || $0 != Policy.rootName
     }
-    self.details = details
+    givenDetails = details
   }
 
-  convenience init(_ entity: Entity) {
+  convenience init(_ entity: Entity, tokens: [PolicyHolder] = []) {
     self.init(
       .entity, name: entity.name, id: entity.id, path: "identity/entity/id/" + entity.id, entity: entity,
-      policies: entity.policies,
-      details: ["disabled": .bool(entity.isDisabled), "login_names": .strings(entity.aliases.compactMap(\.loginName))])
+      policies: entity.policies)
+    self.tokens = tokens
   }
 
   convenience init(_ group: Group, mount: Mount?) {
@@ -67,14 +70,23 @@ final class PolicyHolder {
   convenience init(_ token: TokenEntry, entity: Entity?) {
     self.init(
       .token, name: token.displayName, id: token.accessor, path: "auth/token/accessors/", entity: entity,
-      policies: token.policies,
-      details: [
+      policies: token.policies)
+    self.token = token
+  }
+
+  /// What tells people who is behind it, such as the ServiceAccounts of a role. Most entities and tokens are never
+  /// shown, so theirs are built on demand.
+  var details: JSONObject {
+    if let token {
+      return [
         "created_by": .string(token.path), "issue_time": .string(token.issueTime.rfc3339),
         "expire_time": token.expireTime.map { .string($0.rfc3339) } ?? JSONValue.null,
         "entity_id": .string(entity?.id ?? ""),
         "creator_entity_id": token.creatorID.map { .string($0) } ?? JSONValue.null,
-      ])
-    self.token = token
+      ]
+    }
+    guard let entity else { return givenDetails }
+    return ["disabled": .bool(entity.isDisabled), "login_names": .strings(entity.aliases.compactMap(\.loginName))]
   }
 
   /// Those that temporary access adds in a namespace below the token's own.

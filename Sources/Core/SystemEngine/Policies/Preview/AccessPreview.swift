@@ -13,7 +13,8 @@ private enum Fields {
   static let give: Field<String> = .string(
     "give", "With `entity_id`: rules to give it. The response has a `policy` that adds them, and keeps all else."
   ).asFreeText
-  static let paths: Field<[String]> = .strings("paths", "Up to 100 paths for which each row has the `outcomes`.")
+  static let paths: Field<[String]> = .strings(
+    "paths", "With `entity_id`: up to 100 paths for which the row has the `outcomes`.")
   static let name: Field<String> = .string("name", "The name of a policy that would change.")
   static let policy: Field<String> = .string("policy", "Its new text. Empty if it would be deleted.").asFreeText
   static let group: Field<String> = .string(
@@ -44,14 +45,18 @@ enum AccessPreview {
   private static func preview(_ call: Call) throws -> Reply {
     let paths = try call[Fields.paths] ?? []
     guard paths.count <= maxPaths else { throw EngineError.invalid("at most \(maxPaths) paths are allowed") }
-    let entity = try entity(call)
+    if let entity = try entity(call) { return try preview(for: entity, paths: paths, call) }
+    guard paths.isEmpty else { throw EngineError.invalid("paths needs an entity_id") }
+    return try call.namespace.runningOneReport { try preview(for: nil, paths: [], call) }
+  }
+
+  private static func preview(for entity: Entity?, paths: [String], _ call: Call) throws -> Reply {
     let directory = try HolderDirectory(for: entity, call)
     let report = try HolderReport(directory, call)
     let writes = try writes(call)
     var change = try ProposedChange(writes, directory, call)
-    let person = entity.map { PolicyHolder($0) }
+    let person = try entity.map { try holder(of: $0, report, call) }
     var data: JSONObject = [:]
-    if let person, report.hides(person) { throw EngineError.denied }
     if let text = try call[Fields.give] {
       guard let person else { throw EngineError.invalid("give needs an entity_id") }
       let comparison = try HolderComparison(change, directory, call)
@@ -60,23 +65,31 @@ enum AccessPreview {
       if !policy.text.isEmpty { change.add(try Policy(name: AdditivePolicy.name, text: policy.text), to: person) }
     }
     let comparison = try HolderComparison(change, directory, call)
-    // A live token is one of its entity's logins.
-    let holders =
-      person.map { [$0] }
-      ?? change.newEntities.map { PolicyHolder($0) } + directory.all.filter { $0.kind != .token || $0.entity == nil }
-    data["holders"] = .array(
-      try report.rows(holders) { holder in
-        guard let fields = try comparison.fields(of: holder, paths: paths) else { return nil }
+    let judge: HolderReport.Judge = { [change] holder in
+      guard let fields = comparison.fields(of: holder, paths: paths) else { return nil }
+      return {
         let sources = directory.combinations(of: holder).filter { $0.uncertain == nil }.flatMap(\.sources).filter {
           $0 !== holder
             && ($0.policies != change.policies(of: $0) || $0.policies.contains { change.policies[$0] != nil })
         }
-        return JSONObject(members: fields.members + report.sources(sources).members)
-      })
+        return JSONObject(members: try fields().members + report.sources(sources).members)
+      }
+    }
+    var rows = try report.rows(person.map { [$0] } ?? change.newEntities.map { PolicyHolder($0) }, judge: judge)
+    if person == nil { rows += try report.rows(ofAllIn: directory, call, listsTokensOfEntities: false, judge: judge) }
+    data["holders"] = .array(rows)
     data["compared_changes"] = .int(writes.count)
     report.gaps += change.gaps.withoutDuplicates()
     if comparison.isCut { report.gaps.append("The change concerns too many paths to list them all.") }
     return report.reply(data, caveats: caveats)
+  }
+
+  /// The entity with its live tokens, each of which is one of its logins.
+  private static func holder(of entity: Entity, _ report: HolderReport, _ call: Call) throws -> PolicyHolder {
+    if report.hides(PolicyHolder(entity)) { throw EngineError.denied }
+    var samples = TokenSamples()
+    report.gaps += try LiveTokens(call).forEach(of: entity) { if $1 == .own { samples.add($0) } }
+    return PolicyHolder(entity, tokens: samples[entity.id])
   }
 
   private static func entity(_ call: Call) throws -> Entity? {

@@ -45,7 +45,7 @@ final class HolderComparison {
 
   /// The row's fields about the change. Nil if it does not concern the holder.
   /// - Parameter paths: those for which the row also says what the holder may do afterwards.
-  func fields(of holder: PolicyHolder, paths: [String]) throws -> JSONObject? {
+  func fields(of holder: PolicyHolder, paths: [String]) -> HolderReport.Fields? {
     let logins = logins(of: holder)
     let hasOtherGroups = holder.entity.map { entity in
       !change.groups.isEmpty
@@ -55,17 +55,24 @@ final class HolderComparison {
       hasOtherGroups == true || login.before != login.after || login.before.contains { change.policies[$0] != nil }
     }
     guard concerned.contains(where: { !$0.isPossible }) else { return nil }
-    let certain = try concerned.filter { !$0.isPossible }.flatMap { try differences(of: $0, holder) }
-    let possible = try concerned.filter(\.isPossible).flatMap { try differences(of: $0, holder) }
+    return { [self] in
+      var fields = try effects(of: concerned, on: holder)
+      if paths.isEmpty { return fields }
+      let acls = try logins.filter { !$0.isPossible }.map { try acl($0.after, isAfter: true, of: holder.entity) }
+      fields["outcomes"] = .object(JSONObject(paths.map { ($0, outcome(at: $0, acls)) }))
+      return fields
+    }
+  }
+
+  private func effects(of logins: Set<Login>, on holder: PolicyHolder) throws -> JSONObject {
+    let certain = try logins.filter { !$0.isPossible }.flatMap { try differences(of: $0, holder) }
+    let possible = try logins.filter(\.isPossible).flatMap { try differences(of: $0, holder) }
     var fields: JSONObject = [:]
     for effect in AccessDifference.Effect.allCases {
       // A new rule can hide the rights of a role that the holder will request in an emergency.
       let found = effect == .loses ? certain + possible : certain
       fields[effect.rawValue] = .array(try rules(found.map { ($0, $0.capabilities(effect)) }))
     }
-    if paths.isEmpty { return fields }
-    let acls = try logins.filter { !$0.isPossible }.map { try acl($0.after, isAfter: true, of: holder.entity) }
-    fields["outcomes"] = .object(JSONObject(paths.map { ($0, outcome(at: $0, acls)) }))
     return fields
   }
 

@@ -40,7 +40,7 @@ struct ProposedChange {
     }
     // A group can name entities and groups that the same change creates.
     for (path, data) in parsed where data != nil { create(path) }
-    let holders = StringMap(directory.all.filter { $0.kind != .token }.map { ($0.path.lowercased(), $0) }) { $1 }
+    let holders = StringMap(directory.all.map { ($0.path.lowercased(), $0) }) { $1 }
     for (path, data) in parsed {
       if let name = path.after(prefix: "sys/policies/acl/") {
         try replace(policy: name.trimmingWhitespace().lowercased(), data)

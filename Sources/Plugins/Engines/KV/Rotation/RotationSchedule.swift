@@ -55,6 +55,9 @@ struct RotationSchedule {
 }
 
 extension VersionedSecrets {
+  /// How many secrets a quick list examines.
+  private static let quickCount: Int64 = 2000
+
   /// Returns the rotation schedule of a secret, or nil if the secret has no readable current version.
   func schedule(
     of key: String, _ metadata: KeyMetadata, now: Timestamp, state known: RotationState? = nil
@@ -79,9 +82,13 @@ extension VersionedSecrets {
     var expiring: [(String, JSONValue)] = []
     var unreadable: [(String, JSONValue)] = []
     var count: Int64 = 0
+    let maxCount = try call[Fields.quick] == true ? Self.quickCount : .max
+    var isTruncated = false
     let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: folder, needsGrant: true)
     var walk = try FolderWalk(storage.view(Self.metadataKey(folder)), filters: filters)
     while let name = try walk.next() {
+      isTruncated = count == maxCount
+      if isTruncated { break }
       count += 1
       guard let stored = try storage.get(Self.metadataKey(folder + name)),
         // Most secrets have no rotation or expiry settings, so a search of the bytes avoids decoding their metadata.
@@ -101,6 +108,7 @@ extension VersionedSecrets {
     ]
     if !unreadable.isEmpty { data["unreadable"] = .object(JSONObject(unreadable)) }
     if !expiring.isEmpty { data["expiring"] = .object(JSONObject(expiring)) }
+    if isTruncated { data["truncated"] = true }
     if walk.hasHidden { data["has_hidden"] = true }
     return .data(data, warnings: walk.hasHidden ? ["Folders and secrets that your policies deny are left out."] : [])
       .filtered()

@@ -30,6 +30,7 @@ extension VersionedSecrets {
     static let customMetadata = Field.object(
       "custom_metadata", "Key-value pairs that describe the secret. At most 64.")
     static let all = Field.bool("all", "List all secrets with a rotation interval, not only those that are due.")
+    static let quick: Field<Bool> = Field.bool("quick", "Stop after 2,000 secrets. The response then has `truncated`.")
     static let excludeDeleted = Field.bool(
       "exclude_deleted", "Omit keys whose current version has a deletion time.")
   }
@@ -128,7 +129,8 @@ extension VersionedSecrets {
         .scan: listHandler,
       ]),
     Route(
-      "rotation/{path...?}", traits: .hidden, fields: [Fields.path.description, Fields.all.description],
+      "rotation/{path...?}", traits: .hidden,
+      fields: [Fields.path.description, Fields.all.description, Fields.quick.description],
       summary: "Secrets that are due for rotation",
       [.list: upgradeFirst { engine, call in try engine.listRotations(call) }]),
     statusRoute, journalRoute, changesRoute,

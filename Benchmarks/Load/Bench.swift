@@ -23,23 +23,26 @@ struct Bench {
   func run() throws {
     if only == "cluster" { return try cluster() }
     if only == "large" { return try largeStore() }
+    if only == "reports" { return try reports() }
     let startUp = try startUpTime()
     let (server, first) = try freshServer()
     sleep(2)
-    let idle = server.residentMegabytes
+    let idle = server.memory
     let works = try works(first)
     print(
       "\(connections) connections, \(rounds) rounds of \(text(seconds, 0)) s each in turns; the medians of the rounds.")
     print("CPU: the server's microseconds for one request. Share: of what nginx (for RSA: openssl speed) does.\n")
     try measure(works, server)
-    let loaded = server.residentMegabytes
+    let loaded = server.memory
     // What is not needed goes back to the system every ten seconds.
-    sleep(12)
-    let afterRun = server.residentMegabytes
+    sleep(30)
+    let afterRun = server.memory
     print("\nstart (development server, exec to the first answer)   \(text(startUp * 1000, 1)) ms      goal 50 ms")
-    print(
-      "resident memory, idle \(text(idle, 1)) MB (goal 35), under load \(text(loaded, 1)) MB, 12 s later \(text(afterRun, 1)) MB (goal 60)"
-    )
+    for (moment, memory) in [
+      ("idle", idle), ("after the load", loaded), ("30 s later (goal: 25 MB above idle)", afterRun),
+    ] {
+      print("memory \(moment): \(text(memory.anonymous, 1)) MB anonymous, \(text(memory.files, 1)) MB of mapped files")
+    }
     // The first connection has been idle for long.
     let client = try Client(port: server.port, token: first.token)
     try databaseLogins(server, client)
@@ -47,6 +50,7 @@ struct Bench {
     try tokenEnds(server, token: client.token)
     server.stop()
     try largeStore()
+    if only.isEmpty { try reports() }
     try leaseStorm()
     try manyCertificates()
     try cluster()

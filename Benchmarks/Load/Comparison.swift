@@ -10,7 +10,7 @@ extension Bench {
     let (server, works) = try served()
     print("\(rounds) runs of \(text(seconds, 0)) s of each build in turns, \(connections) connections; medians.")
     print("CPU: the server's microseconds for one request. Other: \(other)\n")
-    print(Self.line(["", "other/s", "this/s", "change", "other CPU", "this CPU", "change"]))
+    print(Self.line(["", "other/s", "this/s", "change", "other CPU", "this CPU", "change", "other p99", "this p99"]))
     for work in works where only.isEmpty || work.name.contains(only) {
       guard let otherWork = otherWorks.first(where: { $0.name == work.name }) else {
         print(Self.line([work.name, "missing"]))
@@ -27,6 +27,7 @@ extension Bench {
         let (before, after) = (median(others.map { $0[keyPath: value] }), median(these.map { $0[keyPath: value] }))
         cells += [text(before, digits), text(after, digits), change(from: before, to: after)]
       }
+      cells += [others, these].map { text(median($0.map { $0.percentile(0.99) }) * 1000, 1) }
       print(Self.line(cells))
       fflush(nil)
     }

@@ -72,7 +72,7 @@ extension Bench {
   }
 
   /// - Returns: the rate and the response time, in words.
-  private func fill(_ count: Int, _ server: ServedProcess, _ source: LoadGenerator.Source) throws -> String {
+  func fill(_ count: Int, _ server: ServedProcess, _ source: LoadGenerator.Source) throws -> String {
     defer { truncateAudit() }
     let result = try LoadGenerator(connections: connections, seconds: 3600, limit: count)
       .run(against: server, expecting: 200, source)

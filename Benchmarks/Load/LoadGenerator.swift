@@ -9,6 +9,7 @@ struct Measurement {
   /// Seconds from sending to the answer's last byte, ascending.
   var latencies: [Float] = []
   var serverSeconds = 0.0
+  /// The server's anonymous memory afterwards.
   var megabytes = 0.0
 
   var throughput: Double { seconds > 0 ? Double(requests) / seconds : 0 }
@@ -98,7 +99,7 @@ struct LoadGenerator {
     }
     result.seconds = now() - began
     result.serverSeconds = server.processorSeconds - before
-    result.megabytes = server.residentMegabytes
+    result.megabytes = server.ownMegabytes
     result.latencies.sort()
     return result
   }

@@ -100,6 +100,9 @@ final class ServedProcess {
   /// The part of it that is the process's own, without mapped files, such as those of the storage.
   var ownMegabytes: Double { megabytes("RssAnon:") }
 
+  /// In megabytes. The system can take back the pages of mapped files at any time.
+  var memory: (anonymous: Double, files: Double) { (ownMegabytes, megabytes("RssFile:")) }
+
   private func megabytes(_ name: String) -> Double {
     for line in readFile("/proc/\(pid)/status").split(separator: "\n") where line.hasPrefix(name) {
       let fields = line.split(whereSeparator: { $0 == " " || $0 == "\t" })

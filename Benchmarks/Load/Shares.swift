@@ -48,7 +48,7 @@ extension Bench {
 
   private func load(_ connections: Int) -> Wrk { Wrk(connections: connections, seconds: seconds, folder: folder) }
 
-  static let columns = ["", "requests/s", "p50 ms", "p99 ms", "CPU us", "RSS MB"]
+  static let columns = ["", "requests/s", "p50 ms", "p99 ms", "CPU us", "anon. MB"]
 
   /// The medians for one line of a table with these columns.
   func cells(_ measured: [Measurement]) -> [String] {

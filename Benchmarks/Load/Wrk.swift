@@ -18,7 +18,7 @@ struct Wrk {
       ], log: folder + "/wrk.out")
     var result = Measurement()
     result.serverSeconds = server.processorSeconds - before
-    result.megabytes = server.residentMegabytes
+    result.megabytes = server.ownMegabytes
     guard let line = said.split(separator: "\n").first(where: { $0.hasPrefix("measured ") }) else {
       throw Problem("wrk said: \(said)")
     }

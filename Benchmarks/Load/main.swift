@@ -4,7 +4,8 @@ let usage = """
   usage: coffer-bench --bin COFFER [--against BINARY] [--seconds 1] [--rounds 5] [--connections 32] [--secrets 100000]
     [--tokens 100000] [--leases 200000] [--certificates 20000] [--only "KV v2 read"]
 
-  --only cluster measures three nodes beside a single one, and --only large a node with many secrets and tokens.
+  --only cluster measures three nodes beside a single one, --only large a node with many secrets and tokens, and
+  --only reports what reports and revoke-prefix cost with many tokens and entities.
   Measures a durable server as users run it (Raft storage, audit to a file, a static seal) and prints each figure as a
   share of what nginx does on this machine with a fixed answer. The load comes from wrk, which takes its part of the
   machine.

@@ -64,6 +64,7 @@ def test_size_of_the_files(site, report):
     names = [
         os.path.relpath(os.path.join(folder, name), FILES) for folder, _, names in os.walk(FILES) for name in names
     ]
+    names = [name for name in names if name not in ("README.md", "package.json", ".prettierrc")]
     total = 0
     for name in names:
         path = "/ui/" if name == "index.html" else f"/ui/-/{build}/{name}"

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -110,10 +111,19 @@ void coffer_carrier_prepare(void) {
 
 void coffer_carrier_wake(int thread) { tgkill(getpid(), thread, wake_signal); }
 
+// The kernel saves all registers below the stack pointer to deliver a signal, and vector registers may still hold a
+// part of a key that was copied. The largest frames, those with AMX, have about 12 KiB.
+__attribute__((noinline)) static void zero_signal_frame(void) {
+  char frame[16 << 10];
+  explicit_bzero(frame, sizeof frame);
+}
+
 int coffer_carrier_wait(int epoll, struct epoll_event *event, int milliseconds) {
-  if (epoll >= 0) { return epoll_pwait(epoll, event, 1, milliseconds, &while_waiting); }
   struct timespec span = {.tv_sec = milliseconds / 1000, .tv_nsec = milliseconds % 1000 * 1000000L};
-  return ppoll(NULL, 0, milliseconds < 0 ? NULL : &span, &while_waiting);
+  int result = epoll >= 0 ? epoll_pwait(epoll, event, 1, milliseconds, &while_waiting)
+                          : ppoll(NULL, 0, milliseconds < 0 ? NULL : &span, &while_waiting);
+  if (result < 0) { zero_signal_frame(); }
+  return result;
 }
 
 static _Thread_local int stripe;

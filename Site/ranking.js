@@ -3,7 +3,7 @@
 
 (function () {
   const WEIGHTS = [
-    [/^docs\/reference\/(api|commands|resources)\b/, 0.75],
+    [/^docs\/reference\/(subjects|commands|resources)\b/, 0.75],
     [/^(docs\/reference\/compatibility|docs\/operate\/upgrading.html#from-|CHANGELOG)/, 0.4],
     [/^(docs\/internals|Tests|CONTRIBUTING)/, 0.4],
   ];

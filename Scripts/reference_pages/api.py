@@ -2,9 +2,10 @@
 
 import functools
 import json
+import re
 from typing import Any
 
-from .pages import Page, Pages, code, prose
+from .pages import Blocks, Pages, code, prose
 from .program import Program
 
 Object = dict[str, Any]
@@ -17,18 +18,15 @@ is a number of seconds, or a string such as `90s` or `24h`.
 A failure has its messages in `errors`. Where these hide the cause, as for a provider that cannot be reached during its
 configuration, the response also has `reason`.
 
+The examples leave out the header with the token, and what all responses have in common: `request_id`, `mount_type`, and
+the empty ones of `lease_id`, `lease_duration`, `renewable`, `data`, `auth`, `wrap_info` and `warnings`. A placeholder
+such as `<uuid>` stands for a value that differs each time, or comes from an earlier response.
+
 The pages show each engine at its default path. A running server describes its own mounts with `coffer path-help PATH`,
 and as an OpenAPI document at `sys/internal/specs/openapi`."""
 
-# Each path belongs to the page with the longest prefix. Other engines get a page with the name of their type.
-PAGES: dict[str, tuple[str, str]] = {
-    "sys": ("system", "System"),
-    "identity": ("identity-store", "Identity"),
-    "identity/oidc": ("identity-oidc", "Identity tokens and OIDC provider"),
-    "identity/mfa": ("identity-mfa", "Multi-factor authentication"),
-    "kv": ("secrets-kv-v1", "kv secrets engine, version 1"),
-    "secret": ("secrets-kv-v2", "kv secrets engine, version 2"),
-}
+# These repeat other routes, whose pages say so.
+REPETITIONS = re.compile(r"auth/oidc/|pki/((issuer|roles)/\{\w+\}/)+acme/")
 
 # These accept LIST only to say that it belongs to secret/metadata.
 ONLY_WARN_OF_LIST: set[str] = {
@@ -37,17 +35,10 @@ ONLY_WARN_OF_LIST: set[str] = {
 }
 
 
-def write(program: Program, pages: Pages) -> None:
-    by_page: dict[tuple[str, str], Object] = {}
-    for path, item in sorted(document(program)["paths"].items()):
-        by_page.setdefault(page_of(path[1:]), {})[path[1:]] = item
-    index = pages.new("api.md", "HTTP API", INTRODUCTION)
-    index.add("\n".join(f"- [{title}](api/{name}.md)" for name, title in sorted(by_page)))
-    for (name, title), items in by_page.items():
-        page = pages.new(f"api/{name}.md", f"API: {title}", "[HTTP API](../api.md) explains how to send requests.")
-        seen: dict[str, str] = {}
-        for path, item in items.items():
-            route(page, pages, path, item, seen)
+def routes(program: Program) -> Object:
+    """By their paths, without the first slash."""
+    items = sorted(document(program)["paths"].items())
+    return {path[1:]: item for path, item in items if not REPETITIONS.match(path[1:])}
 
 
 @functools.cache
@@ -62,14 +53,7 @@ def document(program: Program) -> Object:
         return json.loads(program.output("read", "-format=raw", "sys/internal/specs/openapi"))
 
 
-def page_of(path: str) -> tuple[str, str]:
-    first, second, *_ = [*path.split("/"), ""]
-    if first == "auth":
-        return f"auth-{second}", f"{second} auth method"
-    return PAGES.get(f"{first}/{second}") or PAGES.get(first) or (f"secrets-{first}", f"{first} secrets engine")
-
-
-def route(page: Page, pages: Pages, path: str, item: Object, seen: dict[str, str]) -> None:
+def route(page: Blocks, pages: Pages, path: str, item: Object, seen: dict[str, str]) -> None:
     """`seen` has the first path of each long table, so that a page shows it once."""
     operations = {method.upper(): item[method] for method in ("get", "post", "patch", "delete") if method in item}
     query = {each["name"]: each for each in item.get("get", {}).get("parameters", [])}
@@ -86,13 +70,14 @@ def route(page: Page, pages: Pages, path: str, item: Object, seen: dict[str, str
         facts.append("Needs the capability `sudo`.")
     elif sudo := [method for method, operation in operations.items() if operation.get("x-coffer-sudo")]:
         facts.append(f"Needs the capability `sudo` for {code(sudo)}.")
-    page.add(f"## `{path}`", " ".join(facts), prose(next(iter(operations.values()), {}).get("description", "")))
+    page.add(f"### `{path}`", " ".join(facts), prose(next(iter(operations.values()), {}).get("description", "")))
 
     # A part of the path, such as {name}, needs no description if the route's own says what it names.
     fields = {
         each["name"]: each | {"type": "in the path"} for each in item.get("parameters", []) if each["description"]
     }
-    fields |= {name: each | each["schema"] for name, each in query.items()}
+    has_body = any("requestBody" in operation for operation in operations.values())
+    fields |= {name: each | each["schema"] | {"only_in_query": has_body} for name, each in query.items()}
     for operation in operations.values():
         for content in operation.get("requestBody", {}).get("content", {}).values():
             fields |= content["schema"]["properties"]
@@ -108,4 +93,5 @@ def route(page: Page, pages: Pages, path: str, item: Object, seen: dict[str, str
 
 def type_of(field: Object) -> str:
     name = f"list of {field['items']['type']}" if "items" in field else field.get("format", field.get("type", "any"))
-    return name + (", deprecated" if field.get("deprecated") else "")
+    notes = [note for key, note in [("only_in_query", "in the query"), ("deprecated", "deprecated")] if field.get(key)]
+    return ", ".join([name, *notes])

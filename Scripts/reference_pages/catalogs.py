@@ -1,6 +1,8 @@
-"""Settings, annotations and metrics, from `coffer print reference`."""
+"""Settings, annotations, metrics and problems, from `coffer print reference`."""
 
-from .pages import Page, Pages, code, prose
+from collections.abc import Callable
+
+from .pages import Blocks, Pages, code, prose
 from .program import Program
 
 Keys = dict[str, dict[str, str]]
@@ -17,13 +19,6 @@ def write(program: Program, pages: Pages) -> None:
         "[Configuration](configuration.md) explains the files, and links to the guide for each stanza.",
     )
     stanzas(page, pages, reference["server"])
-
-    page = pages.new(
-        "agent-settings.md",
-        "Agent and proxy settings",
-        f"All keys of the configuration of [`coffer agent` and `coffer proxy`](../workloads/agent.md).\n{VARIABLES}",
-    )
-    stanzas(page, pages, reference["agent"])
 
     page = pages.new(
         "annotations.md",
@@ -55,9 +50,28 @@ def write(program: Program, pages: Pages) -> None:
         page.table(["metric", "type", "meaning"], rows)
 
 
-def stanzas(page: Page, pages: Pages, all_keys: dict[str, Keys]) -> None:
+def agent_settings(blocks: Blocks, pages: Pages, program: Program) -> None:
+    blocks.add("## Settings", VARIABLES)
+    stanzas(blocks, pages, program.reference["agent"], heading="###")
+
+
+def problems(blocks: Blocks, pages: Pages, program: Program) -> None:
+    rows = []
+    for problem in program.reference["problems"]:
+        runbook = problem["runbook"].replace("docs/", "../../")
+        summary = pages.described(f"problem {problem['kind']}", problem["summary"]).removesuffix(".")
+        rows.append([f"`{problem['kind']}`", problem["severity"], f"[{summary}]({runbook})"])
+    blocks.table(["kind", "severity", "meaning"], rows)
+
+
+# The parts that the page of a subject can ask for, beside its routes.
+PARTS: dict[str, Callable[[Blocks, Pages, Program], None]] = {"agent-settings": agent_settings, "problems": problems}
+
+
+def stanzas(page: Blocks, pages: Pages, all_keys: dict[str, Keys], heading: str = "##") -> None:
     for index, (title, keys) in enumerate(all_keys.items()):
-        page.add("## " + (" in ".join(f"`{name}`" for name in reversed(title.split(" > "))) if title else "Top level"))
+        name = " in ".join(f"`{name}`" for name in reversed(title.split(" > "))) if title else "Top level"
+        page.add(f"{heading} {name}")
         # Both types of listeners have most keys in common.
         for other, common in list(all_keys.items())[:index]:
             if sum(keys.get(key) == support for key, support in common.items()) > 20:

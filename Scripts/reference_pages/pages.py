@@ -19,10 +19,11 @@ def code(names: Iterable[str]) -> str:
     return ", ".join(f"`{name}`" for name in names)
 
 
-class Page:
-    def __init__(self, title: str) -> None:
-        self.title: str = title
-        self.blocks: list[str] = [f"{MARK}\n# {title}"]
+class Blocks:
+    """Paragraphs, headings, listings and tables."""
+
+    def __init__(self) -> None:
+        self.blocks: list[str] = []
 
     def add(self, *blocks: str) -> None:
         self.blocks += filter(None, blocks)
@@ -37,7 +38,16 @@ class Page:
         return "\n\n".join(self.blocks) + "\n"
 
 
+class Page(Blocks):
+    def __init__(self, title: str) -> None:
+        super().__init__()
+        self.title: str = title
+        self.add(f"{MARK}\n# {title}")
+
+
 class Pages:
+    """The pages that are generated as a whole, by their paths in docs/reference."""
+
     def __init__(self) -> None:
         self.all: dict[str, Page] = {}
         self.undescribed: list[str] = []
@@ -47,20 +57,21 @@ class Pages:
         page.add(*introduction)
         return page
 
-    def menu(self, summary: str) -> str:
-        """Puts the pages of each folder below its index page, which the menu must have."""
-        for folder in {name.partition("/")[0] for name in self.all if "/" in name}:
-            entries = "".join(
-                f"  - [{self.all[name].title.removeprefix('API: ')}](reference/{name})\n"
-                for name in sorted(self.all)
-                if name.startswith(folder + "/")
-            )
-            summary = re.sub(rf"(?<=\(reference/{folder}\.md\)\n)(  - .*\n)*", entries, summary)
-        return summary
-
     def described(self, name: str, description: str | None) -> str:
         """Every description passes through here."""
         text = (description or "").strip()
         if not text.strip("."):
             self.undescribed.append(name)
         return prose(sentence(text))
+
+
+def menu(summary: str, titles: dict[str, str]) -> str:
+    """Puts the pages of each folder below its index page, which the menu must have."""
+    for folder in {name.partition("/")[0] for name in titles if "/" in name}:
+        entries = "".join(
+            f"  - [{title}](reference/{name})\n"
+            for name, title in sorted(titles.items(), key=lambda item: item[1].casefold())
+            if name.startswith(folder + "/")
+        )
+        summary = re.sub(rf"(?<=\(reference/{folder}\.md\)\n)(  - .*\n)*", entries, summary)
+    return summary

@@ -62,7 +62,7 @@ configuration:
   files: {}
   # For ${var.NAME}.
   variables: {}
-  # Secrets whose keys the files read as ${env.KEY}.
+  # Secrets whose keys the files read as ${env.KEY}. The pod reads them when it starts, so restart it after a change.
   secretNames: []
   # true: delete objects that the files do not declare, if they declare others of that kind.
   prune: false

@@ -5,7 +5,11 @@ internal import Primitives
 /// Flags that `plan` and `apply` share.
 enum ChangeFlags {
   static let prune = Flag<Bool>(
-    "prune", "Also delete objects that the files do not declare, of the kinds that they contain.")
+    "prune",
+    """
+    Also delete objects that the files do not declare, of the kinds that they contain. So removing the last \
+    block of a kind deletes nothing.
+    """)
   static let allowDestroy = Flag<[String]>(
     "allow-destroy",
     "Path of a mount, audit device or key that may be deleted with its data, such as kvv2 or auth/oidc. Repeatable.")

@@ -23,6 +23,12 @@ struct ConfigApplyCommand: Command {
     hand, runs rotations that are due, and reports as log lines, metrics and Events of Kubernetes.
 
         $ coffer config apply -watch -configmap=coffer-configuration -role=configuration
+
+    Before its first change, the command checks fields, policies, secrets, mount types and paths, and
+    the connections of database roles. An object counts as absent only if the server itself says so.
+    Each change is read back, and must have had its effect, unless it only sends a secret again. If the
+    server refuses a change, the command stops and names it. Earlier changes stay, and the next run
+    makes those that are left.
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]

@@ -19,6 +19,46 @@ struct ConfigExportCommand: Command {
     kinds that the Vault provider has. Let only one of the two manage an object.
 
         $ coffer config export -format=tofu module
+
+    There are no blocks for KV secrets, TOTP keys, entities, second factors, the key of an SSH CA, CORS
+    or audited headers. An object that files cannot declare, such as a group with .. or // in its name,
+    becomes a comment, and the exit status is 2. -prune never deletes it.
+
+    The server does not reveal whether some secrets are set, so add their references yourself:
+    client_tls_cert and client_tls_key of the LDAP engine, and aws_session_token and
+    google_service_account_key of a snapshot_schedule.
+
+    -format=tofu writes resources for the Vault provider to vault.tf, and import blocks to imports.tf.
+    The first tofu apply imports the existing objects. For an empty server, delete imports.tf, and first
+    create the entities that are members of groups.
+
+    The command names each object and field that it leaves out. Read this list before you use the module
+    for another server:
+
+    - cert_role, oidc_client, oidc_provider, oidc_assignment, oidc_config, roles and libraries of the
+    LDAP engine: the provider cannot import them.
+    - cert_config, aws_secrets_lease, rabbitmq_lease: the provider has no resource.
+    - snapshot_schedule, namespace with its contents, access_role, control_group_config: the export
+    writes no resource for them.
+    - userpass_user: each update would reset the password.
+    - pki_issuer, pki_default_issuer: the provider names issuers by ids, and needs their keys.
+    - JWT roles with a comma in a bound claim: the provider would split the claim into alternatives.
+    - AWS roles without a policy, role or group; aws_config with only one of sts_endpoint and
+    sts_region: the provider refuses them.
+    - database connections with a number or boolean that was sent as a string, such as port=6379: the
+    provider crashes. Write the field again in JSON.
+
+    Secrets are sensitive variables, such as postgres_main_password. Only new objects get them, so that
+    an old password never replaces one from rotate-root. If the provider requires one for an import, any
+    value will do. There are two special cases:
+
+    - Each update has to send oidc_client_secret and token_reviewer_jwt. The first tofu apply writes
+    them, so give them their real values. These are the only changes in the first plan.
+    - The module creates the engines for AWS, RabbitMQ and Kubernetes, but does not update those that
+    have a secret (ignore_changes = all). The provider would delete the secret or send an old one. It
+    does update their roles.
+
+    "config plan" warns if a .tfstate file in the folder lists a declared object.
     """
   let arity = Arity.exactly(1)
   let argumentKinds: [ArgumentKind] = [.file]

@@ -163,7 +163,7 @@ struct RedactedJSON: ~Copyable {
   }
 
   /// A hash has 39 times the size of a digit with its comma.
-  /// `docs/reference/rules/audit-rules.md` has shorter forms.
+  /// `docs/reference/subjects/audit-devices.md` has shorter forms.
   /// - Parameter growth: how many times the input the hashes may have. Numbers leave room for strings.
   private mutating func appendHash(_ value: UnsafeBufferPointer<UInt8>, growth: Int, to out: inout ByteBuffer) {
     guard let hash = rules.hash else { return }

@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// What the entries of a caller without a valid token may contain. Anybody can send such requests, and a full volume
-/// stops the server. `docs/reference/rules/audit-rules.md` states these numbers.
+/// stops the server. `docs/reference/subjects/audit-devices.md` states these numbers.
 enum UnauthenticatedLimits {
   /// For each text, as it is written.
   static let textBytes = 256

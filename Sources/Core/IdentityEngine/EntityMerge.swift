@@ -20,6 +20,11 @@ enum EntityMerge {
   static let route = Route<IdentityEngine>(
     "entity/merge", fields: [from.description, to.description, force.description, keptAliasIDs.description],
     summary: "Merges entities into one",
+    help: """
+      The remaining entity gets the others' aliases, groups, MFA enrolments and login enforcements, but not their \
+      policies. The merge is refused if an alias that is not kept needs MFA through its entity or groups, because \
+      its next login would create an entity that needs none.
+      """,
     otherPaths: { try IdentityPaths.entities((try $1[from] ?? []) + [try $1[to] ?? ""], $1) },
     [.update: { try merge($1) }])
 

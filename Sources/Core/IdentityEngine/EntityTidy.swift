@@ -12,7 +12,11 @@ enum EntityTidy {
   private static let unusedFor: Field<TimeSpan> = .duration(
     "unused_for", "How long ago the last login must be. At least 24h, and by default 2160h.")
   private static let mountAccessor: Field<String> = .string(
-    "mount_accessor", "Only the entities of this auth method. Default: of all.")
+    "mount_accessor",
+    """
+    Only the entities of this auth method. Default: of all. Set it if policies or other systems refer to the IDs \
+    of people.
+    """)
   private static let dryRun: Field<Bool> = .bool("dry_run", "Only count, and change nothing.")
   /// The number of entities changed in one commit. It is small so that logins need not wait long, and no commit is too
   /// large.

@@ -6,8 +6,17 @@ internal import Primitives
 enum IdentityFields {
   static let id = Field.string("id", "The ID of the entity, group or alias, which the server chose.")
   static let name = Field.string(
-    "name", "The name of the entity or group. For an alias: the name by which the auth method knows the user or group.")
-  static let metadata = Field.keyValues("metadata", "Custom key/value pairs.")
+    "name",
+    """
+    The name of the entity or group. For an alias: the name by which the auth method knows the user or group. \
+    Ann and ann are one alias.
+    """)
+  static let metadata = Field.keyValues(
+    "metadata",
+    """
+    Custom key/value pairs: at most 64, with keys of up to 128 bytes and values of up to 512. Keys consist of \
+    letters, digits and `=/+_-`, and cannot begin with `vault-`.
+    """)
   static let policies = Field.commaStrings(
     "policies", "The policies for the tokens of the entity or of the group's members.")
   static let canonicalID = Field.string("canonical_id", "The entity or group that the alias belongs to.")

@@ -12,7 +12,8 @@ package enum ProblemSeverity: String, Sendable {
 extension ProblemKind {
   package var severity: ProblemSeverity { texts.severity }
   package var summary: String { texts.summary }
-  package var remedy: String { "\(texts.remedy) (docs/operate/runbooks.md#\(texts.runbook))" }
+  package var remedy: String { "\(texts.remedy) (\(runbook))" }
+  package var runbook: String { "docs/operate/runbooks.md#\(texts.runbook)" }
 
   /// The remedy without its runbook, and the runbook's title in lower case.
   var remedyParts: (text: String, runbook: String) { (texts.remedy, texts.runbook.replacing("-", with: " ")) }

@@ -13,7 +13,11 @@ enum TokenEndpointFields {
   static let id = Field.string(
     "id", "The value of the token. Needs sudo. A value that the server generates is safer.", secret: true)
   static let policies = Field.strings(
-    "policies", "The token's policies. By default those of the caller's token.")
+    "policies",
+    """
+    The token's policies. By default those of the caller's token. Others need `sudo`. Names cannot contain \
+    control characters.
+    """)
   static let metadata = Field.keyValues("meta", "Key-value pairs that lookups and the audit log show.")
   static let noParent = Field.bool(
     "no_parent", "Create an orphan, which is not revoked together with the caller's token. Needs sudo.")

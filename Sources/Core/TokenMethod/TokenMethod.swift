@@ -82,11 +82,14 @@ struct TokenEndpoints: Engine {
       Route(
         "create", traits: [.nonBlocking, .keepsConfiguration], fields: TokenEndpointFields.creation,
         summary: "Create a child token of the caller's token",
-        help: "The new token is revoked together with the caller's token, unless it is an orphan.",
+        help: """
+          The new token is revoked together with the caller's token, unless it is an orphan. A token with a use \
+          limit cannot create tokens, and only a root token can create a root token.
+          """,
         [.update: { engine, call in try engine.create(call, isOrphanPath: false) }]),
       Route(
         "create-orphan", traits: [.nonBlocking, .keepsConfiguration], fields: TokenEndpointFields.creation,
-        summary: "Create a token that is not revoked together with the caller's token",
+        summary: "Create a token that is not revoked together with the caller's token. It needs no `sudo`",
         [.update: { engine, call in try engine.create(call, isOrphanPath: true) }]),
       Route(
         "create/{role_name}", traits: [.nonBlocking, .keepsConfiguration],

@@ -11,8 +11,18 @@ internal import ServerLogging
 /// `coffer exec`: runs one program with secrets as environment variables.
 struct ExecCommand: Command, ForwardsFlags {
   private static let variables = Flag<[String]>(
-    "env", "Variable for the program and the field of a secret, as NAME=PATH#FIELD. Repeatable.")
-  private static let secrets: Flag<[String]> = Flag("from", "Secret whose fields all become variables. Repeatable.")
+    "env",
+    """
+    Variable for the program and the field of a secret, as NAME=PATH#FIELD. Variables with the same path share one \
+    request, so a lease's user name and password belong together. Repeatable.
+    """)
+  private static let secrets: Flag<[String]> = Flag(
+    "from",
+    """
+    Secret whose fields all become variables. Their names may contain only letters, digits and _. Names that \
+    control programs, such as PATH, LD_*, BASH_ENV, NODE_OPTIONS, HTTPS_PROXY and VAULT_*, are refused. \
+    Repeatable.
+    """)
   private static let files: Flag<[String]> = Flag(
     "env-file", "File with lines such as NAME=text and NAME=vault:PATH#FIELD. Repeatable.")
   private static let redact = Flag<Bool>(
@@ -45,6 +55,19 @@ struct ExecCommand: Command, ForwardsFlags {
     -redact replaces the secrets in the output, for build logs and for assistants that read them. It also finds their
     base64, URL and JSON forms. It guards against accidents, not against a program that wants to reveal a secret. Values
     of fewer than four characters are not replaced.
+
+    Values of secrets are never expanded. Numbers, lists and objects become JSON. A file is parsed as by
+    "migrate file". An unset NAME without a default is an error, and -from sets none. Text is inserted
+    as it is, so a password in a URL is not percent-encoded. A reference must be a whole value. One that
+    looks mistyped, such as secret/shop#key, is passed as text, with a warning.
+
+    If a secret is revoked or replaced, or cannot be renewed any more, the command prints an error, and
+    the program keeps running. Leases expire with their token.
+
+    The program inherits ignored and blocked signals, as under nohup, and gets the hangup of the
+    terminal. Send SIGKILL and the signals that stop a process to the process group. If a signal ends
+    the program, the exit status is 128 plus its number. With -redact, the program's output is closed
+    when it cannot be passed on, and the status is then not 0.
     """
   let arity = Arity.custom(1 ... .max, few: "Missing the program: use -- PROGRAM [ARGUMENT…]", many: "")
   let takesData = true

@@ -16,6 +16,9 @@ struct VSOChartCommand: Command {
     In the container image, /vault-secrets-operator and /scripts/upgrade-crds run this command.
 
     Everywhere else, use "coffer kubernetes operator".
+
+    The hook before "helm upgrade" creates missing CRDs, and adopts the others. The one before "helm
+    uninstall" removes the finalizers, but only in the operator's own namespace.
     """
   let sharedFlags: SharedFlags = []
   var flags: [any AnyFlag] { VSOChartOptions.flags }

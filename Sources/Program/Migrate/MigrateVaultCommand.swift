@@ -39,6 +39,27 @@ struct MigrateVaultCommand: Command {
     For a Vault that a KMS unseals, name the server's configuration with the same seal:
 
         $ coffer migrate vault -to=/var/lib/coffer -config=coffer.hcl vault.snap
+
+    After a copy from a URL:
+
+    - KV secrets have the same version numbers, metadata and mount settings. Deleted and destroyed
+    versions stay so. The API does not return deleted values, so these versions are empty if you
+    undelete them. Timestamps are reset, also for delete_version_after.
+    - mounts, roles, token roles, quotas, CORS, audited headers are the same. The report names mounts
+    whose settings are not copied, and the passwords that you have to set.
+    - entities, groups, auth methods have new IDs and accessors. Templates in policies and roles get the
+    new ones.
+    - transit keys are copied if they have exportable and allow_plaintext_backup.
+    - second factors are enforced as before, but people have to enrol again. Duo, Okta and PingID become
+    TOTP methods.
+    - identity tokens, OIDC provider have new signing keys. Clients have a new client_id and
+    client_secret. Set the issuer of providers again.
+    - audit devices are only named in the report, because their files and sockets belong to the old
+    machine.
+
+    A repeated copy rewrites policies, roles and identities, and adds missing versions and deletions to
+    secrets. It does not tune mounts again, so if you have changed a mount's max_lease_ttl since the
+    first copy, change it on both servers. Copying also works from Coffer to Vault.
     """
   let arity = Arity.exactly(1)
   let sharedFlags: SharedFlags = [.client]

@@ -6,11 +6,12 @@ internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 internal import ServerConfiguration
+internal import ServerProblems
 
 /// `Scripts/reference` makes pages of this output, of `-help` and of a server's OpenAPI document.
 struct PrintReferenceCommand: Command {
   let words = ["print", "reference"]
-  let synopsis = "Print all settings, annotations, metrics and Kubernetes resources as JSON"
+  let synopsis = "Print all settings, annotations, metrics, problems and Kubernetes resources as JSON"
   let details = """
     Prints what this version of the program knows, with descriptions. It needs no server.
 
@@ -25,6 +26,7 @@ struct PrintReferenceCommand: Command {
       "agent": Self.groups(AgentStanzas.all, Self.support),
       "annotations": Self.groups(AnnotationCatalog.groups.map { ($0, $1) }) { .string($0) },
       "metrics": Self.groups(MetricCatalog.groups.map { ($0, $1) }) { .string($0) },
+      "problems": .array(ProblemKind.allCases.map(Self.problem)),
       "resources": .array(definitions.map { .object($0.object.spec) }),
     ]
     call.print(IndentedJSON.text(.object(reference)))
@@ -37,6 +39,13 @@ struct PrintReferenceCommand: Command {
       all[title] = .object(JSONObject(entries.sorted { $0.key < $1.key }.map { ($0.key, json($0.value)) }))
     }
     return .object(all)
+  }
+
+  private static func problem(_ kind: ProblemKind) -> JSONValue {
+    [
+      "kind": .string(kind.rawValue), "severity": .string(kind.severity.rawValue), "summary": .string(kind.summary),
+      "runbook": .string(kind.runbook),
+    ]
   }
 
   private static func support(_ key: KeySupport) -> JSONValue {

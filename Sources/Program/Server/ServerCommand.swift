@@ -63,6 +63,12 @@ struct ServerCommand: Command {
     Start a development server:     coffer server -dev
     Start a server:                 coffer server -config=/etc/coffer/coffer.hcl
     Check a configuration:          coffer server -config=/etc/coffer/coffer.hcl -test
+
+    -restore warns of newer snapshots that it has to skip, keeps systemd waiting, and stops at a signal.
+    It does nothing if the node, or a reachable node in retry_join, has data, so it can stay in the
+    unit. The time and the cluster inside each snapshot decide, not its name. It refuses a folder with
+    snapshots of several clusters, and a single snapshot that neither the seal nor unseal keys could
+    open. With auto-unseal, it takes only those of a folder that the seal opens.
     """
   let sharedFlags: SharedFlags = []
   let flags: [any AnyFlag] = [

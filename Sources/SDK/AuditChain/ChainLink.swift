@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 
 /// The link of an entry to the one before: the last member of its line, `"chain":{…}`.
-/// docs/reference/rules/audit-rules.md describes the format.
+/// docs/reference/subjects/audit-devices.md describes the format.
 ///
 /// The hash covers all bytes of the line before the hash's own digits, including the hash of the previous line. After
 /// the digits, there are always `"}}` and a line feed.

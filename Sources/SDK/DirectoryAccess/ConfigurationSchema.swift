@@ -9,9 +9,17 @@ extension LDAPConfiguration: Record {
   package static let userAttributeField: Field<String> = .string(
     "userattr", "The attribute with the name of a user, for example uid.")
   static let userFilterField: Field<String> = .string(
-    "userfilter", "The filter of the search for a user, with {{.UserAttr}} and {{.Username}}.")
+    "userfilter",
+    """
+    The filter of the search for a user, with {{.UserAttr}} and {{.Username}}. Values are escaped. Other \
+    placeholders and a malformed filter are refused.
+    """)
   static let groupFilterField: Field<String> = .string(
-    "groupfilter", "The filter of the search for a user's groups, with {{.UserDN}} and {{.Username}}.")
+    "groupfilter",
+    """
+    The filter of the search for a user's groups, with {{.UserDN}} and {{.Username}}. Values are escaped, and \
+    other placeholders are refused. A malformed filter is stored, and reads warn of it.
+    """)
 
   package static let schema: RecordSchema<Self> = RecordSchema("the configuration", durations: .seconds) { ldap in
     // The directory.

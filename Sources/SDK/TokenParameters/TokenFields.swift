@@ -9,13 +9,18 @@ package enum TokenFields {
   package static let maxTTL = Field.duration(
     "token_max_ttl", "The maximum TTL of tokens, including renewals. 0 means the mount's maximum TTL.")
   package static let period = Field.duration(
-    "token_period", "If set, tokens are periodic: each renewal sets their TTL to this period.")
+    "token_period",
+    "If set, tokens are periodic: each renewal sets their TTL to this period, but to `token_max_ttl` at most.")
   package static let numberOfUses = Field.int(
     "token_num_uses", "The number of requests a token can be used for. 0 means no limit.")
   package static let boundCIDRs = Field.commaStrings(
     "token_bound_cidrs", "The addresses and CIDR blocks of the clients that can log in and use the tokens.")
   package static let kind = Field.string(
-    "token_type", "The type of the tokens: service, batch, or default, which means the mount's setting."
+    "token_type",
+    """
+    The type of the tokens: service, batch, or default, which means the mount's setting. A batch token lasts one \
+    period at most, and cannot count uses.
+    """
   ).offering(["default", "service", "batch"])
 
   package static let legacyPolicies: Field<[String]> = legacy(policies)

@@ -73,15 +73,25 @@ extension RemoteSealReader {
       "lib": "The path of the PKCS #11 library of the HSM. Required. Variable: `VAULT_HSM_LIB`.",
       "slot": "The number of the slot. Set this or `token_label`. Variable: `VAULT_HSM_SLOT`.",
       "token_label": "The label of the token. Variable: `VAULT_HSM_TOKEN_LABEL`.",
-      "pin": "The user's PIN. Required. Variable: `VAULT_HSM_PIN`.",
-      "key_label": "The label of the key. Set this, `key_id` or both. Variable: `VAULT_HSM_KEY_LABEL`.",
+      "pin": """
+      The user's PIN. Required. After a wrong one, the server does not retry until it restarts, because the HSM \
+      would lock the PIN. Variable: `VAULT_HSM_PIN`.
+      """,
+      "key_label": """
+      The label of the key. Set this, `key_id` or both. Another key needs a seal migration, with a stanza for \
+      each key: changing only this leaves the server sealed. Variable: `VAULT_HSM_KEY_LABEL`.
+      """,
       "key_id": "The ID of the key, in hexadecimal. Variable: `VAULT_HSM_KEY_ID`.",
       "mechanism": """
-      `0x1087` (AES-GCM), `0x1085` (AES-CBC) or `0x9` (RSA-OAEP). Default: the best one of the module. Variable: \
-      `VAULT_HSM_MECHANISM`.
+      `0x1087` (AES-GCM), `0x1085` (AES-CBC) or `0x9` (RSA-OAEP). The first two need an AES key, which \
+      `generate_key` creates, and the last an RSA key pair. Default: AES-GCM if the module has it, or else \
+      AES-CBC. Variable: `VAULT_HSM_MECHANISM`.
       """,
       "rsa_oaep_hash":
-        "`sha1`, `sha224`, `sha256`, `sha384` or `sha512`. Default: `sha256`. Variable: `VAULT_HSM_RSA_OAEP_HASH`.",
+        """
+      `sha1`, `sha224`, `sha256`, `sha384` or `sha512`. SoftHSM needs `sha1`. Default: `sha256`. Variable: \
+      `VAULT_HSM_RSA_OAEP_HASH`.
+      """,
       "generate_key": "Creates the key if it does not exist. Default: `false`. Variable: `VAULT_HSM_GENERATE_KEY`.",
     ],
     withoutEffect: [

@@ -162,7 +162,8 @@ struct RemoteSealReader {
     used: SealReader.automaticKeys,
     [
       "kms_key_id": "The ID, ARN or alias of the key. Required. Variable: `VAULT_AWSKMS_SEAL_KEY_ID`.",
-      "region": "The key's region. Default: that of its ARN, or of the profile. Variable: `AWS_REGION`.",
+      "region":
+        "The key's region. Default: that of its ARN, or of the profile, or `us-east-1`. Variable: `AWS_REGION`.",
       "endpoint": "The URL of KMS. Default: that of the region. Variable: `AWS_KMS_ENDPOINT`.",
       "access_key": "The ID of an access key. Default: the credentials of the environment, the pod or the machine.",
       "secret_key": "The secret of `access_key`.",

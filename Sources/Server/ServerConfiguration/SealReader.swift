@@ -118,8 +118,11 @@ struct SealReader {
   static let staticKeys = keySupport(
     used: automaticKeys,
     [
-      "current_key": "The key of 32 bytes: `file://PATH`, `env://NAME`, `kubernetes://SECRET/KEY`, or the key itself. "
-        + "Required. Variable: `VAULT_STATIC_SEAL_CURRENT_KEY`.",
+      "current_key": """
+      The key of 32 bytes: `file://PATH`, `env://NAME`, `kubernetes://SECRET/KEY`, or the key itself. A Secret \
+      is read whenever the key is needed, so it cannot unseal while the API server is down. Required. Variable: \
+      `VAULT_STATIC_SEAL_CURRENT_KEY`.
+      """,
       "current_key_id": "A name for `current_key`, which changes with the key. Required. "
         + "Variable: `VAULT_STATIC_SEAL_CURRENT_KEY_ID`.",
       "previous_key": "The former key, while the key is being replaced. Variable: `VAULT_STATIC_SEAL_PREVIOUS_KEY`.",

@@ -127,7 +127,10 @@ struct StorageReader {
       How many log entries a start has to replay at most. Default: no limit, which means the changes of the last \
       second, up to 16 MiB.
       """,
-      "trailing_logs": "How many older entries remain in the log. Their size is limited, too. Default: 10000.",
+      "trailing_logs": """
+      How many older entries remain in the log for followers. They take at most the larger of 8 MiB and the size \
+      of the state, and never more than 256 MiB or 1/8 of the volume. Default: 10000.
+      """,
       "leader_timeout": "How long the nodes tolerate a silent leader before a failover, from 1s to 30s. Default: 2.3s.",
       "performance_multiplier":
         "Without `leader_timeout`, 3 to 10 set it to as many seconds. Lower values keep its default.",

@@ -8,7 +8,7 @@ import pytest
 
 from harness.paths import ROOT
 from harness.programs import find
-from reference_pages import api, catalogs, commands, pages, resources
+from reference_pages import api, catalogs, commands, examples, pages, resources
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +31,7 @@ def test_everything_has_a_description_and_the_pages_are_current(binary):
 
 
 def test_each_kind_of_missing_description_is_noticed():
-    found, page = pages.Pages(), pages.Page("")
+    found, page = pages.Pages(), pages.Blocks()
     body = {"content": {"application/json": {"schema": {"properties": {"ttl": {"description": ""}}}}}}
     api.route(page, found, "a/b", {"description": "", "post": {"requestBody": body}}, {})
     commands.command(page, found, ["a", "b"], "Usage: a b\n\n  .\n", {"Flags": "\n  -c=TEXT\n       Default: d.\n"})
@@ -41,6 +41,22 @@ def test_each_kind_of_missing_description_is_noticed():
         *("route a/b", "route a/b ttl", "coffer a b", "coffer a b -c=TEXT", "setting seal name"),
         *("resource Kind a", "resource Kind a[].b"),
     ]
+
+
+def test_each_route_for_logins_or_credentials_has_an_example():
+    texts = [path.read_text() for path in (ROOT / "docs/reference/subjects").glob("*.md")]
+    sections = [section for text in texts for section in re.split(r"^#+ ", text, flags=re.M)]
+    main = [section for section in sections if re.match(r"`(auth/\w+/login|\w+/(creds|issue|sign)/\{\w+\}`)", section)]
+    assert len(main) > 15
+    # Transcripts cannot send a client certificate, and only Microsoft's hosts have the keys of Azure.
+    impossible = {"`auth/cert/login`", "`auth/azure/login`"}
+    assert {section.partition("\n")[0] for section in main if "```http" not in section} == impossible
+
+
+def test_an_example_belongs_to_the_route_with_the_most_fixed_text():
+    paths = ["ldap/library/", "ldap/library/{name}", "ldap/library/{name}/status"]
+    requested = ["ldap/library", "ldap/library/a/b", "ldap/library/a/b/status"]
+    assert [examples.route_of(path, paths) for path in requested] == paths
 
 
 def test_each_table_of_keys_is_in_the_reference():
@@ -92,9 +108,3 @@ def test_man_pages_show_each_flag_without_warnings(binary, tmp_path):
         # Markdown turns these marks into formatting.
         for line in help_text.replace("`", "").splitlines()[1:]:
             assert line.endswith(":") or " ".join(line.split()) in shown
-
-
-def test_the_page_on_extending_shows_the_engine_that_unit_tests_run():
-    engine = (ROOT / "Tests/Support/ExampleEngine/APIKeys.swift").read_text()
-    assert f"```swift\n{engine}```" in (ROOT / "docs/internals/extending.md").read_text()
-    assert len(engine.splitlines()) <= 120

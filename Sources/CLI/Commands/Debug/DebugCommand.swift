@@ -18,7 +18,8 @@ struct DebugCommand: Command {
   private let interval = Flag<TimeSpan>("interval", default: .seconds(30), "Time between requests.")
   private let metricsInterval = Flag<TimeSpan>(
     "metrics-interval", default: .seconds(10), "Time between requests for metrics.")
-  private let output = Flag<String>("output", "File or folder to write. By default named after the current time.")
+  private let output = Flag<String>(
+    "output", "File or folder to write. It is never overwritten. By default named after the current time.")
   private let compress = Flag<Bool>("compress", default: true, "Write a .tar.gz file instead of a folder.")
   private let targets = Flag<[String]>(
     "target", "Data to collect: config, host, metrics, requests or server-status. Everything by default. Repeatable.")

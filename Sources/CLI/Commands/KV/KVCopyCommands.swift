@@ -103,6 +103,9 @@ struct KVCopyCommand: Command {
 
         $ coffer kv cp secret/app secret/app-test
         $ coffer kv cp -newest secret/team/ apps/team/
+
+    The other versions are renumbered: 2 and 5 become 1 and 2. A secret whose newest version is deleted
+    is not copied, so that no old value becomes current. In a folder, it is skipped with a warning.
     """
   let arity = Arity.exactly(2)
   let argumentKinds: [ArgumentKind] = [.secret, .secret]
@@ -124,6 +127,9 @@ struct KVMoveCommand: Command {
 
         $ coffer kv mv secret/app secret/shop/app
         $ coffer kv mv secret/team/ apps/team/
+
+    A secret with deleted versions is refused without -newest, because its versions would be renumbered.
+    The source stays if somebody changes it during the copy.
     """
   let arity = Arity.exactly(2)
   let argumentKinds: [ArgumentKind] = [.secret, .secret]

@@ -14,6 +14,14 @@ struct PolicyCheckCommand: Command {
 
         $ coffer policy check team.hcl
         $ coffer policy read team | coffer policy check -
+
+    A finding has one of these kinds. The rule
+
+    - names a path of KV version 2 without data/ (missing_data).
+    - matches no mount, or no route of its engine (no_mount, no_route).
+    - grants something that its paths do not support, such as read on pki/issue/web (unused_capability).
+    - is outside the mounts that the caller may see, or beyond 512 bytes, 1,000 rules or 2 seconds
+    (unchecked).
     """
   let arity: Arity = .exactly(1)
   let argumentKinds: [ArgumentKind] = [.file]

@@ -22,6 +22,10 @@ struct PolicyExplainCommand: Command {
     of the response. The server remembers about the last thousand denied requests.
 
         $ coffer policy explain -request=0ac3ca3b-6e8f-0d5f-2f0c-2cc2f3b6ad1e
+
+    Each matching rule has its policy and line. The output says if a rule or the request lacks the data/
+    of KV version 2. The smallest rule is tested. If none can help, as after a deny for the exact path,
+    the output says so.
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.word(["create", "delete", "list", "patch", "read", "scan", "update"]), .path]

@@ -20,6 +20,10 @@ struct PolicySimulateCommand: Command {
     The exit status is 0 if no previously allowed request would be denied or need approval, 2 if one
     would, and 1 if the log or a policy cannot be used, or if all requests in the log used a root
     token.
+
+    Logs can have any size, and -audit=- reads standard input. A request is not evaluated if it depends
+    on an unknown policy, an unknown value of a template, or the value of a parameter. Only the server's
+    own paths are assumed to need sudo. A login is recognized only if its mount has one segment.
     """
   let sharedFlags: SharedFlags = [.client, .format]
   private let logs = Flag<[String]>("audit", "Log file of an audit device. Repeatable.")

@@ -28,6 +28,24 @@ struct PolicyTestCommand: Command {
     "a/b/:dev" names the policy dev of the namespace a/b.
 
     The exit status is 0 if all cases pass, 2 if one fails, and 1 if the file cannot be used.
+
+    Paths and parameters are compared as written, so 3600 differs from 1h. The policy "default" is that
+    of a new server. Paths that need no token are always allowed, but a login is recognized only if its
+    mount has one segment. YAML can use anchors, aliases and <<. Unknown tags, multiple documents,
+    duplicate keys and unquoted yes, no, on and off are errors.
+
+    A case has these keys:
+
+    - policies: policy names; required.
+    - operation, operations: read, list, scan, create, update, patch, delete.
+    - path, paths: paths without /v1/; required.
+    - namespace: of the requests. a/b/:dev names the policy dev of the namespace a/b, also in policy
+    blocks.
+    - expect: allow, deny or approval, for all operations on all paths.
+    - capabilities: the exact capabilities, as coffer token capabilities shows them.
+    - parameters, wrap_ttl: the request's body or query, and the requested wrapping.
+    - sudo: whether the path needs sudo; the server's own paths are known.
+    - entity: values for templates: id, name, metadata, aliases by mount accessor, groups.
     """
   let arity = Arity.exactly(1)
   let argumentKinds: [ArgumentKind] = [.file]

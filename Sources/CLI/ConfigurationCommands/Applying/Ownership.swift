@@ -9,7 +9,10 @@ internal import Primitives
 struct Ownership {
   static let flag: Flag<String> = Flag(
     "owner",
-    "Name of these files. The web interface then warns before changes that the next run would undo. -watch always has one."
+    """
+    Name of these files. The web interface then warns before changes that the next run would undo. -watch always \
+    has one. It needs update on sys/config/owners/*. To retire the files, delete sys/config/owners/NAME.
+    """
   )
 
   /// The name under which the server records this set of configuration files. `config apply -watch` reports its status

@@ -7,7 +7,11 @@ enum WatchFlags {
   static let configMap = Flag<String>(
     "configmap", "With -watch: take the files from this ConfigMap, as NAME or NAMESPACE/NAME.")
   static let interval = Flag<TimeSpan>(
-    "interval", default: .minutes(1), "With -watch: how often to look whether the server has changed.")
+    "interval", default: .minutes(1),
+    """
+    With -watch: how often to look whether the server has changed. All objects are compared after a write, and \
+    otherwise twice a day. Without access to sys/config/watchers/*, they are compared each time.
+    """)
   static let metricsAddress = Flag<String>(
     "metrics-address", "With -watch: address for /metrics, /healthz and /readyz, such as :8080.")
   static let logFormat = Flag<String>("log-format", default: "standard", "With -watch: standard or json.")

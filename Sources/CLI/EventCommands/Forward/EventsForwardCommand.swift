@@ -20,6 +20,37 @@ struct EventsForwardCommand: Command {
 
     Values can be given as @FILE, or as $NAME for an environment variable. The token gets the events of
     all paths that it may read and list.
+
+    Events are sent one at a time and in order, without following redirects. Without a response, or with
+    the status 408, 429 or 5xx, the command retries after 1, 2, 4 and up to 60 seconds, or as
+    Retry-After says. After SIGTERM, it keeps sending for up to ten seconds. It exits with 2 if events
+    remain, or if its first subscription is refused.
+
+    The body is a JSON object with these fields, and never has lease IDs. A -template sees the same
+    fields, and has the functions of a VaultStaticSecret's templates.
+
+    - id: the same for all attempts. Deduplicate by it: if the receiver's response is lost, the event
+    arrives twice.
+    - type, time: for example snapshot/failed, and the time in RFC 3339.
+    - path: the event's data_path.
+    - namespace: such as a/b/, for an event in a namespace.
+    - message: a sentence for people. For an approval, it includes the link.
+    - metadata: the event's fields. Read optional ones with index .metadata "owner".
+
+    -signing-key signs requests in the format of Standard Webhooks. The header webhook-signature is v1,
+    and the base64 HMAC-SHA256 of ID.TIMESTAMP.BODY, from webhook-id and webhook-timestamp. Receivers
+    should reject old timestamps.
+
+    Nothing is stored on disk, so the receiver gets the event forward/gap whenever some may be missing:
+
+    - The command has started, and knows nothing about the time before.
+    - The subscription was interrupted, for example by a failover. After a minute, this is also reported
+    while it lasts.
+    - An event was dropped: the receiver refused it, the template failed, -retry-for ran out, or 10,000
+    events were waiting.
+
+    Its metadata has from, until, reason, and in lost the number of dropped events. It is retried until
+    the receiver accepts it. The audit log has the requests of that period.
     """
   let arity = Arity.atLeast(1)
   private let url = Flag<String>("url", "The URL of the receiver, or @FILE or $NAME with it. Required.")
@@ -32,7 +63,12 @@ struct EventsForwardCommand: Command {
   private let headers = Flag<KeyValueFlag>(
     "url-header", "Header for the receiver. Its value can be @FILE or $NAME. Repeatable.")
   private let authority = Flag<String>("url-ca-cert", "PEM file with the CA certificates of the receiver.")
-  private let key = Flag<String>("signing-key", "Sign as Standard Webhooks does, with the key in @FILE or $NAME.")
+  private let key = Flag<String>(
+    "signing-key",
+    """
+    Sign as Standard Webhooks does, with the key in @FILE or $NAME. The key has at least 16 bytes, or is whsec_ \
+    and base64.
+    """)
   private let retryTimeout = Flag<TimeSpan>("retry-for", default: .hours(1), "How long an event is tried again.")
   private let filter = Flag<String>("filter", "Post only events that match this expression.")
   private let paths = Flag<[String]>("path", "Post only events of this path. Repeatable.")

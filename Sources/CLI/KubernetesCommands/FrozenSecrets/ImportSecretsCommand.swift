@@ -20,6 +20,11 @@ struct ImportSecretsCommand: Command {
     It writes only to KV secrets of this server that the resource's own login may read. Whoever can edit
     a namespace chooses among these, and chooses the values, so read the list. A Secret with other paths
     or with a template stays held, and the exit status is then 2.
+
+    It needs a running operator. Fields that only the server has stay. A value that somebody has set
+    after the restore is replaced, and remains as an older version. The command does not overwrite KV
+    version 1, and cannot reverse find, rewrite, decoding, or templates without _raw. Write those values
+    with "coffer kv patch", and then release the Secret.
     """
   let arity: Arity = .atLeast(0)
   let sharedFlags: SharedFlags = [.client]

@@ -20,6 +20,10 @@ struct AdoptDefinitionsCommand: Command {
 
     While the operator runs, the command only repairs what Coffer 0.3.0 has done to its CRDs. The exit
     status is 2 if it could do nothing for that reason.
+
+    No field or stored version is removed. The command refuses if objects may be stored in a version
+    that only a webhook can convert. A repair removes a v1 that the conversion webhook does not know,
+    and Coffer's claim on .spec.versions. "coffer doctor" names the CRDs that need it.
     """
   let sharedFlags: SharedFlags = []
   let flags: [any AnyFlag] = [serve, kubeconfig, context]

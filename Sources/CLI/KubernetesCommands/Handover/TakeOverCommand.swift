@@ -34,6 +34,11 @@ struct TakeOverCommand: Command {
 
     The exit status is 0 after a verified handover, 2 if the command refuses, 3 if single resources
     fail afterwards, and 4 if Coffer has served nothing, so that the handover was undone.
+
+    The plan needs list on the operator's resources, Deployments, pods and Leases, get on CRDs, and
+    create, get and delete on Secrets in the operator's namespace. The handover needs patch on VSO's
+    Deployment, or on ESO's stores and generators. -undo also needs get on the resources, and with eso
+    patch on their status and on ESO's Deployment.
     """
   let arity = Arity.exactly(1)
   let sharedFlags: SharedFlags = [.format]

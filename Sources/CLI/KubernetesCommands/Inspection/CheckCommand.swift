@@ -30,6 +30,34 @@ struct CheckCommand: Command {
 
     The exit status is 0 if everything is fine, 2 if an object will not get its secrets, and 1 if the
     check was not possible. The last line counts the checks that failed and that were skipped.
+
+    - The check asks VAULT_ADDR, whatever address the manifests name. They need not include
+    ServiceAccounts, Secrets or the VaultConnection.
+    - Each object is checked in the server namespace of its login.
+    - Vault…Secret resources must have only known fields, with valid values. A requested version must
+    exist.
+    - A VaultStaticSecret needs the fields that its own templates name, except in branches, in
+    variables, or with a fallback. {{ .Secrets.host }} needs host, but {{ .Secrets.host | default "db"
+    }} does not.
+    - For injector templates, the syntax and the requests of all branches are checked, but fields are
+    not. So with error-on-missing-key-X, a missing field can stop the agent although the check has
+    passed.
+    - A wrong mount or KV version, or a path such as secret/data/data/shop, is reported as such, not as
+    a missing rule.
+    - Templates must have valid syntax.
+    - An object fails if its SecretStore is in another Kubernetes namespace.
+    - A store with the operator's own identity gets a warning, unless it is a ClusterSecretStore with
+    conditions. Warnings do not change the exit status.
+
+    The check skips:
+
+    - PushSecret, ClusterPushSecret and ClusterExternalSecret
+    - objects whose store or VaultAuth is not in the manifests
+    - logins without a ServiceAccount, such as AppRole
+    - logins that name no audience although the role requires one, because only the cluster knows its
+    default
+    - paths known only in the pod: secret (env "PATH"), template files and agent-configmap
+    - server namespaces in which your token may not ask, and pods whose auth-path contains a namespace
     """
   let arity = Arity.atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]

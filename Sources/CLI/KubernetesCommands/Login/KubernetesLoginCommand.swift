@@ -18,6 +18,14 @@ struct KubernetesLoginCommand: Command, ForwardsFlags {
         $ coffer kubernetes login -- coffer kv put secret/shop password=-
 
     You need the right to create tokens of the administrators' ServiceAccount.
+
+    Whoever is no administrator of the cluster needs get on serviceaccounts and create on
+    serviceaccounts/token for "admin" in the namespace coffer-login-…. In the server's namespace, they
+    need get on services, get, list and watch on pods, and get and create on pods/portforward.
+
+    The link of -ui works once, and only for local processes of your user or root. It sets a cookie with
+    a single-use token, which the page must exchange for yours within a minute. So no token appears in a
+    URL, the browser's history or the process list.
     """
   let arity = Arity.atLeast(0)
   let takesData = true

@@ -17,6 +17,8 @@ struct MigrateForgeCommand: Command {
         $ coffer migrate forge -type=gitlab kvv2/shop/config DB_PASSWORD > .gitlab-ci.yml
 
     The role must allow the job's repository and branch, and have a policy that may write KEY.
+
+    The workflow uses your VAULT_ADDR as the server's address. An http address causes a warning.
     """
   let arity = Arity.atLeast(2)
   let argumentKinds: [ArgumentKind] = [.secret]

@@ -29,6 +29,24 @@ struct MigrateKubernetesCommand: Command {
     only changed with -force-values. You can repeat the command after an interruption.
 
     The exit status is 2 if a secret was not written, because there is one with other values.
+
+    Equal Secrets are merged only if they are copies. Two teams may just have the same default password.
+    If their Secrets were merged, each team could read the other's next password. The report lists other
+    equal Secrets with the flag that confirms them. For example, -same=shop,web/smtp merges the Secrets
+    smtp of shop and web.
+
+    These Secrets are special:
+    - of ServiceAccounts, Helm's records, cert-manager, operators: are skipped, because a program
+    creates them.
+    - of SealedSecrets with -for=eso: an ExternalSecret cannot take them over until you remove
+    metadata.ownerReferences.
+    - with binary values: these fields are in base64, as the metadata base64_fields says. The resources
+    decode them.
+    - with the labels app.kubernetes.io/name, managed-by or component: a VaultStaticSecret replaces
+    these labels by its own.
+
+    Files are parsed as kubectl parses them. For -for=injector, an export must also contain
+    deployments,statefulsets,daemonsets,cronjobs,ingresses,serviceaccounts.
     """
   let arity = Arity.atLeast(1)
   let argumentKinds: [ArgumentKind] = [.secret, .file]
@@ -43,11 +61,25 @@ struct MigrateKubernetesCommand: Command {
     "auth",
     "What the written objects log in with. For vso a VaultAuth (the operator's default), for eso a SecretStore (vault) or ClusterSecretStore/NAME, for injector a role (the name of the ServiceAccount)."
   )
-  private let namespaces = Flag<[String]>("from", "Only these namespaces, separated by commas.")
+  private let namespaces = Flag<[String]>(
+    "from",
+    """
+    Only these namespaces, separated by commas. By default all but kube-system and coffer, whose Secrets are \
+    needed before Coffer runs.
+    """)
   private let omitted = Flag<[String]>("skip", "A NAMESPACE or NAMESPACE/NAME to leave out. Repeatable.")
-  private let helm = Flag<Bool>("helm", "Include the Secrets of Helm charts.")
+  private let helm = Flag<Bool>(
+    "helm",
+    """
+    Include the Secrets of Helm charts. Helm would write them again, so name them in the chart's values as \
+    existing Secrets.
+    """)
   private let copyJobs = Flag<[String]>(
-    "copy-job", "A program in managedFields that copies Secrets, and does nothing else with them. Repeatable.")
+    "copy-job",
+    """
+    A program in managedFields that copies Secrets, and does nothing else with them. Reflector, \
+    kubernetes-replicator, Config Syncer and Kyverno are known. Repeatable.
+    """)
   private let same = Flag<[String]>(
     "same", "Secrets that are copies, such as shop,web/registry for the Secret registry in two namespaces. Repeatable.")
   private let force = Flag<Bool>("force", "Overwrite existing files with other contents.")

@@ -15,7 +15,12 @@ extension IdentityEngine {
       fields: [.name("The name of the login enforcement.")] + LoginEnforcement.fields,
       summary: "A rule that requires a second factor for certain logins",
       help:
-        "It applies to logins with the listed auth methods or types, and to the listed entities and members of groups.",
+        """
+        It applies to logins with the listed auth methods or types, and to the listed entities and members of \
+        groups. A login must satisfy each enforcement that applies, before any token is created. One without an \
+        entity is refused if an enforcement covers its mount. Creating a token is no login, so the token method \
+        cannot be named.
+        """,
       [
         .read: { try readEnforcement($1) }, .update: { try writeEnforcement($1) },
         .delete: { _, call in

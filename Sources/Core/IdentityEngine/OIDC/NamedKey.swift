@@ -17,13 +17,25 @@ struct NamedKey: OIDCRecord {
   func allows(clientID: String) -> Bool { OIDCAccess.allows(allowedClientIDs, clientID) }
 
   static let verificationTTL: Field<TimeSpan> = .duration(
-    "verification_ttl", "How long a key remains published after its last use for signing.")
-  private static let algorithm: Field<String> = Field.string("algorithm", "The algorithm of the signatures.")
-    .offering(SignatureAlgorithm.forSigning.map(\.rawValue))
+    "verification_ttl", "How long a key remains published after its last use for signing. No token lives longer.")
+  private static let algorithm: Field<String> = Field.string(
+    "algorithm",
+    """
+    The algorithm of the signatures: RS256 (default), RS384, RS512, ES256, ES384, ES512 or EdDSA. A new one \
+    replaces both key pairs.
+    """
+  )
+  .offering(SignatureAlgorithm.forSigning.map(\.rawValue))
 
   static let schema: RecordSchema<NamedKey> = RecordSchema("a key for identity tokens") { key in
-    key.field(\.rules.rotationPeriod, "rotation_period", "How often the signing key changes.")
-      .stored(as: "rotation").essential()
+    key.field(
+      \.rules.rotationPeriod, "rotation_period",
+      """
+      How often the signing key changes. The old private key is then deleted. The next public key is published in \
+      advance, for services that cache keys.
+      """
+    )
+    .stored(as: "rotation").essential()
     key.field(\.rules.verificationTTL, verificationTTL).stored(as: "verification").essential()
     key.field(\.algorithm, algorithm, parse: signingAlgorithm).essential()
     key.field(

@@ -13,7 +13,12 @@ private enum Fields {
     "redirect_uri", "The URL to which the user returns with the code.", required: true)
   static let state = Field.string("state", "Returned unchanged in the response.")
   static let nonce = Field.string("nonce", "Included in the ID token.")
-  static let maxAge = Field.int("max_age", "The maximum number of seconds since the user's login.")
+  static let maxAge = Field.int(
+    "max_age",
+    """
+    The maximum number of seconds since the user's login. A child token has the login time of its creator. Orphans \
+    that were migrated from Vault have none, so neither they nor their children meet any `max_age`.
+    """)
   static let challenge = Field.string("code_challenge", "The PKCE challenge. Required for public clients.")
   static let challengeMethod = Field.string("code_challenge_method", "`plain` (default) or `S256`.")
   static let prompt = Field.string("prompt", "Accepted but ignored here: the user interface handles it.")

@@ -45,8 +45,11 @@ struct OIDCClient: OIDCRecord {
     client.field(\.key, "key", "The key that signs the client's ID tokens. It cannot be changed later.").essential()
     client.field(
       \.redirectURIs, "redirect_uris",
-      "The allowed redirect URLs. A request must contain exactly one of these, "
-        + "except that loopback addresses can have any port."
+      """
+      The allowed redirect URLs. A request must contain exactly one of these, except that loopback addresses can \
+      have any port. A new one must be absolute and have no fragment. Schemes that run code, such as \
+      `javascript:`, are refused.
+      """
     ).distinct().adjusted { $0.sorted() }.stored(as: "redirects")
     client.field(\.assignments, "assignments", "The assignments that define who can log in. Without any, nobody can.")
       .distinct().adjusted { $0.sorted() }

@@ -8,13 +8,16 @@ internal import SecretMemory
 private enum Fields {
   static let name = Field.string("name", "The name of the provider.")
   static let grantType = Field.string("grant_type", "Must be `authorization_code`.", required: true)
-  static let code = Field.string("code", "The authorization code.", required: true, secret: true)
+  static let code = Field.string(
+    "code", "The authorization code. Its second use is refused, and revokes the access token of the first.",
+    required: true, secret: true)
   static let redirectURI = Field.string("redirect_uri", "The same URL as in the authorization request.", required: true)
   static let clientID = Field.string("client_id", "The id of the client, if there is no `Authorization` header.")
   static let clientSecret = Field.string(
     "client_secret", "The client's secret, if there is no `Authorization` header.", secret: true)
   static let verifier = Field.string(
-    "code_verifier", "The PKCE verifier that belongs to the code challenge.", secret: true)
+    "code_verifier",
+    "The PKCE verifier that belongs to the code challenge. It has 43 to 128 characters, as in RFC 7636.", secret: true)
 
   static let all = [
     name.description, grantType.description, code.description, redirectURI.description, clientID.description,

@@ -12,6 +12,12 @@ extension IdentityEngine {
     Route(
       "oidc/key/{name}", fields: [.name("The name of the key.")] + NamedKey.fields,
       summary: "A key that signs identity tokens",
+      help: """
+        The key `default` always exists. A key cannot be deleted while roles or clients use it.
+
+        Signing keys are stored encrypted, like all other data. Restoring a snapshot restores its keys, so tokens \
+        that newer keys signed are rejected.
+        """,
       [
         .read: { try $0.oidc.response(NamedKey.self, $1) }, .update: { try $0.writeKey($1) },
         .delete: { try $0.deleteKey($1) },

@@ -19,14 +19,23 @@ package struct AccessRole: Record {
   private static let maximumNames: Int = 64
 
   package static let schema: RecordSchema<AccessRole> = RecordSchema("an access role") { role in
-    role.field(\.policies, "policies", "The policies of the token.")
+    role.field(\.policies, "policies", "The policies of the token, but not root. Required.")
       .adjusted { PolicyNames.normalized($0, addingDefault: false) }.required()
-    role.field(\.requesterGroups, "requester_groups", "The names of the groups whose members may ask.")
+    role.field(\.requesterGroups, "requester_groups", "The names of the groups whose members may ask. Required.")
       .withoutEmptyItems().required()
-    role.field(\.approverGroups, "approver_groups", "The names of the groups whose members approve.")
-      .withoutEmptyItems()
-    role.field(\.approvals, "approvals", "How many people must approve. With 0, only a reason is needed.").atLeast(0)
-    role.field(\.ttl, "ttl", "The lifetime of the token if a request names none.")
+    role.field(
+      \.approverGroups, "approver_groups",
+      "The names of the groups whose members approve. Required unless approvals is 0."
+    )
+    .withoutEmptyItems()
+    role.field(
+      \.approvals, "approvals",
+      """
+      How many people must approve: 1 by default. With 0, a request can be unwrapped at once. Its reason and its \
+      events remain.
+      """
+    ).atLeast(0)
+    role.field(\.ttl, "ttl", "The lifetime of the token if a request names none. One hour by default.")
       .checked("ttl must be more than 0") { $0 > .zero }
     role.field(\.maxTTL, "max_ttl", "The longest lifetime that a request can name. 0 means `ttl`.")
     role.rule { role, _ in try role.check() }

@@ -23,8 +23,14 @@ package struct LeaseCount: ScopedRule {
 
   package static let schema: RecordSchema<LeaseCount> = RecordSchema("a lease-count quota") { quota in
     quota.scope(type: "lease-count")
-    quota.field(\.maxLeases, "max_leases", "The maximum number of leases and tokens at the same time.")
-      .atLeast(1, "'max_leases' is invalid").required("'max_leases' is invalid").essential()
+    quota.field(
+      \.maxLeases, "max_leases",
+      """
+      The maximum number of leases and tokens at the same time. Batch tokens, wrapping tokens and tokens that \
+      never expire do not count.
+      """
+    )
+    .atLeast(1, "'max_leases' is invalid").required("'max_leases' is invalid").essential()
   }
 
   /// The response of `sys/quotas/lease-count/NAME`.

@@ -19,17 +19,33 @@ package protocol ScopedRule: Record, Equatable {
 
 /// The fields of a scope for which it matters whether a request contains them.
 package enum ScopeFields {
-  package static let role: Field<String> = .string("role", "Apply the quota only to logins with this role.")
+  package static let role: Field<String> = .string(
+    "role",
+    """
+    Apply the quota only to logins with this role. For the AWS auth method, a rate limit counts only logins that \
+    name the role.
+    """)
   package static let inheritable: Field<Bool> = .bool(
-    "inheritable", "Whether the quota also applies to child namespaces.")
+    "inheritable",
+    """
+    Whether the quota also applies to child namespaces. They then share one count. Set it for a tenant who may \
+    create namespaces.
+    """)
 }
 
 extension SchemaBuilder where R: ScopedRule {
   /// Declares what all quotas have.
   func scope(type: String) {
     field(\.name, "name", "The name of the quota.").essential()
-    field(\.path, "path", "The namespace, mount or path that the quota applies to. Empty means all requests.")
-      .essential()
+    field(
+      \.path, "path",
+      """
+      The namespace, mount or path that the quota applies to. Empty means all requests. A trailing * matches any \
+      suffix. The quota follows a moved mount. One on `pki/issue/ROLE` misses the equivalent \
+      `pki/issuer/NAME/issue/ROLE`, so limit the mount to count both.
+      """
+    )
+    .essential()
     field(\.role, ScopeFields.role)
     field(\.isInheritable, ScopeFields.inheritable)
     state(\.namespace, "namespace").stored(.unlessDefault)

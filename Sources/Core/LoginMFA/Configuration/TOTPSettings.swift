@@ -42,9 +42,16 @@ package struct TOTPSettings: Record, Equatable {
     totp.field(
       \.parameters.skew, Field.int("skew", "How many codes before and after the current one are accepted: 0 or 1.")
     ) { try .numbered($0, or: "skew must be 0 or 1") }
-    totp.field(\.maxAttempts, "max_validation_attempts", "The number of consecutive wrong passcodes before a pause.")
-      .ignoredIfEmpty().atLeast(0, "max_validation_attempts must be greater than zero")
-      .atMost(100, "max_validation_attempts must be between 1 and 100")
+    totp.field(
+      \.maxAttempts, "max_validation_attempts",
+      """
+      The number of consecutive wrong passcodes before a pause. 5 by default, counted across logins. The pause \
+      lasts one period, and doubles each time up to 15 minutes, until a passcode is correct. Anyone who knows the \
+      password can cause it, and `admin-destroy` does not lift it.
+      """
+    )
+    .ignoredIfEmpty().atLeast(0, "max_validation_attempts must be greater than zero")
+    .atMost(100, "max_validation_attempts must be between 1 and 100")
   }
 }
 

@@ -6,7 +6,9 @@ internal import Tokens
 
 private enum Fields {
   static let name: FieldDescription = .name("The name of the access role.")
-  static let reason: Field<String> = Field.string("reason", "Why you need the access.", required: true).asFreeText
+  static let reason: Field<String> = Field.string(
+    "reason", "Why you need the access: one line of at most 1,024 bytes.", required: true
+  ).asFreeText
   static let ttl: Field<TimeSpan> = Field.duration("ttl", "The lifetime of the token. The default is the role's.")
 }
 
@@ -26,7 +28,10 @@ extension SystemEngine {
     Route(
       "access/request/{name}", names: .lowercased, traits: [.everyNamespace, .noPolicy, .beginsApproval],
       fields: [Fields.name, Fields.reason.description, Fields.ttl.description], summary: "Ask for temporary access",
-      help: "The response has a wrapping token. After the approval, unwrapping it creates the token.",
+      help: """
+        For members of the role's `requester_groups`. An unknown role gets 403. The response has a wrapping token. \
+        After the approval, unwrapping it creates the token.
+        """,
       permits: { try ApprovalDesk($0).mayRequest($0.capture("name")) }, [.update: { try requestAccess($1) }]),
     Route(
       "access/grants/", traits: [.everyNamespace, .sudo], summary: "List the temporary access that has not ended",

@@ -5,7 +5,9 @@ internal import Primitives
 
 private enum Fields {
   static let accessor: Field<String> = Field.string("accessor", "The accessor of the request.", required: true)
-  static let reason: Field<String> = Field.string("reason", "What the requester is told.").asFreeText
+  static let reason: Field<String> = Field.string(
+    "reason", "What the requester is told: one line of at most 1,024 bytes."
+  ).asFreeText
 }
 
 extension SystemEngine {
@@ -19,16 +21,50 @@ extension SystemEngine {
     Route(
       "control-group/request", traits: [.everyNamespace, .noPolicy], fields: [Fields.accessor.description],
       summary: "The state of a request that needs approval",
-      help: "For the requester, the approvers, and tokens with `update` on this path. Secret values are masked.",
+      help: """
+        For the requester, the approvers, and tokens with `update` on this path. Secret values are masked.
+
+        A request's description, which lists return in `key_info`, has these fields:
+
+        - `approval_id`, `accessor`: the ID in the audit log, and the accessor.
+        - `kind`: `request`, or `access` for temporary access.
+        - `status`, `approved`: `pending`, `approved`, `denied` or `withdrawn`; whether it is `approved`.
+        - `request_entity`: `id`, `name`, `person`, and the token's `display_name`, such as `userpass-ann`.
+        - `policy_rules`: for approvers of temporary access: the paths and capabilities of each policy.
+        - `request_operation`, `request_path`: what will be performed, relative to the namespace.
+        - `reason`, `role`, `policies`, `access_ttl`: for temporary access, with seconds; otherwise `""`, `""`, \
+        `[]` and 0.
+        - `creation_time`, `expire_time`: RFC 3339.
+        - `factors`: each with `name`, `group_names`, `approvals` (needed) and `approvals_given`.
+        - `authorizations`: those that count now, each with `entity_id`, `entity_name`, `display_name` and `time`.
+        - `denial`: null, or the same four fields and `reason`.
+        - `own`, `can_approve`, `has_approved`: whether the caller is the requester, may approve and deny, and has \
+        approved.
+
+        `request_data` shows all keys, but masks KV values, secret fields, unknown fields and an audit device's \
+        `headers` as `""`. Approvers see URLs, so keep credentials out of them. A database's `connection_url` is \
+        masked unless it has `{{password}}` and no password. Deny a request whose target you cannot see.
+
+        `other_paths` names what the request selects, such as the issuer behind `default` or the key in a backup. \
+        Only approvers and root tokens see it.
+        """,
       permits: { try ApprovalDesk.isOpen(to: $0) },
       [.update: { .data(try ApprovalDesk($1).describe($1.required(Fields.accessor))) }]),
     Route(
       "control-group/authorize", traits: deciding, fields: [Fields.accessor.description],
-      summary: "Approve a request", help: "For the members of its groups, except the requester. They need no rule.",
+      summary: "Approve a request",
+      help: """
+        For the members of its groups, except the requester. They need no rule. The call is idempotent, and its \
+        response has approved.
+        """,
       permits: { try ApprovalDesk.isOpen(to: $0) }, [.update: { try approve($1) }]),
     Route(
       "control-group/deny", traits: deciding, fields: [Fields.accessor.description, Fields.reason.description],
-      summary: "Deny or withdraw a request", help: "For the approvers and the requester. They need no rule.",
+      summary: "Deny or withdraw a request",
+      help: """
+        For the approvers and the requester. They need no rule. The request leaves the list, but is readable until \
+        it expires.
+        """,
       permits: { try ApprovalDesk.isOpen(to: $0) }, [.update: { try deny($1) }]),
     Route(
       "config/control-group", traits: .everyNamespace, fields: ApprovalSettings.fields,

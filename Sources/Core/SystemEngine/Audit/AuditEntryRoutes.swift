@@ -28,8 +28,11 @@ extension SystemEngine {
     Route(
       "audit-entries", traits: .sudo, fields: Fields.all, summary: "Find the latest requests in the audit log",
       help: """
-        Searches the current file of a file device on the active node, from its end and for at most a second. `node` \
-        and `since` say what the response covers. `devices` is empty if no device writes JSON to a regular file.
+        Searches the current file of a file device on the active node, from its end and for at most a second. \
+        `node` and `since` say what the response covers. `devices` is empty if no device writes JSON to a regular \
+        file. An entry has the time, caller, operation, path and result, but no bodies or headers. The caller sees \
+        everybody's requests, whatever its other policies say. Paths are complete: `kv/app` finds only requests \
+        in the root namespace.
         """,
       [.update: { try findEntries($1) }])
   ]

@@ -24,7 +24,8 @@ extension SystemEngine {
       "metrics/history", summary: "Six metrics of the last hour, one value for each minute",
       [.read: { .data(try $1.session.node.composition.metrics.history.json(at: $1.now)) }]),
     Route(
-      "loggers/", fields: [Fields.level.description], summary: "The log levels of all loggers",
+      "loggers/", fields: [Fields.level.description],
+      summary: "The log levels of all loggers, until the next restart or reload",
       [.read: { try levels($1) }, .update: { try setLevels($1) }, .delete: { try resetLevels($1) }]),
     Route(
       "loggers/{name:any}", fields: [Fields.name.description, Fields.level.description],
@@ -32,9 +33,10 @@ extension SystemEngine {
       [.read: { try level($1) }, .update: { try setLevel($1) }, .delete: { try resetLevel($1) }]),
     Route(
       "monitor", fields: [Fields.logLevel.description, Fields.logFormat.description],
-      summary: "Stream the server's log", [.read: { try monitor($1) }]),
+      summary: "Stream the server's log at any level, to at most 16 clients", [.read: { try monitor($1) }]),
     Route(
-      "in-flight-req", traits: [.unauthenticatedInFlightRequests], summary: "The requests in progress",
+      "in-flight-req", traits: [.unauthenticatedInFlightRequests],
+      summary: "The requests in progress, with client address, start time, method, path and the token's `client_id`",
       [.read: { try inFlight($1) }]),
   ]
 

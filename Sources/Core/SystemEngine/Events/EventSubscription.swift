@@ -13,10 +13,18 @@ private enum Fields {
   static let filter = Field.string("filter", "Only events that match this expression.")
   static let timeout = Field.duration("timeout", "Ends the stream after this time.")
   static let watch: Field<TimeSpan> = .duration(
-    "watch", "Instead of events, sends reports about the named paths and the token's leases, at least this often.")
+    "watch",
+    """
+    Instead of events, sends reports about the named paths and the token's leases, at least this often. From 1s \
+    to 1m. The type is then ignored, each path is exact, and filter and namespaces are refused.
+    """)
   static let json = Field.bool("json", "Ignored. All events are JSON.")
   static let namespaces = Field.strings(
-    "namespaces", "Also the events of these namespaces below the current one. \"*\" matches any characters.")
+    "namespaces",
+    """
+    Also the events of these namespaces below the current one. "*" matches any characters. Up to 100 patterns: \
+    `shop` for that child, `shop/*` for all below it, or `*` for all.
+    """)
 }
 
 extension SystemEngine {
@@ -29,9 +37,28 @@ extension SystemEngine {
       ],
       summary: "Get events about changes as they happen",
       help: """
-        By WebSocket, each event is a message. Without WebSocket, each event is a line, and an empty line shows that the \
-        subscription is active. A token gets the events of all paths that it may read and list, and of paths that the \
-        request names and the token may read.
+        By WebSocket, each event is a message. Without WebSocket, each event is a line, and an empty line shows \
+        that the subscription is active. A token gets the events of all paths that it may read and list, and of \
+        paths that the request names and the token may read. Wait for the first empty line before you read a \
+        secret, and you miss no change. Another one, or a ping, follows every 20 seconds. A token can have 32 \
+        streams. Events are not stored, so read the secrets again after you reconnect.
+
+        The server closes a stream if the client reads too slowly, if the token becomes invalid or loses access to \
+        a named path, if the server seals or stops, or if a standby loses the leader. The reason is in the last \
+        line, `{"errors":["…"]}`, or in the close frame.
+
+        A report of a watch has these fields:
+
+        - `changed`: named paths whose data, mount or readability has changed since the last report.
+        - `ended_leases`: the token's own leases that were revoked or have expired, whatever their path.
+        - `covered`: the paths of which every change is reported: readable secrets of KV engines. A version's \
+        `deletion_time` passes without a report.
+        - `owns_leases`: false for a batch token without a parent. When a lease of any such token expires or is \
+        revoked, its path appears in `changed`.
+
+        The last two fields come with the first report, and when they may have changed. A path that the token may \
+        not read is left out, and does not close the stream. Paths that need no token, such as those of \
+        certificates, count as readable.
         """,
       permits: { try !$0.origin.denies(.read, $0.mountPoint + $0.path) }, [.read: { try subscribe($1) }])
   ]

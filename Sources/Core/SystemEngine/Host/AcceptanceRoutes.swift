@@ -7,7 +7,14 @@ internal import ServerProblems
 internal import Tokens
 
 private enum Fields {
-  static let id: Field<String> = .string("id", "The ID that `coffer doctor` shows for the warning.", required: true)
+  static let id: Field<String> = .string(
+    "id",
+    """
+    The ID that `coffer doctor` shows for the warning. For secrets, issuers and resources, a kind without a name \
+    covers those that are listed now. The ID of a warning about the setup, such as `warning:1f0c9a2b7d44`, changes \
+    with its message. Its own findings about local files, Kubernetes objects or the inside of a namespace \
+    cannot be accepted.
+    """, required: true)
   static let ttl: Field<TimeSpan> = .duration("ttl", "For how long: at most 365 days.")
   static let reason: Field<String> = .string("reason", "Why. The audit log does not hash it.", required: true)
     .asFreeText
@@ -19,7 +26,12 @@ extension SystemEngine {
       "problems/accept", traits: [.sudo, .keepsConfiguration, .auditedInClear], outbound: [.update],
       fields: [Fields.id.description, Fields.ttl.description, Fields.reason.description],
       summary: "Accept a warning for a time",
-      help: "It stays in the list, marked, unless it is about a restore. A failure cannot be accepted.",
+      help: """
+        It stays in the list, marked, unless it is about a restore. A failure cannot be accepted. An acceptance \
+        covers only a warning that exists now: if that ends and begins again, it counts again. An accepted warning \
+        that is not sent yet stays unsent. Metrics and events do not change, so silence a Prometheus alert in \
+        Alertmanager.
+        """,
       [.update: { try accept($1) }]),
     Route(
       "problems/reopen", traits: [.sudo, .keepsConfiguration, .auditedInClear], fields: [Fields.id.description],

@@ -14,14 +14,30 @@ extension SystemEngine {
     Route(
       "doctor", outbound: [.read], fields: [Fields.quick.description],
       summary: "Run the checks of `coffer doctor` with the caller's rights",
+      help: """
+        `findings` is what `coffer doctor -format=json` prints, without the checks of the configuration file, of \
+        Kubernetes Services and of addresses with several leaders. forbidden lists the paths that the token may \
+        not use, which do not show up as denied requests. All other requests are audited, and count for rate \
+        limits. The checks of auth methods connect to their servers. Tokens with a use limit are refused, and the \
+        time limit is 45 seconds.
+        """,
       [.read: { .data(try doctor($1, isQuick: $1[Fields.quick] ?? false)) }]),
     Route(
       "kubernetes/status", traits: .sudo, outbound: [.read],
       summary: "The state of the Kubernetes resources and pods that get secrets",
+      help: """
+        `state` is `complete` if the server has read all kinds, and `partial` if it may not list those in `forbidden`. \
+        With `no_cluster`, `forbidden` (for pods) or `failed`, which has an `error`, the list is null. The result is \
+        cached for 15 seconds.
+        """,
       [.read: { .data(try diagnostics($1).kubernetesResources()) }]),
     Route(
       "kubernetes/workloads", outbound: [.read], fields: [Fields.path.description],
-      summary: "The Kubernetes workloads that get a secret", [.read: { try workloads($1) }]),
+      summary: "The Kubernetes workloads that get a secret",
+      help: """
+        The response has a `state`, like that of `sys/kubernetes/status`. Resources that use another server are not \
+        distinguished, so they are listed for this server's secret of the same name.
+        """, [.read: { try workloads($1) }]),
   ]
 
   static func diagnostics(_ call: Call) throws -> any Diagnostics {

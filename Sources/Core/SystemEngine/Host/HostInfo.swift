@@ -7,7 +7,8 @@ internal import Primitives
 /// `sys/host-info`: the state of the machine, with the names and units of Vault's API.
 extension SystemEngine {
   static let hostRoutes: [Route<SystemEngine>] = [
-    Route("host-info", summary: "The machine that the node runs on", [.read: { try hostInfo($1) }])
+    Route(
+      "host-info", summary: "Processors, memory, disks and kernel of the node's machine", [.read: { try hostInfo($1) }])
   ]
 
   private static func hostInfo(_ call: Call) throws -> Reply {

@@ -19,7 +19,8 @@ extension SystemEngine {
       "pprof/", traits: .unauthenticatedProfiles, summary: "List the available profiles",
       [.read: { _, _ in text(contents) }]),
     Route(
-      "pprof/cmdline", traits: .unauthenticatedProfiles, summary: "The command line of the server",
+      "pprof/cmdline", traits: .unauthenticatedProfiles,
+      summary: "The command line of the server, without the root token of a development server",
       [.read: { _, _ in text(commandLine) }]),
     Route(
       "pprof/goroutine", traits: .unauthenticatedProfiles, fields: [Fields.debug.description],
@@ -42,7 +43,7 @@ extension SystemEngine {
       [.read: { _, _ in text(memory) }]),
     Route(
       "pprof/profile", traits: .unauthenticatedProfiles, fields: [Fields.seconds.description],
-      summary: "The processor time of each thread over some seconds",
+      summary: "The processor time of each thread over some seconds, for one request at a time",
       [.read: { try profile($1) }]),
     Route(
       "pprof/{profile:any}", traits: .unauthenticatedProfiles, fields: [Fields.profile.description],

@@ -17,6 +17,10 @@ extension SystemEngine {
       "internal/ui/search", traits: .optionalToken,
       fields: [Fields.query.description, Fields.path.description, Fields.limit.description, Fields.fields.description],
       summary: "Find secrets by a part of their path, in the folders that the caller may list",
+      help: """
+        It needs a token, but no policy of its own, and is one audit entry. It stops after 2 seconds, and \
+        `complete` is false if there may be more results. A secret has up to 10 matching names in `fields`.
+        """,
       [.update: { try searchNames($1) }])
   ]
 

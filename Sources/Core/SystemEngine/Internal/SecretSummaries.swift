@@ -22,6 +22,10 @@ extension SystemEngine {
       "internal/ui/secret-summaries", traits: .optionalToken,
       fields: [Fields.path.description, Fields.names.description, Fields.allAuthors.description],
       summary: "The current version, its time and author, and the owner of secrets whose metadata the caller may read",
+      help: """
+        It needs a token, but no policy of its own, and is one audit entry. The summaries are in `key_info`, where \
+        authors has the person who wrote each version.
+        """,
       [.update: { try summarizeSecrets($1) }])
   ]
 

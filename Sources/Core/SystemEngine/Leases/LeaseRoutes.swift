@@ -14,7 +14,11 @@ private enum Fields {
   static let prefix = Field.string("prefix", "The prefix of the lease IDs. It must end at a slash of the ID.")
   static let type = Field.string(
     "type",
-    "The type of leases: `irrevocable`, or `retrying` for those whose revocation has failed and is repeated soon.",
+    """
+    `retrying`: the other system is unavailable, or has refused fewer than six attempts, and the next follows \
+    within about three minutes. `irrevocable`: it has refused more, and the next follows hourly, and when a node \
+    becomes active.
+    """,
     required: true)
   static let limit = Field.string("limit", "The maximum number of leases in the list. `none` means no limit.")
   static let childNamespaces = Field.bool("include_child_namespaces", "Include the leases of child namespaces.")

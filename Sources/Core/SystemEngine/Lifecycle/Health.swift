@@ -23,6 +23,20 @@ extension SystemEngine {
       fields: [Fields.standbyOK.description, Fields.perfStandbyOK.description]
         + Fields.codes.map { Field.int($0.0, "The HTTP status to return for this state.").description },
       summary: "Whether the node is initialized, unsealed and active",
+      help: """
+        A leader hands over if it has one of these problems. Each has this status:
+
+        - `stopped`: 500 (`stoppedcode`); 503 on a full or read-only volume.
+        - `damaged`, `stalled`, `audit_blocked`, `certificate_expired`: 503 (`sealedcode`).
+        - `volume_full`, `volume_read_only`, `clock`, `behind`: unchanged, so reads and deletions still arrive.
+
+        A node is `stalled` while its oldest commit has waited for ten seconds. If neither its volume nor a \
+        missing quorum explains that for another twenty seconds, it is also `stopped`.
+
+        After five seconds without a leader, a node returns 474 (`haunhealthycode`). A liveness probe with \
+        `standbyok=true&sealedcode=204` passes even without a leader, so it restarts a node only when that can \
+        help. The chart uses this probe.
+        """,
       [.read: { try health($1) }, .header: { try health($1) }]),
     Route(
       "leader",

@@ -22,6 +22,10 @@ extension SystemEngine {
       "storage/raft/configuration", summary: "The voters of the Raft cluster", [.read: { try raftConfiguration($1) }]),
     Route(
       "storage/raft/autopilot/state", summary: "The health of the nodes of the Raft cluster",
+      help: """
+        An unhealthy node has its `api_address` and its condition (sealed, unreachable, failing or behind), with \
+        `condition_since` if this leader saw it begin.
+        """,
       [.read: { try autopilotState($1) }]),
     Route(
       "storage/raft/autopilot/configuration", fields: AutopilotSettings.fields,
@@ -50,6 +54,19 @@ extension SystemEngine {
       [.update: { .data(try $1.session.node.clusterRole.admit($1.fields)) }]),
     Route(
       "storage/raft/snapshot", traits: [.rawBody], summary: "Take or restore a snapshot of the storage",
+      help: """
+        While a snapshot is downloaded, the database cannot reuse the space of changed and deleted values, so \
+        every write grows `state/data.mdb`. Save the snapshot on the server's machine or over a fast connection, \
+        and copy it afterwards.
+
+        A restore checks the checksums, and the order and number of the storage keys, as `inspect` does. If the \
+        server has or can unwrap the snapshot's root key, it also authenticates the file and decrypts every value, \
+        even with `-force`. Otherwise, it logs that it had to skip this check. A failed check changes nothing.
+
+        Each node needs at most 30 MB of extra memory, whatever the snapshot's size. A 1 GB snapshot needs 3 GB of \
+        free space, or 5 GB on each node of a cluster, which only the leader checks. The upload must finish within \
+        `http_read_timeout`. Requests wait while nodes write the new state.
+        """,
       [.read: { try snapshot($1) }, .update: { try restore($1, force: false) }]),
     Route(
       "storage/raft/snapshot-force", traits: [.rawBody],

@@ -15,7 +15,11 @@ extension SystemEngine {
     Route(
       "recovery-keys", traits: [.sudo],
       fields: [Fields.shares.description, Fields.threshold.description, Fields.pgpKeys.description],
-      summary: "Create the recovery keys of a node that has none", [.update: { try createRecoveryKeys($1) }])
+      summary: "Create the recovery keys of a node that has none",
+      help: """
+        It raises the event `recovery-keys/create`. Until recovery keys exist, `coffer status`, `coffer doctor` \
+        and the web interface warn.
+        """, [.update: { try createRecoveryKeys($1) }])
   ]
 
   private static func createRecoveryKeys(_ call: Call) throws -> Reply {

@@ -29,7 +29,11 @@ extension SystemEngine {
       "mfa/validate", traits: [.unauthenticated, .finishesLogin],
       fields: [Fields.requestID.description, Fields.payload.description],
       summary: "Validate the second factor of a pending login",
-      help: "The response contains the token. A login is pending for five minutes.",
+      help: """
+        The response contains the token. A login is pending for five minutes. A restart ends it. The server keeps \
+        16,384 pending logins, and the newest 16 of an entity. This step checks the enforcements and the entity \
+        again, but not the user: a deleted user can still finish, unless the entity is disabled.
+        """,
       [.update: { try validate($1) }])
   ]
 

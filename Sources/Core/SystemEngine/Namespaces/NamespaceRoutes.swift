@@ -5,7 +5,12 @@ internal import Primitives
 
 private enum Fields {
   static let name: Field<String> = .string("path", "The name of a child of the current namespace.")
-  static let metadata: Field<JSONObject> = .object("custom_metadata", "Notes about the namespace. Values are strings.")
+  static let metadata: Field<JSONObject> = .object(
+    "custom_metadata",
+    """
+    Notes about the namespace: strings, up to 16 KiB. A write replaces all of them. A patch merges them, and null \
+    removes a key.
+    """)
   static let force: Field<Bool> = .bool(
     "force", "For a deletion: give up leases that cannot be revoked. Their secrets stay valid. Needs `sudo`.")
   static let seal: FieldDescription = .refused("seal", .string, because: "all namespaces use the server's seal")
@@ -20,10 +25,21 @@ extension SystemEngine {
     Route(
       "namespaces/", traits: .everyNamespace, fields: ListPage.fields,
       summary: "List the children of the namespace, or scan for all descendants",
+      help: "A scan leaves out those that a deny, factor or filter hides in their parent's `sys/namespaces/`.",
       [.list: { try listNamespaces($1) }, .scan: { try listNamespaces($1) }]),
     Route(
       "namespaces/api-lock/lock/{path...?}", traits: .everyNamespace, fields: [Fields.descendant.description],
-      summary: "Refuse all requests in a namespace and its descendants", [.update: { try lockNamespace($1) }]),
+      summary: "Refuse all requests in a namespace and its descendants",
+      help: """
+        While `a` is locked, new requests to `a` and `a/b` get a 503 that names `a`. So do their tokens, whichever \
+        namespace they address. Event streams close. Leases still expire, and engines still rotate credentials.
+
+        - Unlocking needs the key or a root token; `sudo` is not enough. The server stores only a hash of the key.
+        - If both `a` and `a/b` are locked, unlock `a` first.
+        - Only a root token can delete a locked namespace. To delete its children, unlock it first.
+        - A tenant that has locked itself holds the key. To take over, unlock with a root token and lock again. On \
+        a self-initialized server, get one with the recovery keys and `coffer operator generate-root`.
+        """, [.update: { try lockNamespace($1) }]),
     Route(
       "namespaces/api-lock/unlock/{path...?}", traits: [.everyNamespace, .whileLocked],
       fields: [Fields.descendant.description, Fields.key.description], summary: "Unlock a namespace",
@@ -32,6 +48,19 @@ extension SystemEngine {
       "namespaces/{path...}", names: .withoutTrailingSlashes, traits: .everyNamespace,
       fields: [Fields.name.description, Fields.metadata.description, Fields.force.description, Fields.seal],
       summary: "Create, read, change and delete a namespace",
+      help: """
+        A namespace with children cannot be deleted. Otherwise `DELETE` sets `tainted` and returns `status: \
+        in-progress`. Requests to the namespace get 404 from then on. The leader then does the rest, also after a \
+        crash or a failover:
+
+        1. It waits for the running requests.
+        2. It revokes the namespace's tokens and the leases of its mounts, whoever owns them.
+        3. It removes the mounts and the quotas.
+        4. It deletes the remaining data and the record. `GET` now returns 404, and the name is free.
+
+        If a step fails, `GET` has the reason in `deletion_error`. The leader retries every 30 seconds, and after \
+        each `DELETE`.
+        """,
       [
         .read: { try $1.subtree.child(childName($1)).map { .data($0.responseFields) } ?? Reply.none },
         .update: { try writeNamespace($1) }, .patch: { try patchNamespace($1) }, .delete: { try deleteNamespace($1) },

@@ -34,7 +34,12 @@ extension SystemEngine {
       [.update: { try explain($1) }, .list: { try denials($1) }]),
     Route(
       "policies/explain/{request_id:any}", names: .lowercased, traits: [.sudo], fields: [Fields.requestID.description],
-      summary: "Explain why a request was denied", [.read: { try denial($1) }]),
+      summary: "Explain why a request was denied",
+      help: """
+        Until it is sealed, the server keeps in memory the last 1,024 denied requests of known tokens, and 256 \
+        others, without their values. If a policy has changed since, the explanation uses the current one, and \
+        says so.
+        """, [.read: { try denial($1) }]),
     Route(
       "policies/explain-self", fields: Fields.question,
       summary: "Explain whether a request of the caller would be allowed", [.update: { try explainSelf($1) }]),

@@ -11,6 +11,7 @@ extension SystemEngine {
     Route(
       "quotas/config", traits: .replacesObject, fields: Quotas.Configuration.fields,
       summary: "The settings for all rate limits",
+      help: "A write replaces all settings.",
       [
         .read: { .data(try $1.active.state.quotas.configuration.responseFields) },
         .update: { try configureQuotas($1) },

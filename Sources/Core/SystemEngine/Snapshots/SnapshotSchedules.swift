@@ -4,23 +4,46 @@ internal import Kernel
 internal import Primitives
 
 private enum Fields {
-  static let interval = Field.duration("interval", "The time between two snapshots.")
+  static let interval = Field.duration("interval", "The time between two snapshots: at least a minute.")
   static let schedule = Field.string(
-    "schedule", "The times of the snapshots in the format of cron and in UTC, such as \"0 3 * * *\". Replaces interval."
+    "schedule",
+    """
+    The times of the snapshots in the format of cron and in UTC, such as "0 3 * * *". Replaces interval. If no \
+    node is active at such a time, the snapshot follows as soon as one is.
+    """
   ).asFreeText
-  static let retain = Field.int("retain", "How many snapshots to keep. 1 by default.")
+  static let retain = Field.int(
+    "retain",
+    """
+    How many snapshots to keep. 1 by default. After each success, the server deletes only this cluster's old \
+    files, and those without an ID that it can decrypt. `last_snapshot_error` in the status shows if that fails, \
+    and `other_clusters` names the snapshots of others.
+    """)
   static let numbers: [Field<Int64>] = [
-    .int("follow_max_time_percent", "The share of the time that following changes may take. 5 by default."),
+    .int(
+      "follow_max_time_percent",
+      """
+      The share of the time that following changes may take. 5 by default. This budget pays for a burst of 15 \
+      seconds of work.
+      """),
     .int(
       "follow_max_bytes_per_day",
-      "The bytes that following changes may upload: at least 1000000, by default 1000000000."),
+      """
+      The bytes that following changes may upload: at least 1000000, by default 1000000000. This budget pays for \
+      a burst of 100 MB.
+      """),
   ]
   static let resume: Field<Bool> = .bool("resume", "Go on after the schedule has stopped because of a second server.")
   static let texts = [
     Field.string(
       "storage_type", "Where to store the snapshots: \"local\", \"aws-s3\", \"google-gcs\" or \"azure-blob\"."),
     Field.string("path_prefix", "The folder on the server, or in the bucket."),
-    Field.string("file_prefix", "The beginning of the files' names."),
+    Field.string(
+      "file_prefix",
+      """
+      The beginning of the files' names: `coffer-snapshot` by default. The time and the beginning of the cluster's \
+      ID follow. Schedules that share a folder need different ones.
+      """),
     Field.string("aws_s3_bucket", "The name of the bucket."),
     Field.string("aws_s3_region", "The region of the bucket. By default that of the environment."),
     Field.string("aws_s3_endpoint", "The URL of a service that is compatible with S3."),
@@ -44,7 +67,12 @@ private enum Fields {
   ]
   static let flags = [
     Field.bool("follow_changes", "Also save a snapshot soon after each change, in the subfolder recent/."),
-    Field.bool("follow_changes_if_locked", "Follow changes even if the bucket has Object Lock."),
+    Field.bool(
+      "follow_changes_if_locked",
+      """
+      Follow changes even if the bucket has Object Lock. If the credentials may not ask for that, `object_lock` in \
+      the status is unknown, and changes are followed.
+      """),
     Field.bool("aws_s3_disable_tls", "Use plain HTTP if aws_s3_endpoint has no scheme."),
     Field.bool("aws_s3_force_path_style", "Put the bucket's name into the path. Always so with aws_s3_endpoint."),
     Field.bool("aws_s3_server_side_encryption", "Let S3 encrypt the files with its own keys (AES256)."),

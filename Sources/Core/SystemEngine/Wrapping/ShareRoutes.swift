@@ -19,7 +19,11 @@ extension SystemEngine {
       "wrapping/shares/", traits: [.noPolicy, .everyNamespace],
       fields: [Fields.token.description, Fields.description.description],
       summary: "Track a wrapping token, and list the caller's tracked ones with their states",
-      help: "Needs `update` on sys/wrapping/wrap. The list never contains the tokens.", permits: { try mayShare($0) },
+      help: """
+        Needs `update` on sys/wrapping/wrap. The list never contains the tokens. A share is waiting, opened, \
+        expired or withdrawn, and rewrapping counts as opening. It belongs to the sender's entity, or to the token \
+        if that has none. The server keeps each sender's latest 500 shares for at least 30 days after they expire.
+        """, permits: { try mayShare($0) },
       [.update: { try addShare($1) }, .list: { try listShares($1) }]),
     Route(
       "wrapping/shares/withdraw", traits: [.noPolicy, .everyNamespace], fields: [Fields.id.description],

@@ -21,7 +21,11 @@ extension SystemEngine {
         "wrapping/lookup", traits: [.unauthenticated, .nonBlocking, .everyNamespace, .followsToken],
         fields: [wrappedToken.description],
         summary: "The origin and the TTL of a wrapped response",
-        help: "The wrapping token remains valid. If the response was already opened, the error says when.",
+        help: """
+          The wrapping token remains valid. If the response was already opened, the error says when. That is in \
+          `data.opened_time`, until the token would have expired or the server restarts. `created_by` has the \
+          sender's display name.
+          """,
         [
           .read: { engine, call in try engine.lookupWrapped(call) },
           .update: { engine, call in try engine.lookupWrapped(call) },

@@ -20,7 +20,10 @@ extension TokenRole: Record {
     ).adjusted(policyNames)
     role.field(
       \.tokenPolicies, "token_policies",
-      "The policies for a request that names none. Tokens can have no others. This allows nothing."
+      """
+      The policies for a request that names none. Tokens can have no others. This allows nothing. The role's \
+      lists of policies must permit them. Without such lists, the creator must hold them.
+      """
     ).adjusted(policyNames).shown(.unlessDefault)
     role.field(
       \.allowedEntityAliases, "allowed_entity_aliases",

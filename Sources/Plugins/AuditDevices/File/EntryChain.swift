@@ -3,7 +3,7 @@ internal import AuditChain
 internal import JSONText
 internal import Primitives
 
-/// The chain of a device's entries, which continues over all its files (docs/reference/rules/audit-rules.md).
+/// The chain of a device's entries, which continues over all its files (docs/reference/subjects/audit-devices.md).
 ///
 /// Only one thread at a time may call `append`. Other threads may read `head` meanwhile.
 final class EntryChain: Sendable {

@@ -22,7 +22,11 @@ extension AppRoleMethod {
     Route("role/", summary: "List the roles").listing(\.roles, paged: true),
     Route(
       "role/{role_name}", fields: [AppRoleFields.roleName.description], summary: "Read, write and delete a role",
-      help: "A write changes only the fields that it contains. Deleting a role deletes its SecretIDs.",
+      help: """
+        A write changes only the fields that it contains. Deleting a role deletes its SecretIDs. Its tokens can \
+        then no longer be renewed. After a change, they keep their policies, but get the new TTLs. Tokens outlive \
+        their SecretID.
+        """,
       otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
       [
         .update: { engine, call in try engine.writeRole(call) },

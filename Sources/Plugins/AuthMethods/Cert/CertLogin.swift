@@ -6,7 +6,8 @@ internal import TokenParameters
 internal import X509
 
 extension CertMethod {
-  static let loginRoleField = Field.string("name", "The role to log in with. Without it, all roles are tried.")
+  static let loginRoleField = Field.string(
+    "name", "The role to log in with. Without it, all roles are tried in the order of their names.")
 
   static func requestedRole(_ call: Call) throws(EngineError) -> String {
     (try call[loginRoleField] ?? "").lowercased()

@@ -34,7 +34,7 @@ struct CertRole: Record {
     }
     role.field(
       \.metadataExtensions, "allowed_metadata_extensions",
-      "Object identifiers of extensions whose text becomes metadata of the token."
+      "Object identifiers of extensions whose text becomes metadata of the token. `1.2.3` gets the key `1-2-3`."
     ).stored(as: "metadata_extensions")
     // The lists are stored together, so that one of an unknown kind is noticed.
     role.state(\.constraints, "constraints").essential()

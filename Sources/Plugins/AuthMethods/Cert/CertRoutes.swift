@@ -18,8 +18,9 @@ extension CertMethod {
       "certs/{name}", fields: [.name("The name of the role. Case-insensitive.")],
       summary: "Read, write and delete a role",
       help: """
-        A role accepts the certificates that its authorities issued, or exactly one certificate. A write changes only \
-        the fields that it contains.
+        A role accepts the certificates that its authorities issued, or exactly one certificate. A write changes \
+        only the fields that it contains. Each `allowed_` field that is set needs one matching pattern, and all \
+        `required_extensions` must match.
         """,
       [.read: { engine, call in try engine.role(name(call)).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in .warnings(engine.warnings(about: role.token)) },
@@ -30,7 +31,12 @@ extension CertMethod {
       "crls/{name}", outbound: [.create, .update],
       fields: [.name("The name of the revocation list. Case-insensitive.")] + crlFields,
       summary: "Read, write and delete a revocation list",
-      help: "Certificates on any of the lists cannot log in. Lists with a URL are fetched again regularly.",
+      help: """
+        Certificates on any of the lists cannot log in. A list with a URL is fetched at once, then hourly or when \
+        it expires. Only a newer, complete list of the same issuer replaces it. Until a role or login has supplied \
+        the issuer's certificate, a new list can only add revocations. After a failure, the old list stays, and a \
+        problem is reported. A day after that list expires, its issuer's certificates can no longer log in.
+        """,
       [
         .read: { engine, call in try engine.readCRL(call) },
         .update: { engine, call in try engine.writeCRL(call) },

@@ -16,7 +16,12 @@ struct OCSPSettings: Record {
     ocsp.field(\.isEnabled, "ocsp_enabled", "Ask an OCSP responder whether a certificate was revoked.")
     ocsp.field(
       \.authorities,
-      .string("ocsp_ca_certificates", "PEM certificates that may sign OCSP responses, beside the issuer.")
+      .string(
+        "ocsp_ca_certificates",
+        """
+        PEM certificates that may sign OCSP responses, beside the issuer. A role for a single certificate needs \
+        its issuer here, even with `ocsp_fail_open`.
+        """)
     ) { text in
       if let certificates = PEMCertificates.parsed(text) { return certificates }
       throw EngineError.invalid("failed to parse certificate in ocsp_ca_certificates")

@@ -10,7 +10,11 @@ extension UserpassMethod {
   static let passwordChangeRoute: Route<UserpassMethod> = Route(
     "change-password", fields: [currentPassword.description, PasswordInput.password.description],
     summary: "Change the caller's own password",
-    help: "The token must come from a login with this mount. A wrong current password counts as a failed login.",
+    help: """
+      The token must come from the user's login with this mount, which has passed any MFA. Child tokens are \
+      refused. The lockout, `token_bound_cidrs` and a deny for `users/NAME` or `users/NAME/password` apply. A \
+      wrong current password counts as a failed login.
+      """,
     otherPaths: { _, call in caller(of: call).map { ["users/\($0)", "users/\($0)/password"] } ?? [] },
     [.update: { engine, call in try engine.changeOwnPassword(call) }])
 

@@ -31,7 +31,7 @@ extension PasswordHash: RecordValue {
 enum PasswordInput {
   static let password = Field.string("password", "The password, at most 72 bytes.", secret: true).asFreeText
   static let passwordHash = Field.string(
-    "password_hash", "The bcrypt hash of the password, instead of the password.", secret: true)
+    "password_hash", "The bcrypt hash of the password, instead of the password. Its cost is at most 16.", secret: true)
   static let fields = [password.description, passwordHash.description]
   /// The maximum bcrypt cost. Each step doubles the time of every login; 16 takes seconds.
   static let maximumCost = 16

@@ -24,7 +24,10 @@ extension UserpassMethod {
     Route(
       "users/{username}", fields: [usernameField.description] + PasswordInput.fields,
       summary: "Read, write and delete a user",
-      help: "A write changes only the fields that it contains. A new user needs a password or its bcrypt hash.",
+      help: """
+        A write changes only the fields that it contains. A new user needs a password or its bcrypt hash. Names \
+        are case-insensitive. After a change of the policies, the user's tokens cannot be renewed.
+        """,
       otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
       [.update: { engine, call in try engine.write(call) }]
     ).storing(\.users),

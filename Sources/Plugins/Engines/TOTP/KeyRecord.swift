@@ -28,10 +28,11 @@ struct KeyRecord: Record {
     }
     text(\.issuer, "issuer", "The service to which the account belongs. Required for generated keys.")
     text(\.accountName, "account_name", "The name of the account. Required for generated keys.")
-    key.field(\.period, "period", "How long a password is valid. The default is 30 seconds.").essential()
+    key.field(\.period, "period", "How long a password is valid. The default is 30 seconds, and the maximum 24 hours.")
+      .essential()
       .checked(noPeriod) { $0.seconds > 0 }
       .checked(periodTooLong) { $0.seconds <= OneTimePasswordParameters.maximumPeriodSeconds }
-    key.field(\.algorithm, "algorithm", "SHA1 (default), SHA256 or SHA512.").essential()
+    key.field(\.algorithm, "algorithm", "SHA1 (default), SHA256 or SHA512. Many apps support only SHA1.").essential()
     key.field(\.digits, "digits", "The number of digits of a password: 6 (default) or 8.").essential()
     key.field(\.skew, "skew", "How many periods before and after the current one are accepted: 0 or 1 (default).")
       .shown(.never).essential()

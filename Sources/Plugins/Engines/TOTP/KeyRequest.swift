@@ -24,10 +24,15 @@ struct KeyRequest: Record {
     request.field(\.isExported, "exported", "Whether the response contains a generated key. The default is true.")
       .shown(.never)
     // The sizes must be valid even if the key is imported and they are not needed.
-    request.field(\.keySize, "key_size", "The length of a generated key in bytes. The default is 20.")
-      .atLeast(1, "the key_size value must be greater than zero").shown(.never)
-    request.field(\.qrSize, "qr_size", "The width of the QR code in pixels. The default is 200. 0 for no QR code.")
-      .atLeast(0, "the qr_size value must be greater than or equal to zero").shown(.never)
+    request.field(
+      \.keySize, "key_size", "The length of a generated key in bytes. The default is 20, and the maximum 512."
+    )
+    .atLeast(1, "the key_size value must be greater than zero").shown(.never)
+    request.field(
+      \.qrSize, "qr_size",
+      "The width of the QR code in pixels. The default is 200, and the maximum 2048. 0 for no QR code."
+    )
+    .atLeast(0, "the qr_size value must be greater than or equal to zero").shown(.never)
     request.field(\.url, "url", "An existing key as an otpauth:// URL.").secret().freeText()
     request.field(\.keyText, "key", "An existing key in base32.").secret()
   }

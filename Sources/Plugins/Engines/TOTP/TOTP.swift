@@ -27,8 +27,9 @@ struct TOTPEngine: Engine {
     Route(
       "keys/{name:any}", fields: [name] + KeyRequest.fields, summary: "Create, read and delete a key",
       help: """
-        `generate` creates a key and returns it once, as a URL and as a QR code for authenticator apps. \
-        Otherwise, `url` or `key` must contain a key from another service. A write replaces an existing key.
+        `generate` creates a key and returns it once, as a URL and as a QR code for authenticator apps. Otherwise, \
+        `url` or `key` must contain a key from another service. A write replaces an existing key. A read returns \
+        only its settings.
         """,
       [
         .read: { engine, call in try engine.keys[call.capture("name")].get().map { .data($0.responseFields) } ?? .none

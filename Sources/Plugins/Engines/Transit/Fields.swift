@@ -12,9 +12,15 @@ enum Fields {
       + "and aes256-cmac.")
   static let parameterSet = Field.string(
     "parameter_set", "44, 65 or 87 for keys of type ml-dsa, 768 or 1024 for keys of type ml-kem.")
-  static let derived = Field.bool("derived", "Whether a separate key is derived for each context.")
+  static let derived = Field.bool(
+    "derived",
+    """
+    Whether a separate key is derived for each context. Each request then needs a context, and data can be \
+    decrypted only with the same one.
+    """)
   static let convergent = Field.bool(
-    "convergent_encryption", "Whether the same plaintext and context always give the same ciphertext.")
+    "convergent_encryption",
+    "Whether the same plaintext and context always give the same ciphertext. It needs a derived key.")
   static let exportable = Field.bool("exportable", "Whether the key can be exported. Cannot be disabled later.")
   static let plaintextBackup = Field.bool(
     "allow_plaintext_backup", "Whether backups, which contain the plaintext key, are allowed. Cannot be disabled later."

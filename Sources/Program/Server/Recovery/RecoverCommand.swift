@@ -44,6 +44,10 @@ struct RecoverCommand: Command {
 
     Each change takes effect when the node starts. Beside a running server, as in a pod, the command
     leaves its order for the next start within 15 minutes.
+
+    -salvage keeps readable values, and log entries up to the first gap. It cannot rebuild a lost state
+    from the log. If the log was lost after a crash, partly written secrets can return 500. A symlinked
+    log becomes a folder.
     """
   let arity = Arity.atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]

@@ -53,7 +53,11 @@ extension ListenerReader {
     "disable_unauthed_rekey_endpoints":
       "Can only be `true`. To rekey without a token, use `enable_unauthenticated_access`.",
     "role": "Can only be `default`. For a listener with only metrics, use `metrics_only` in `telemetry`.",
-    "public_pki_only": "Serves only the paths of PKI mounts that need no token. Default: `false`.",
+    "public_pki_only": """
+    Serves only the paths of PKI mounts that need no token: issuers, certificates, CRLs, OCSP and ACME. Other \
+    paths, lists and requests with a query get 404. A sealed node, or a standby that serves no reads, responds \
+    with 503. Default: `false`.
+    """,
   ]
   private static let commonWithoutEffect = [
     ("use x_forwarded_for_client_cert_header_decoders", ["x_forwarded_for_client_cert_decoders"]),

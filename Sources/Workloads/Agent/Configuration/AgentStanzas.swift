@@ -193,7 +193,11 @@ package enum AgentStanzas {
   static let templateConfig = keySupport(
     used: [
       "exit_on_retry_failure": "Ends the agent if a secret cannot be read after all retries. Default: `false`.",
-      "static_secret_render_interval": "How often to read secrets without a lease, such as those of KV. Default: 5m.",
+      "static_secret_render_interval": """
+      The longest time between two checks of a secret, lease or certificate. Up to 50 secrets are followed \
+      within seconds; lists and further secrets wait for this. Unlike in Vault, it also applies to KV version 1. \
+      Default: 5m.
+      """,
       "max_connections_per_host": "The number of connections to the server. 0 is the maximum, 1000. Default: 10.",
       "lease_renewal_threshold":
         "The part of a lease after which a secret that cannot be renewed is replaced. Default: 0.9.",

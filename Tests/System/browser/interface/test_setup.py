@@ -116,7 +116,7 @@ def test_an_audit_device_is_the_same_by_form_command_and_block(site, person, tmp
     person.fill("File path", str(tmp_path / "audit.log"))
     person.fill("Description", description := '@it\'s "${HOME}" \\')
     # The server does not declare these options, so the form has a list of its own.
-    page = (ROOT / "docs/reference/rules/audit-rules.md").read_text()
+    page = (ROOT / "docs/reference/subjects/audit-devices.md").read_text()
     table = page.split("| device | option |")[1].split("\n\n")[0]
     options = {name for row in table.splitlines()[2:] for name in re.findall(r"`(\w+)`", row.split("|")[2])}
     offered = person.run("return [...document.querySelectorAll('[data-field]')].map(one => one.dataset.field)")

@@ -305,7 +305,7 @@ while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
         subprocess.run(f"gzip -c {log} > {log}.1.gz", shell=True, check=True)
 
 
-class AuditRules(Audit):
+class AuditDevices(Audit):
     previous_pages = ["audit"]
 
 
@@ -627,15 +627,55 @@ class Kubernetes(Development):
         return self.cluster.program_in_pod(self.binary)
 
 
+class Shapes(Kubernetes):
+    """The operator, the first resources of the guides for both families, and the roles with which they log in."""
+
+    def prepare(self):
+        super().prepare()
+        address = self.environment["VAULT_ADDR"]
+        self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
+        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
+                             "--serviceaccount=coffer:coffer")
+        self.watch("operator.log")
+        with open(self.path("operator.log"), "w") as log:
+            self.start(
+                ["coffer", "kubernetes", "operator", "-install-crds", f"-address={address}"], cwd=self.home, stdout=log, stderr=log,
+                env={**self.environment, "OPERATOR_NAMESPACE": "coffer"})
+
+        # The operator creates them one after the other, and `kubectl wait` fails for one that has no status yet.
+        def are_established():
+            definitions = json.loads(self.cluster.kubectl("get", "crd", "-o", "json"))["items"]
+            established = {
+                one["spec"]["names"]["plural"] for one in definitions for condition in one["status"].get("conditions") or []
+                if (condition["type"], condition["status"]) == ("Established", "True")}
+            return len(established) == len(definitions) and established >= {"externalsecrets", "secretstores", "vaultstaticsecrets"}
+        eventually(are_established, "the operator creates its resource definitions", every=0.5)
+
+        self.replaced.append(("https://coffer.example.com:8200", self.environment["VAULT_ADDR"]))
+        self.put("home/shop.hcl", 'path "secret/data/shop/*" { capabilities = ["read"] }')
+        self.run("policy", "write", "shop", "shop.hcl")
+        self.run("auth", "enable", "kubernetes")
+        self.run("write", "auth/kubernetes/config", f"kubernetes_host={self.cluster.url}")
+        self.cluster.kubectl("create", "serviceaccount", "shop", "-n", "shop")
+        for name in ("shop", "billing"):
+            self.run("write", f"auth/kubernetes/role/{name}", f"bound_service_account_names={name}",
+                     "bound_service_account_namespaces=shop", "audience=vault", "token_policies=shop")
+        for page, count in (("kubernetes-operator", 2), ("external-secrets", 1)):
+            objects = re.search(r"^```yaml\n(.*?)^```$", PAGES[page].read_text(), re.S | re.M)[1].split("---\n")
+            self.cluster.kubectl("apply", "-f", "-", input=self.placed("---\n".join(objects[:count])))
+
+    def log(self):
+        with open(self.path("operator.log")) as file:
+            return super().log() + "\nend of the operator's log:\n" + "".join(file.readlines()[-5:])
+
+
 class Recipes(Kubernetes):
-    """A cluster with an operator for external secrets, and three forges with the tokens of their jobs."""
+    """A cluster, and three forges with the tokens of their jobs."""
 
     def prepare(self):
         super().prepare()
         self.issuer = Issuer(self.folder)
         self.callback(self.issuer.close)
-        address = self.environment["VAULT_ADDR"]
-        self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
         github = {"repository": "acme/billing", "ref": "refs/heads/main", "ref_protected": "true"}
         gitlab = {"project_path": "acme/billing", "ref": "main", "ref_type": "branch", "ref_protected": "true"}
         for url, path, variable, claims in (
@@ -645,23 +685,6 @@ class Recipes(Kubernetes):
             self.environment[variable] = self.issuer.token(iss=self.issuer.url + path, aud="https://vault.example.com", **claims)
         self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
                              "--serviceaccount=coffer:coffer")
-        self.start_operator(address)
-
-    def start_operator(self, address):
-        self.watch("operator.log")
-        with open(self.path("operator.log"), "w") as log:
-            self.start(
-                ["coffer", "kubernetes", "operator", "-install-crds", "-serve=eso", f"-address={address}"], cwd=self.home, stdout=log, stderr=log,
-                env={**self.environment, "OPERATOR_NAMESPACE": "coffer"})
-
-        # The operator creates them one after the other, and `kubectl wait` fails for one that has no status yet.
-        def are_established():
-            definitions = json.loads(self.cluster.kubectl("get", "crd", "-o", "json"))["items"]
-            established = {
-                one["spec"]["names"]["plural"] for one in definitions for condition in one["status"].get("conditions") or []
-                if (condition["type"], condition["status"]) == ("Established", "True")}
-            return len(established) == len(definitions) and established >= {"externalsecrets", "secretstores"}
-        eventually(are_established, "the operator creates its resource definitions", every=0.5)
 
     @staticmethod
     def require_everything():
@@ -669,10 +692,6 @@ class Recipes(Kubernetes):
 
     def command(self, command):
         return None if command.startswith("cosign ") and not shutil.which("cosign") else super().command(command)
-
-    def log(self):
-        with open(self.path("operator.log")) as file:
-            return super().log() + "\nend of the operator's log:\n" + "".join(file.readlines()[-5:])
 
 
 class SignedTokens(Development):
@@ -797,7 +816,7 @@ SETTINGS = {
     "agent": Development,
     "applications": Applications,
     "audit": Audit,
-    "audit-rules": AuditRules,
+    "audit-devices": AuditDevices,
     "auto-unseal": AutoUnseal,
     "aws": AWSAccount,
     "cert": ClientCertificates,
@@ -808,13 +827,13 @@ SETTINGS = {
     "copies": Development,
     "database": Database,
     "engines": Development,
-    "event-rules": Events,
+    "event-streams": Events,
     "events": Events,
     "github": Forge,
     "identity": Development,
     "import": Development,
     "installation": Installation,
-    "interface-rules": Development,
+    "interface": Development,
     "jwt": SignedTokens,
     "kubernetes": Kubernetes, "injector": Development,
     "keys": Installed,
@@ -845,6 +864,7 @@ SETTINGS = {
     "rabbitmq": MessageBroker,
     "snapshots": Snapshots,
     "second-person": Development,
+    "shape-a-secret": Shapes,
     "ssh": SSH,
     "teams": Development,
     "token": Development,

@@ -1,4 +1,4 @@
-"""What docs/concepts/policy-language.md and its rules page say about their examples."""
+"""What docs/concepts/policy-language.md and the reference for policies say about their examples."""
 
 import re
 
@@ -7,7 +7,7 @@ import pytest
 from .settings import PAGES, Development
 
 PAGE = PAGES["policy-language"].read_text()
-RULES = PAGES["policy-rules"].read_text()
+RULES = PAGES["acl-policies"].read_text()
 
 
 @pytest.fixture(scope="module")

@@ -60,7 +60,7 @@ def parts(release):
 def test_the_checksums_cover_the_files_that_the_manual_lists(release, static):
     version = re.search(r"\+coffer\.(\S+)", output_of(static, "version"))[1]
     architecture = output_of("dpkg", "--print-architecture").strip()
-    page = (ROOT / "docs/reference/rules/build-rules.md").read_text()
+    page = (ROOT / "docs/reference/subjects/packages.md").read_text()
     table = page.split("## The files of a release")[1].split("\n## ")[0]
     listed = re.findall(r"`(.*?)`", "".join(re.findall(r"^\|(.*?)\|", table, re.M)))
     names = {name.replace("VERSION", version).replace("ARCH", architecture) for name in listed}

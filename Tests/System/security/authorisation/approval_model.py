@@ -1,4 +1,4 @@
-"""Control groups a second time, from docs/reference/approvals.md. See model.py."""
+"""Control groups a second time, from docs/reference/subjects/approvals.md. See model.py."""
 
 import json
 from dataclasses import dataclass, field

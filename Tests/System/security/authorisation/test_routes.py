@@ -105,7 +105,7 @@ def test_a_route_that_needs_no_token_counts_the_use_if_it_acts_for_one(installat
     acting, faults = [], []
     lasting = installation.token("everything")
     for route, method, path, body in requests:
-        # `kv` commands call this one before each request, so it counts no use (quota-rules.md).
+        # `kv` commands call this one before each request, so it counts no use (quotas.md).
         if not route.needs_token and route.path != "sys/internal/ui/mounts/{path}":
             answer = installation.send(method, path, body, lasting)
             if answer.status == 200 and outline(answer) != outline(installation.send(method, path, body, "invented")):

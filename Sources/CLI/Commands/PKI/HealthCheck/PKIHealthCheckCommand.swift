@@ -13,6 +13,14 @@ struct PKIHealthCheckCommand: Command {
     everything.
 
         $ coffer pki health-check pki
+
+    A mount that is never tidied is critical, because expired certificates pile up. "coffer doctor"
+    shows that only as information.
+
+    leaves_are_renewed finds stored certificates that have no successor with their names, and expire
+    within 7 days or in the last tenth of a shorter lifetime. It reads every certificate, so it skips
+    mounts with more than 1,000. -health-config changes both limits: {"leaves_are_renewed":
+    {"expiry_warning": "14d", "certs_to_fetch": 5000}}
     """
   let arity = Arity.atLeast(0)
   let sharedFlags: SharedFlags = [.client, .format]

@@ -28,7 +28,33 @@ extension SystemEngine {
       [.read: { _, call in try call.namespace.runningOneReport { try policyHolders(call) } }]),
     Route(
       "policies/who-can", traits: .sudo, fields: [Fields.path.description, Fields.quick.description],
-      summary: "List who can read or change a path", [.read: { try whoCan($1) }]),
+      summary: "List who can read or change a path",
+      help: """
+        Holders are entities, groups, token roles, unused emergency accesses, live tokens, and the roles, users \
+        and mappings of auth methods. Roles appear with their bounds, such as ServiceAccounts. If the caller has a \
+        `deny` for a holder, its row has no name.
+
+        The report evaluates all policies of a holder together, as a request would, so a `deny` in one can cancel \
+        a `read` in another. An entity has the rights of all its logins and live tokens, or none if it is \
+        disabled. For KV version 2, the report includes who can destroy versions or change metadata. Each row has \
+        `allowed` and `possible` actions, and `conditions`:
+
+        - `parameters`: the request's parameters or wrapping.
+        - `template`: values that the login brings, such as the namespace of a pod.
+        - `login`: whether another system admits the entity to a role, or has it in a group.
+
+        `caveats` lists what the server cannot know: batch tokens are not stored, and external groups date from \
+        the last login.
+
+        A report lists up to 2,000 holders of each kind. It examines tokens for 15 seconds, and roles and entities \
+        for 5 seconds each. With `quick=true`, as on the page of a secret, it examines at most 2,000 tokens and \
+        entities. For routes with their own conditions, such as `sys/access/request/NAME`, only live tokens are \
+        tried. When one of these limits applies, `complete` is false and `gaps` says what is missing.
+
+        A row names up to 20 `sources`, and `more_sources` counts the others. Once a report has named 2,000 tokens \
+        as sources, it names only one for each further entity and set of policies. A namespace runs one report \
+        about all its holders at a time. Another one waits up to a minute, and then gets status 503.
+        """, [.read: { try whoCan($1) }]),
     AccessPreview.route,
   ]
 

@@ -11,7 +11,11 @@ private enum Fields {
     "A list of writes to policies, groups, entities, users and roles, each with `path` and `data`. Null data deletes.")
   static let entity: Field<String> = .string("entity_id", "Compares only this entity.")
   static let give: Field<String> = .string(
-    "give", "With `entity_id`: rules to give it. The response has a `policy` that adds them, and keeps all else."
+    "give",
+    """
+    With `entity_id`: rules to give it. The response has a `policy` that adds them. It repeats the denials, \
+    approvals and rights that these rules would hide, and lists the `exceptions` that remain.
+    """
   ).asFreeText
   static let paths: Field<[String]> = .strings(
     "paths", "With `entity_id`: up to 100 paths for which the row has the `outcomes`.")
@@ -33,7 +37,14 @@ enum AccessPreview {
   static let route: Route<SystemEngine> = Route(
     "policies/preview", traits: [.sudo, .keepsConfiguration], fields: Fields.all,
     summary: "List who would gain and lose access by a change of policies, groups or attachments",
-    help: "Nothing is changed. All policies of a holder count together, so what another one still grants is not lost.",
+    help: """
+      Nothing is changed. All policies of a holder count together, so what another one still grants is not lost. \
+      Each holder's row has the paths at which it gains or loses capabilities (gains, loses), is no longer denied \
+      (`lifted_denials`), no longer needs an approval or now needs one (`lifted_approvals`, `added_approvals`), or \
+      has other conditions on parameters or wrapping (`changed_limits`). Losses include temporary access that it \
+      could request. Paths that only unreadable policies name are hidden, and members from other namespaces are \
+      left out. At the limits of a report, or above 500 paths for a holder, `complete` is false.
+      """,
     [.update: { try preview($1) }])
 
   private static let maxPaths: Int = 100

@@ -25,7 +25,12 @@ struct CertificateRecord: Record {
 
   static let schema: RecordSchema<Self> = RecordSchema("a certificate in config/certificate") { record in
     record.field(
-      \.pem, "aws_public_cert", "The certificate that AWS publishes for a region, in PEM, or that in base64."
+      \.pem, "aws_public_cert",
+      """
+      The certificate that AWS publishes for a region, in PEM, or that in base64. The server knows those for \
+      pkcs7 and rsa2048 in the regions of 2023. Newer regions need one from the user guide of EC2, and so does \
+      `signature` in most regions, with `type=identity`.
+      """
     )
     .freeText().resetIfMissing().required().stored(as: "certificate")
     .adjusted { $0.isEmpty ? "" : try certificate($0).pem }

@@ -49,8 +49,14 @@ struct ClientConfiguration: Record {
       .freeText().checked("iam_endpoint must be a URL", AWSEndpoint.isValid)
     config.field(\.tokensEndpoint, "sts_endpoint", "The URL of STS. That of AWS by default.")
       .freeText().checked("sts_endpoint must be a URL", AWSEndpoint.isValid).essential()
-    config.field(\.tokensRegion, "sts_region", "The region of STS, if sts_endpoint is not set.")
-      .checked("sts_region must be a region such as eu-central-1", AWSPartition.isRegion)
+    config.field(
+      \.tokensRegion, "sts_region",
+      """
+      The region of STS, if sts_endpoint is not set. Outside the standard partition, set it, and log in with the \
+      same region.
+      """
+    )
+    .checked("sts_region must be a region such as eu-central-1", AWSPartition.isRegion)
     config.field(
       \.serverID, "iam_server_id_header_value",
       "The value that clients must sign in the header X-Vault-AWS-IAM-Server-ID, such as the server's name. Without "

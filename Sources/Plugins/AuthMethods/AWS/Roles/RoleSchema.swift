@@ -42,8 +42,10 @@ extension AWSRole: Record {
     role.state(\.principalIDs, "ids").essential().shown(as: "bound_iam_principal_id")
     role.field(
       \.resolvesIDs, "resolve_aws_unique_ids",
-      "Whether to store the IDs of the users and roles, so that new ones with the same names cannot log in. The server "
-        + "asks IAM for them."
+      """
+      Whether to store the IDs of the users and roles, so that new ones with the same names cannot log in. The \
+      server needs `iam:GetRole` and `iam:GetUser` for that.
+      """
     ).stored(as: "resolves_ids").essential()
     role.state(\.inferredRegion, "inferred_region").stored(.unlessDefault).shown(as: Fields.inferredRegion.name)
     role.show(Fields.inferredType.name) { .string($0.inferredRegion.isEmpty ? "" : inferredType) }

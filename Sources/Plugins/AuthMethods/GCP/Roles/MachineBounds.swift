@@ -24,13 +24,17 @@ struct MachineBounds: Record {
     ).stored(.unlessDefault, as: "regions")
     bounds.restriction(
       \.instanceGroups, "bound_instance_groups", olderName: "bound_instance_group",
-      "For gce: the instance groups, one of which must contain the machine. Needs bound_zones or bound_regions, and an "
-        + "account of the server that may read them."
+      """
+      For gce: the instance groups, one of which must contain the machine. Needs bound_zones or bound_regions, \
+      and an account of the server with `roles/compute.viewer`.
+      """
     ).stored(.unlessDefault, as: "instance_groups")
     let labels = labelsField(
       "bound_labels",
-      "For gce: the labels that the machine must have, as KEY:VALUE. Needs an account of the server that may read "
-        + "machines.")
+      """
+      For gce: the labels that the machine must have, as KEY:VALUE. Needs an account of the server with \
+      `roles/compute.viewer`.
+      """)
     bounds.field(\.labels, labels).stored(.unlessDefault, as: "labels").shown(.unlessDefault)
   }
 

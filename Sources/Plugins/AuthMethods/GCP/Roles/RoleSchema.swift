@@ -26,8 +26,10 @@ extension GCPRole: Record {
     ).stored(as: "projects").essential()
     role.field(
       \.addsGroupAliases, "add_group_aliases",
-      "Whether entities become members of external groups for their project, its folders and its organization: "
-        + "project-ID, folder-ID and organization-ID."
+      """
+      Whether entities become members of external groups for their project, its folders and its organization: \
+      project-ID, folder-ID and organization-ID. The server's account needs `resourcemanager.projects.get`.
+      """
     ).stored(.unlessDefault, as: "adds_group_aliases")
     // Records without this member can be from a version that accepted no tokens of machines.
     role.field(

@@ -9,7 +9,11 @@ extension JWTMethod {
     Route(
       "config", traits: .replacesObject, outbound: [.update], fields: Configuration.fields,
       summary: "Read and write the keys and the provider that verify tokens",
-      help: "A write replaces the whole configuration, unless it contains only oidc_client_secret.",
+      help: """
+        A write replaces the whole configuration, unless it contains only oidc_client_secret. Set exactly one of \
+        `oidc_discovery_url`, `jwks_url`, `jwks_pairs` and `jwt_validation_pubkeys`. Keys are fetched at least \
+        hourly, and when a token has an unknown key, so a key rotation at the issuer needs no action.
+        """,
       [
         .read: { engine, _ in try engine.configuration().map { .data($0.settings.responseFields) } ?? .none },
         .update: { engine, call in try engine.writeConfiguration(call) },

@@ -8,7 +8,10 @@ internal import TokenIssuers
 extension Configuration {
   static let secretField: Field<String> = .string(
     "oidc_client_secret",
-    "Client secret at the provider. A write with only this field replaces the secret and keeps all other settings.",
+    """
+    Client secret at the provider. A write with only this field replaces the secret and keeps all other \
+    settings. Coffer tries `client_secret_basic` and `client_secret_post`, and remembers which works.
+    """,
     secret: true)
   static let namespaceField: Field<Bool> = .bool(
     "namespace_in_state", "Move the parameter namespace of a redirect_uri into the state, so the URL needs no query.")
@@ -59,7 +62,13 @@ extension Configuration {
     config.field(\.clientID, "oidc_client_id", "Client ID at the provider, for logins in the browser.")
     config.field(\.clientSecret, secretField)
     let settings: Field<JSONObject> = .objectOrText(
-      "provider_config", "For providers with their own form of groups: provider is azure, ibmisam or secureauth.")
+      "provider_config",
+      """
+      For providers with their own form of groups: provider is azure, ibmisam or secureauth. With azure, groups \
+      that the token omits come from Microsoft Graph, which finds the user by `oid`, or else by \
+      `_claim_sources`. With `fetch_groups`, Graph's groups replace the token's at every login that has an \
+      access token.
+      """)
     // Records from a Vault can name other providers. Their settings contain keys, which a read would show.
     config.field(\.providerSettings, settings).stored(encode: JSONValue.object) { json in
       json["provider"]?.stringValue.flatMap(ProviderDialect.init) == nil ? JSONObject() : json.objectValue
@@ -77,7 +86,11 @@ extension Configuration {
         "invalid response_types [\(types.joined(separator: " "))]. 'code' and 'id_token' are allowed")
     }
     config.field(
-      \.responseMode, "oidc_response_mode", "How the provider returns the user: query or form_post. query by default."
+      \.responseMode, "oidc_response_mode",
+      """
+      How the provider returns the user: query or form_post. query by default. For `form_post`, register \
+      `/v1/auth/MOUNT/oidc/callback` of this server at the provider.
+      """
     ).unknownChoice { "invalid response_mode: \"\($0)\"" }
     config.rule { config, _ in
       // A token in a URL ends up in logs and in the browser's history.

@@ -88,7 +88,11 @@ extension JWTRole {
     ).parsed(validMappings).essential()
     role.field(
       \.groupsClaim, "groups_claim",
-      "The claim with the names of the user's groups. They select external groups by their aliases."
+      """
+      The claim with the names of the user's groups. They select external groups by their aliases. If a valid \
+      token no longer lists a group, the user leaves it, even if the role then refuses the login for that \
+      reason. This does not apply if the provider has omitted the groups because there are too many.
+      """
     ).essential()
   }
 

@@ -19,8 +19,10 @@ extension Configuration {
       .freeText().stored(as: "ca_cert").essential()
     config.field(
       \.reviewerToken, "token_reviewer_jwt",
-      "The ServiceAccount token with which Coffer asks the API server. Default: the pod's own token if Coffer runs in "
-        + "a pod, otherwise the token that logs in."
+      """
+      The ServiceAccount token with which Coffer asks the API server. Default: the pod's own token if Coffer \
+      runs in a pod, otherwise the token that logs in. The pod's token and ca.crt are read again at each login.
+      """
     ).parsed(credential)
     config.show("token_reviewer_jwt_set") { .bool($0.reviewerToken != nil) }
     let keys: Field<[String]> = .strings(
@@ -41,14 +43,19 @@ extension Configuration {
     .essential()
     config.field(
       \.readsAnnotations, "use_annotations_as_alias_metadata",
-      "Copy annotations of the ServiceAccount that begin with vault.hashicorp.com/alias-metadata- to the metadata of "
-        + "the entity's alias."
+      """
+      Copy annotations of the ServiceAccount that begin with vault.hashicorp.com/alias-metadata- to the metadata \
+      of the entity's alias. Coffer's own ServiceAccount needs get on ServiceAccounts.
+      """
     ).stored(as: "use_annotations").essential()
     config.field(
       \.validatesLocally, "local_validation",
-      "Check tokens with the cluster's public keys instead of asking the API server at each login. Tokens of deleted "
-        + "pods and ServiceAccounts are then accepted until they expire. Roles need an audience, and tokens without an "
-        + "expiration time are refused."
+      """
+      Check tokens with the cluster's public keys instead of asking the API server at each login. Tokens of \
+      deleted pods and ServiceAccounts are then accepted until they expire. Roles need an audience, and tokens \
+      without an expiration time are refused. Tokens must have the API server's issuer, or the one in issuer. \
+      Keys are fetched hourly, and when a token has an unknown key.
+      """
     ).essential()
     config.rule { config, _ in
       _ = try config.verificationKeys()

@@ -51,8 +51,10 @@ struct KubernetesRole: Record {
     }
     role.field(
       \.selectorText, "bound_service_account_namespace_selector",
-      "A label selector in JSON or YAML. It admits further namespaces by their labels, which Coffer reads from the API "
-        + "server."
+      """
+      A label selector in JSON or YAML. It admits further namespaces by their labels, which Coffer reads from \
+      the API server. For that, its own ServiceAccount needs get on namespaces.
+      """
     ).freeText().stored(as: "namespace_selector").essential()
     role.rule { role, _ in try role.checkNames() }
     role.field(

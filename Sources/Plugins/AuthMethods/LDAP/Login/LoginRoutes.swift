@@ -15,7 +15,10 @@ extension LDAPMethod {
       "login/{username...}", traits: .login, outbound: [.update, .create],
       fields: [username.description, password.description],
       summary: "Log in with the name and password of the directory",
-      help: "A wrong password and an unknown user get the same error.",
+      help: """
+        A wrong password and an unknown user get the same error. A renewal repeats the login with the stored \
+        password, so it fails after the user was deleted, or the password or the policies have changed.
+        """,
       loginName: { _, call in normalized(call.capture(username.name)) },
       [.update: { engine, call in try engine.login(call) }])
   ]

@@ -52,7 +52,8 @@ struct RootConfiguration: Record {
       \.maxRetries, "max_retries", "How often a failed request to AWS is repeated, at most 10 times. -1 for twice.")
     // As in Vault, a write without a template restores the default.
     config.field(
-      \.usernameTemplate, "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}."
+      \.usernameTemplate, "username_template",
+      "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}. A write that omits it resets it."
     ).freeText().resetIfMissing().shown { .string($0.isEmpty ? defaultTemplate : $0) }
     config.include(\.details)
     config.refuse("role_arn", .string, because: OwnCredentialSettings.noFederation, shown: "")

@@ -41,8 +41,15 @@ struct RoleRecord: Record, Equatable {
     role.field(\.policies, "policy_arns", "Policies for the credentials.").withoutEmptyItems().nullIfEmpty()
     role.field(\.policyDocument, "policy_document", "A policy in JSON for the credentials.")
       .freeText().adjusted(document)
-    role.field(\.groups, "iam_groups", "The groups of new IAM users. Their policies limit temporary credentials.")
-      .withoutEmptyItems().nullIfEmpty()
+    role.field(
+      \.groups, "iam_groups",
+      """
+      The groups of new IAM users. Their policies limit temporary credentials. For that, the engine reads them at \
+      each request, with `iam:ListAttachedGroupPolicies`, `iam:ListGroupPolicies` and `iam:GetGroupPolicy`, and \
+      refuses the request if neither the groups nor the role have a policy.
+      """
+    )
+    .withoutEmptyItems().nullIfEmpty()
     role.field(\.userTags, "iam_tags", "The tags of new IAM users.").nullIfEmpty()
     role.field(\.sessionTags, "session_tags", "The tags of sessions with an assumed role.").nullIfEmpty()
     role.field(\.externalID, "external_id", "The external ID that the assumed role requires.")

@@ -2,8 +2,13 @@ internal import EngineAPI
 internal import Primitives
 
 private enum Fields {
-  static let olderARN = Field.string("arn", "Use role_arns or policy_arns.", deprecated: true)
-  static let olderPolicy = Field.string("policy", "Use policy_document.", deprecated: true).asFreeText
+  static let olderARN = Field.string(
+    "arn", "Use role_arns or policy_arns. It describes a whole role, so writing it resets the other settings.",
+    deprecated: true)
+  static let olderPolicy = Field.string(
+    "policy", "Use policy_document. It describes a whole role, so writing it resets the other settings.",
+    deprecated: true
+  ).asFreeText
 }
 
 extension AWSMount {

@@ -11,7 +11,10 @@ extension DatabaseMount {
     Route(
       "config/{name}", outbound: [.update], fields: [Fields.name.description] + PluginFields.all,
       summary: "A connection to a database",
-      help: "All other fields belong to the plugin: connection_url, username, password, username_template and so on.",
+      help: """
+        A write changes only the fields that it names. All other fields belong to the plugin: connection_url, \
+        username, password, username_template and so on.
+        """,
       [
         .read: { mount, call in try mount.readConnection(call) },
         .update: { mount, call in try mount.writeConnection(call) },

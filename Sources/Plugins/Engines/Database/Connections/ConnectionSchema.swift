@@ -7,12 +7,19 @@ extension ConnectionRecord: Record {
   static let schema: RecordSchema<ConnectionRecord> = RecordSchema("a database connection") { connection in
     connection.field(\.pluginName, DatabaseMount.Fields.pluginName).required("empty plugin name").essential()
     connection.field(\.pluginVersion, "plugin_version", "Must be empty: plugins are built in.")
-    connection.field(\.isVerified, "verify_connection", "Whether to test the login before the connection is stored.")
     connection.field(
-      \.allowedRoles, "allowed_roles", "Names of the roles that may use the connection. * matches any characters.")
+      \.isVerified, "verify_connection", "Whether to test the login before the connection is stored. True by default.")
+    connection.field(
+      \.allowedRoles, "allowed_roles",
+      """
+      Names of the roles that may use the connection. * at either end of a name matches any characters, as in \
+      `shop-*`.
+      """)
     connection.field(\.rootRotationStatements, DatabaseMount.Fields.rootRotationStatements)
       .shown(as: "root_credentials_rotate_statements")
-    connection.field(\.passwordPolicy, "password_policy", "The password policy for generated passwords.")
+    connection.field(
+      \.passwordPolicy, "password_policy",
+      "The password policy for generated passwords. Without one, they have 20 characters: letters, digits and a dash.")
     connection.field(
       \.skipsStaticRoleImportRotation, "skip_static_role_import_rotation",
       "Whether new static roles of this connection keep the user's current password.")

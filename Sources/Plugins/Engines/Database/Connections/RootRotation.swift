@@ -14,6 +14,7 @@ extension DatabaseMount {
     Route(
       "rotate-root/{name}", outbound: [.update], fields: [Fields.name.description],
       summary: "Sets a new password for the engine's own user, which only the engine knows",
+      help: "It also updates the mount's other connections with the same server and login.",
       [.update: { mount, call in try mount.rotateRoot(call) }])
   ]
 

@@ -24,29 +24,43 @@ enum PluginFields {
 
   private static let helpTexts: StringMap<String> = [
     "ca_cert": "Redis: the CA certificate of the server, in PEM.",
-    "connect_timeout": "MongoDB: the time limit for opening a connection.",
+    "connect_timeout": "MongoDB: the time limit for opening a connection. The default is 10s.",
     "connection_url": "The address of the database. {{username}} and {{password}} stand for the login.",
     "disable_escaping": "The user name and the password are already escaped for the URL.",
     "host": "Redis: the host name of the server.",
     "insecure_tls": "Redis: do not verify the server's certificate.",
     "max_connection_lifetime": "The maximum age of a connection. By default there is no limit.",
-    "max_idle_connections": "How many connections stay open without work. Negative for none.",
-    "max_open_connections": "The size of the connection pool. The default is 4.",
-    "password": "The password of the engine's own user.",
+    "max_idle_connections":
+      "How many connections stay open without work. Negative for none. The default is the size of the pool.",
+    "max_open_connections": """
+    The size of the connection pool. The default is 4, and -1 means 256. Up to 96 requests wait for a free \
+    connection, for at most 30 seconds. Further ones fail at once.
+    """,
+    "password": "The password of the engine's own user. Reads never return it.",
     "password_authentication": "PostgreSQL: with scram-sha-256, the database gets verifiers instead of passwords.",
     "port": "Redis: the port of the server.",
     "private_key": "PostgreSQL: the key of the client certificate, in PEM.",
-    "server_selection_timeout": "MongoDB: the time limit for finding the primary.",
-    "socket_timeout": "MongoDB: the time limit for a response.",
+    "server_selection_timeout": "MongoDB: the time limit for finding the primary. The default is 20s.",
+    "socket_timeout": "MongoDB: the time limit for a response. The default is 60s.",
     "tls": "Redis: connect with TLS.",
-    "tls_ca": "The CA certificate of the server, in PEM.",
+    "tls_ca": """
+    The CA certificate of the server, in PEM. It turns TLS on, unless a URL for PostgreSQL has \
+    `sslmode=disable`. PostgreSQL needs the chain up to the root, because libpq does not trust an intermediate \
+    alone.
+    """,
     "tls_certificate": "PostgreSQL: the client certificate, in PEM.",
-    "tls_certificate_key": "MySQL and MongoDB: the client certificate and its key, in PEM.",
-    "tls_server_name": "MySQL: the name that the server's certificate must have.",
+    "tls_certificate_key": "MySQL and MongoDB: the client certificate and its key, in PEM. Reads never return it.",
+    "tls_server_name": "MySQL: the name that the server's certificate must have, if that is not the host.",
     "tls_skip_verify": "MySQL: do not verify the server's certificate.",
     "username": "The engine's own user, which creates and deletes the others.",
-    "username_template": "The template for the names of new users.",
-    "write_concern": "MongoDB: the write concern, as JSON.",
+    "username_template": """
+    The template for the names of new users. It is tested when you write it, and refused if its names differ \
+    only after 63 characters, because PostgreSQL ignores the rest.
+    """,
+    "write_concern": """
+    MongoDB: the write concern as JSON, with `wmode`, `w` (a number), `wtimeout` (milliseconds) and `j`: `{"wmode": \
+    "majority", "wtimeout": 5000}`.
+    """,
   ]
 
   private static func fields(

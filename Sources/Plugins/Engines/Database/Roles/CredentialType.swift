@@ -84,9 +84,21 @@ extension CredentialSettings: Record {
   }
 
   private static let typeField: Field<String> = .string(
-    "credential_type", "password, rsa_private_key or client_certificate.")
+    "credential_type",
+    """
+    password, rsa_private_key or client_certificate. With a certificate, the statements must not contain \
+    `{{password}}`. `rsa_private_key` can be stored but not used. Static roles have only passwords, because a \
+    rotation cannot revoke a certificate.
+    """)
   private static let configField: Field<StringMap<String>> = .keyValues(
-    "credential_config", "Options for credentials of this type.")
+    "credential_config",
+    """
+    Options for credentials of this type. A write replaces all of them. For passwords: `password_policy`. For \
+    client certificates: `ca_cert` and `ca_private_key` (required, in PEM without a passphrase; the key is never \
+    returned), `key_type` (required: rsa, ec or ed25519), `key_bits` (rsa: 2048 by default, 3072, 4096; ec: 224, \
+    256 by default, 384, 521), `signature_bits` (256 by default, 384, 512) and `common_name_template`, which \
+    replaces `username_template`.
+    """)
 
   static func areSet(by call: Call) -> Bool { call.has(typeField) || call.has(configField) }
 

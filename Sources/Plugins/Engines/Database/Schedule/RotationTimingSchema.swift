@@ -31,10 +31,17 @@ extension RotationTiming: Record {
     "rotation_period", "The time between rotations, at least 5 seconds. Not together with rotation_schedule.")
   private static let scheduleField = Field.string(
     "rotation_schedule",
-    "When to rotate the password: a cron expression with five fields, in UTC. Not together with rotation_period."
+    """
+    When to rotate the password: a cron expression with five fields, in UTC, or `@hourly`, `@daily`, `@weekly`, \
+    `@monthly` or `@yearly`. Not together with rotation_period.
+    """
   ).asFreeText
   private static let windowField = Field.duration(
-    "rotation_window", "How long after a scheduled time the rotation may still start, at least an hour.")
+    "rotation_window",
+    """
+    How long after a scheduled time the rotation may still start, at least an hour. A rotation that misses its \
+    window waits for the next scheduled time. Without a window, it runs as soon as possible.
+    """)
   private static let shortestPeriod = TimeSpan.seconds(5)
   private static let shortestWindow = TimeSpan.hours(1)
 

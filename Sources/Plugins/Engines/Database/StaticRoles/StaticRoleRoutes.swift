@@ -5,7 +5,12 @@ internal import StorageAPI
 
 extension DatabaseMount {
   enum StaticFields {
-    static let username = Field.string("username", "An existing user of the database.", required: true)
+    static let username = Field.string(
+      "username",
+      """
+      An existing user of the database. Each write must name the same one. The connection's user must be allowed \
+      to change its password, unless the role has `self_managed_password`.
+      """, required: true)
     static let password = Field.string(
       "password", "The user's current password, for a role that does not rotate it at once.", secret: true
     ).asFreeText
@@ -13,7 +18,12 @@ extension DatabaseMount {
       "self_managed_password", "The user's current password. Rotations log in with it as this user.",
       secret: true)
     static let rotationStatements = Fields.statements(
-      "rotation_statements", "Statements that change the password: {{name}}, {{password}}.")
+      "rotation_statements",
+      """
+      Statements that change the password: {{name}}, {{password}}. By default `ALTER ROLE "{{name}}" WITH \
+      PASSWORD '{{password}}'` for PostgreSQL, and `ALTER USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'` for \
+      MySQL.
+      """)
     static let skipImportRotation = Field.bool(
       "skip_import_rotation", "Whether the user keeps its current password when the role is created.")
   }

@@ -115,9 +115,16 @@ extension VersionedSecrets {
       ] + listFields,
       summary: "Metadata and settings of a secret; lists of secrets",
       help: """
-        A write changes only the settings that it contains, and creates the key if it does not exist. A delete removes \
-        the key with all its versions. A list contains the keys and subfolders of a folder. Subfolders end with a \
-        slash. A scan contains the keys of all subfolders instead.
+        A write changes only the settings that it contains, and creates the key if it does not exist. A delete \
+        removes the key with all its versions. A list contains the keys and subfolders of a folder. Subfolders end \
+        with a slash. A scan contains the keys of all subfolders instead.
+
+        `SCAN secret/metadata/shop`, or `GET` with `scan=true`, returns the relative names of all secrets below a \
+        folder, sorted by bytes, such as `["db", "mail/smtp"]`. Version 1 has no `metadata/` in the path. A scan \
+        needs the capability `scan`, and omits subfolders that the token may neither list nor scan.
+
+        To paginate, pass the last name that you got: `?limit=100&after=db`. Only the last page is short, and an \
+        empty one has status 404. A response can hold at most 32 MiB of names.
         """,
       exists: { engine, call in try engine.exists(key(call)) },
       [

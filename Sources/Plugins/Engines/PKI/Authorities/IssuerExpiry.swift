@@ -6,6 +6,16 @@ extension PKIMount {
   static let issuerExpiryRoutes: [Route<PKIMount>] = [
     Route(
       "issuers/expiring", summary: "The issuers that need a successor soon",
+      help: """
+        Coffer warns when an issuer has less time left than 30 days plus the longest `ttl` or `max_ttl` of its \
+        roles. With `max_ttl=720h`, that is 60 days. It warns only in the last third of the issuer's lifetime. So \
+        an issuer that lasts 90 days gets the warning only for its last 30. The warning stops when the issuer is \
+        deleted or revoked. After expiry, it stays only while the issuer is the default, a role names it, or the \
+        mount has no default.
+
+        The warning appears in `coffer status`, the web interface, the log, the metric \
+        `vault.secret.pki.expiring_issuers` and an alert.
+        """,
       [
         .read: { engine, call in
           .data(["issuers": .array(try engine.expiringIssuers(call.now).map { $0.issuer.summary(since: $0.since) })])

@@ -9,6 +9,10 @@ extension PKIMount {
     Route(
       "certs/detailed/", fields: KeyPage.fields,
       summary: "List stored certificates with their names, validity and revocation",
+      help: """
+        They come 1,000 at a time: pass the response's next as after until it is empty. The caller needs list on \
+        this path.
+        """,
       otherPaths: { _, _ in ["certs/"] }, [.list: { engine, call in try engine.describeCertificates(call) }]),
     Route(
       "issuers/detailed/", traits: .pureReads, summary: "List issuers with their names, validity and revocation",

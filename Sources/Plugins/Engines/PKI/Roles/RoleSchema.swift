@@ -7,7 +7,8 @@ extension Role: Record {
     role.field(\.ttl, "ttl", "The TTL of certificates if the request has none. By default the mount's.")
     role.field(\.maxTTL, "max_ttl", "The maximum TTL. By default the mount's.")
     role.field(\.notBefore, "not_before_duration", "How long before now certificates begin, for clocks that are slow.")
-    role.field(\.notAfter, "not_after", "A fixed end of all certificates, in RFC 3339.")
+    role.field(
+      \.notAfter, "not_after", "A fixed end of all certificates, in RFC 3339. It overrides the mount's maximum TTL.")
 
     // Names.
     role.field(

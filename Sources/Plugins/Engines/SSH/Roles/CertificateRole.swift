@@ -90,7 +90,9 @@ extension CertificateRole {
       \.keyIDFormat, "key_id_format",
       "ca: a template for the key ID, with the variables {{token_display_name}}, {{role_name}} and {{public_key_hash}}."
     ).freeText()
-    role.field(\.allowedKeyLengths, "allowed_user_key_lengths", "ca: a map from key types to their allowed lengths.")
+    role.field(
+      \.allowedKeyLengths, "allowed_user_key_lengths",
+      "ca: a map from key types to their allowed lengths. For example: `{\"ed25519\": 0, \"rsa\": [3072, 4096]}`.")
     role.field(
       \.algorithmSigner, "algorithm_signer",
       "ca: the signature algorithm of an RSA key: default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa."

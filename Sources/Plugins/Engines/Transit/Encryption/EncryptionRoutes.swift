@@ -8,7 +8,11 @@ extension TransitMount {
     static let plaintext = Field.string("plaintext", "The data to encrypt, in base64.", secret: true)
     static let ciphertext = Field.string("ciphertext", "A ciphertext from `encrypt`.")
     static let associatedData = Field.string(
-      "associated_data", "Data that is authenticated but not encrypted, in base64.")
+      "associated_data",
+      """
+      Data that is authenticated but not encrypted, in base64. Decryption needs the same. With the ID of a row, \
+      a ciphertext that is copied to another row fails with "cipher: message authentication failed".
+      """)
     static let iv = Field.string("iv", "For managed keys, which are not supported; in base64.")
     static let decryptPadding = Field.string("decrypt_padding_scheme", "oaep or pkcs1v15, for the old ciphertext.")
     static let encryptPadding = Field.string("encrypt_padding_scheme", "oaep or pkcs1v15, for the new ciphertext.")

@@ -7,7 +7,8 @@ internal import SecretMemory
 /// AES-CMAC, which only keys of the CMAC types support.
 extension TransitMount {
   enum CMACFields {
-    static let length = Field.int("mac_length", "The length of the CMAC: 1 to 16 bytes; the default is 16.")
+    static let length = Field.int(
+      "mac_length", "The length of the CMAC: 1 to 16 bytes; the default is 16. Verifying needs the same.")
     static let urlLength = Field.string("url_mac_length", "The length of the CMAC in bytes, in the path.").olderName(
       of: "mac_length")
     static let input = Field.string("input", "The data to authenticate, in base64.")

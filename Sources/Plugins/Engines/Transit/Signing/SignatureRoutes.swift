@@ -11,9 +11,10 @@ extension TransitMount {
     static let algorithm = Field.string("algorithm", "The hash of an HMAC.").olderName(of: "hash_algorithm")
     static let urlAlgorithm = Field.string("urlalgorithm", "The hash, in the path.").olderName(of: "hash_algorithm")
     static let signatureAlgorithm = Field.string("signature_algorithm", "pss or pkcs1v15, for RSA keys.")
-    static let marshaling = Field.string("marshaling_algorithm", "asn1 or jws.")
+    static let marshaling = Field.string("marshaling_algorithm", "asn1, or jws for JWTs.")
     static let salt = Field.string("salt_length", "auto, hash or a number of bytes, for pss.")
-    static let prehashed = Field.bool("prehashed", "Whether the input is a digest.")
+    static let prehashed = Field.bool(
+      "prehashed", "Whether the input is a digest. Otherwise, ECDSA and RSA hash it with `hash_algorithm`.")
     static let signatureContext = Field.string("signature_context", "For Ed25519 variants that are not supported.")
     static let signature = Field.string("signature", "A signature from `sign`.")
     static let hmac = Field.string("hmac", "An HMAC from `hmac`.")

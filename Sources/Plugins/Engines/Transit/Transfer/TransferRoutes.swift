@@ -12,9 +12,13 @@ extension TransitMount {
     static let force = Field.bool("force", "Whether to replace an existing key with that name.")
     static let ciphertext = Field.string(
       "ciphertext",
-      "An AES-256 key encrypted with the wrapping key (RSA-OAEP), followed by the key to import, wrapped with that "
-        + "AES key (AES-KWP); in base64.")
-    static let publicKey = Field.string("public_key", "A public key in PEM, to import only that.").asFreeText
+      """
+      A new AES-256 key, encrypted with the public key from `wrapping_key` (RSA-OAEP), followed by the key to \
+      import, wrapped with that AES key (AES-KWP, RFC 5649); in base64.
+      """)
+    static let publicKey = Field.string(
+      "public_key", "A public key in PEM, to import only that. It can then verify and encrypt."
+    ).asFreeText
     static let hashFunction = Field.string("hash_function", "The hash of OAEP: SHA1, SHA224, SHA256, SHA384, SHA512.")
     static let hash = Field.string("hash", "The hash of OAEP: SHA1, SHA224, SHA256, SHA384, SHA512.")
     static let allowRotation = Field.bool("allow_rotation", "Whether the server can rotate the imported key.")

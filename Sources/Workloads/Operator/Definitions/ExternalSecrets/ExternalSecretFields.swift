@@ -55,8 +55,11 @@ extension ExternalSecretsDefinitions {
         ).default("Owner")
           .oneOf("Owner", "Orphan", "Merge", "None", "CreateOrMerge"),
         "deletionPolicy": .text(
-          "What happens when the server says that the values are gone. Retain: the Secret stays. Merge: its keys are "
-            + "removed. Delete: it is deleted."
+          """
+          What happens when the server says that the values are gone. Retain: the Secret stays. Merge: its keys \
+          are removed. Delete: it is deleted. After a proxy's 404, a missing engine or another error, it always \
+          stays, and the resource is not ready.
+          """
         ).default("Retain")
           .oneOf("Delete", "Merge", "Retain"),
         "immutable": .flag("Makes the Secret immutable."),
@@ -99,7 +102,11 @@ extension ExternalSecretsDefinitions {
             "",
             [
               "extract": remoteReference(version).described("Reads all fields of one secret."),
-              "find": find(version).described("Reads all secrets that match."), "rewrite": rewrites,
+              "find": find(version).described(
+                """
+                Reads all secrets that match. It scans if the login has scan and no subfolder is denied. Otherwise \
+                it lists each folder, and fails at a denied one.
+                """), "rewrite": rewrites,
               "sourceRef": .object("Another source for these values.", source),
             ]), "Several values at once."),
       ])

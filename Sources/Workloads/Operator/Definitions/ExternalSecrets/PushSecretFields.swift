@@ -76,7 +76,12 @@ extension ExternalSecretsDefinitions {
       ).members(1...1).required,
       "updatePolicy": .text("IfNotExists leaves values alone that the store has.").default("Replace").oneOf(
         "Replace", "IfNotExists"),
-      "deletionPolicy": .text("Delete removes values from the store when they are no longer pushed.").default("None")
+      "deletionPolicy": .text(
+        """
+        Delete removes values from the store when they are no longer pushed. It spares what another PushSecret of \
+        the namespace still pushes to the same server and path.
+        """
+      ).default("None")
         .oneOf("Delete", "None"),
       "data": .list(pushedData, "Single values."),
       "dataTo": .list(

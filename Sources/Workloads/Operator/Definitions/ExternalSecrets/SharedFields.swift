@@ -63,7 +63,9 @@ extension ExternalSecretsDefinitions {
     "The generator to call.",
     [
       "apiVersion": .text("The API version of the generator.").default("generators.external-secrets.io/v1alpha1"),
-      "kind": .text("VaultDynamicSecret, Password or UUID.").required,
+      "kind": .text(
+        "VaultDynamicSecret, Password or UUID. Others are served only while the External Secrets Operator runs."
+      ).required,
       "name": objectName.described("The name of the generator.").required,
     ])
 

@@ -21,7 +21,11 @@ extension ExternalSecretsDefinitions {
           "namespaceSelector": labelSelector.described("Selects namespaces by their labels."),
           "namespaces": .list(namespaceName, "Names of namespaces."),
           "namespaceRegexes": .texts("Regular expressions for names of namespaces."),
-        ]), "The namespaces that may use a ClusterSecretStore. One entry has to match; without entries, all may.")
+        ]),
+      """
+      The namespaces that may use a ClusterSecretStore. One entry has to match; without entries, all may. In a \
+      SecretStore, they must admit its own namespace.
+      """)
     spec = spec.adding(["conditions": conditions])
     return .resource(
       isCluster ? "A server with secrets, for all namespaces." : "A server with secrets, for one namespace.",
@@ -56,7 +60,8 @@ extension ExternalSecretsDefinitions {
       "readYourWrites": .flag("Only counts together with forwardInconsistent."),
       "forwardInconsistent": .flag("With readYourWrites, asks a standby of Vault to forward requests."),
       "checkAndSet": .object(
-        "Check-and-set for pushed secrets.", ["required": .flag("Pushed secrets always use check-and-set.")]),
+        "Check-and-set for pushed secrets.",
+        ["required": .flag("Refuses pushes to KV version 1. Those to version 2 always use check-and-set.")]),
       "auth": auth,
     ])
 

@@ -13,7 +13,7 @@ extension VaultSecretsDefinitions {
         "caCertSecretRef": .text("A Secret in the same namespace with the authority's certificate as ca.crt."),
         "caCertPath": .text("A file in the operator's pod with the authority's certificate."),
         "skipTLSVerify": .flag("Accepts any certificate.").required.default(false),
-        "timeout": duration("How long a request may take."),
+        "timeout": duration("How long a request may take: 15 seconds by default, and at most 60."),
       ]), status: .object("", ["valid": .flag("Whether the resource is valid."), "conditions": conditions]))
 
   static let auth = Schema.resource(
@@ -21,7 +21,11 @@ extension VaultSecretsDefinitions {
     spec: .object(
       "",
       [
-        "vaultConnectionRef": .text("The VaultConnection, as NAME or NAMESPACE/NAME."),
+        "vaultConnectionRef": .text(
+          """
+          The VaultConnection, as NAME or NAMESPACE/NAME. By default, the one named default in the operator's \
+          namespace, or else the operator's `-default-address`.
+          """),
         "vaultAuthGlobalRef": globalReference,
         "namespace": vaultNamespace,
         "allowedNamespaces": allowedNamespaces,
@@ -31,7 +35,10 @@ extension VaultSecretsDefinitions {
         "headers": .map(.text(), "Headers for the login request."),
         "kubernetes": kubernetes, "jwt": jwt, "appRole": appRole, "aws": aws, "gcp": gcp,
         "storageEncryption": .object(
-          "Coffer's operator cannot encrypt logins, so with this field it does not store them.",
+          """
+          Coffer's operator cannot encrypt logins, so with this field it does not store them. In the operator's \
+          namespace, it then stores none at all. A restart replaces the leases of such logins.
+          """,
           ["mount": .text("The path of a transit engine.").required, "keyName": .text("The name of its key.").required]),
       ]),
     status: .object(

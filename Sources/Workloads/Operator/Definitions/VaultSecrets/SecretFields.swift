@@ -65,7 +65,11 @@ extension VaultSecretsDefinitions {
       ]))
 
   static let pkiSecret = Schema.resource(
-    "Requests a certificate from Vault, renews it, and writes it to a Kubernetes Secret.",
+    """
+    Requests a certificate from Vault, renews it, and writes it to a Kubernetes Secret. The Secret has \
+    `ca_chain` as PEM. With the type `kubernetes.io/tls`, it also gets `tls.key`, and `tls.crt` with the chain, \
+    unless a template makes them. It gets `ca.crt` only if there is no chain, or if it has that key already.
+    """,
     spec: .object(
       "",
       [

@@ -69,7 +69,12 @@ enum VaultSecretsDefinitions {
         "kind": .text("The kind of the workload.").required.oneOf(
           "Deployment", "DaemonSet", "StatefulSet", "argo.Rollout"),
         "name": .text("Its name.").required,
-      ]), "Workloads in the same namespace that restart after a change of the Secret.")
+      ]),
+    """
+    Workloads in the same namespace that restart after a change of the Secret. They restart once for \
+    simultaneous changes, and not for a new version with identical data. If one is paused or its restart is \
+    refused, the condition `RolloutRestart` is false, and the operator retries every ten seconds.
+    """)
 
   static let destination = Schema.object(
     "The Kubernetes Secret to write, in the same namespace.",

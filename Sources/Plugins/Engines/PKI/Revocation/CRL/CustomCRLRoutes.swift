@@ -12,7 +12,11 @@ private enum Fields {
   static let format = Field.string("format", "`pem`, or `der` for DER in base64.")
   static let nextUpdate = Field.durationText("next_update", "How long the list is valid, 72h by default.")
   static let revoked = Field.any(
-    "revoked_certs", "A list of objects with serial_number, revocation_time and, if needed, extensions.")
+    "revoked_certs",
+    """
+    A list of objects with serial_number, revocation_time and, if needed, extensions. The list gets only these, \
+    and not the certificates that were revoked with revoke.
+    """)
   static let extensions = Field.any("extensions", "A list of objects with id, critical and value, which is in base64.")
   static let crls = Field.strings("crls", "Revocation lists of this issuer in PEM.").asFreeText
 }

@@ -312,8 +312,6 @@ class AuditDevices(Audit):
 class Events(Development):
     """The page gives a subscriber two seconds to connect. On a busy machine, the write after that may have to wait longer."""
 
-    any_status = ("curl -sN -m 1 ",)
-
     def command(self, command):
         if command.startswith("coffer kv put "):
             eventually(self.subscribers, "the subscriber is connected")
@@ -630,6 +628,8 @@ class Kubernetes(Development):
 class Shapes(Kubernetes):
     """The operator, the first resources of the guides for both families, and the roles with which they log in."""
 
+    DEFINITIONS = {"externalsecrets.external-secrets.io", "secretstores.external-secrets.io", "vaultstaticsecrets.secrets.hashicorp.com"}
+
     def prepare(self):
         super().prepare()
         address = self.environment["VAULT_ADDR"]
@@ -646,10 +646,10 @@ class Shapes(Kubernetes):
         def are_established():
             definitions = json.loads(self.cluster.kubectl("get", "crd", "-o", "json"))["items"]
             established = {
-                one["spec"]["names"]["plural"] for one in definitions for condition in one["status"].get("conditions") or []
+                one["metadata"]["name"] for one in definitions for condition in one["status"].get("conditions") or []
                 if (condition["type"], condition["status"]) == ("Established", "True")}
-            return len(established) == len(definitions) and established >= {"externalsecrets", "secretstores", "vaultstaticsecrets"}
-        eventually(are_established, "the operator creates its resource definitions", every=0.5)
+            return len(established) == len(definitions) and established >= self.DEFINITIONS
+        eventually(are_established, lambda: f"the operator creates its resource definitions: {self.log()}", every=0.5)
 
         self.replaced.append(("https://coffer.example.com:8200", self.environment["VAULT_ADDR"]))
         self.put("home/shop.hcl", 'path "secret/data/shop/*" { capabilities = ["read"] }')
@@ -827,7 +827,6 @@ SETTINGS = {
     "copies": Development,
     "database": Database,
     "engines": Development,
-    "event-streams": Events,
     "events": Events,
     "github": Forge,
     "identity": Development,

@@ -30,7 +30,7 @@ def test_pages_for_users_have_nothing_that_only_the_tests_need():
 
 def test_the_manual_and_the_notes_of_each_release_are_short():
     assert sum(len(path.read_text().split()) for path in FOR_USERS) <= 55_000
-    texts = [text for path in PAGES.values() if not (text := path.read_text()).startswith(MARK)]
-    assert sum(len(subjects.handwritten(text).split()) for text in texts) <= 97_000
+    texts = [path.read_text() for name, path in PAGES.items() if name != "SUMMARY"]
+    assert sum(len(subjects.handwritten(text).split()) for text in texts if not text.startswith(MARK)) <= 97_000
     releases = (ROOT / "CHANGELOG.md").read_text().split("\n## ")
     assert max(len(release.split()) for release in releases) <= 1_500

@@ -1,4 +1,4 @@
-"""The programs of earlier releases, by their commits."""
+"""The programs and files of earlier releases, by their commits."""
 
 import subprocess
 
@@ -7,11 +7,26 @@ import pytest
 from harness.paths import ROOT
 
 BEFORE_NAMESPACES = "4075a59"
-LATEST = "e5b7f8f2"
-RELEASES = [LATEST, BEFORE_NAMESPACES]
+LATEST = "a1c33878"
+# The protocol version of the latest release, which docs/operate/upgrading.md lists.
+LATEST_PROTOCOL = 5
+RELEASES = [LATEST, "e5b7f8f2", BEFORE_NAMESPACES]
 # The first test of a release waits for the compiler.
 MARKS = [pytest.mark.long, pytest.mark.timeout(3600)]
 
 
 def program_of(commit):
     return subprocess.check_output([ROOT / "Scripts/earlier-release", commit], text=True).strip()
+
+
+def deployment_files_of(commit, folder):
+    """Unpacks the folder Deploy of that release into `folder`, and returns its path."""
+    archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit, "Deploy"])
+    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    return folder / "Deploy"
+
+
+def replace_program(server, binary):
+    server.stop()
+    server.binary = binary
+    server.start()

@@ -1,8 +1,12 @@
-"""An earlier release refuses data that it does not understand, and leaves it as it is."""
+"""An earlier release starts from the snapshot before an upgrade, and refuses data that it does not understand."""
 
-from harness.releases import BEFORE_NAMESPACES, MARKS, program_of
+import shutil
+
+from harness.client import Client
+from harness.releases import BEFORE_NAMESPACES, LATEST, MARKS, program_of, replace_program
 from harness.waiting import eventually
 
+from ..command_line import CommandLine
 from ..namespaces.tenants import create, operator
 
 pytestmark = MARKS
@@ -16,7 +20,22 @@ def test_an_earlier_release_does_not_open_data_with_namespaces(servers, binary):
     server.binary = earlier
     server.start(wait=False)
     eventually(lambda: "of a later version" in server.log_tail(), "the program refuses the data")
-    server.stop()
-    server.binary = binary
-    server.start()
+    replace_program(server, binary)
     assert operator(server).read("a/kv/x") == {"owner": "a"}
+
+
+def test_the_latest_release_starts_from_the_snapshot_before_the_upgrade(servers, binary, tmp_path):
+    servers.binary = earlier = program_of(LATEST)
+    server = servers.start()
+    root = Client(server, server.root)
+    root.write("sys/mounts/kv", type="kv")
+    root.write("kv/key", value="before")
+    CommandLine(server).output("operator", "raft", "snapshot", "save", f"{tmp_path}/before-upgrade.snap")
+    replace_program(server, binary)
+    root.write("kv/key", value="after")
+    server.stop()
+    shutil.move(server.store, tmp_path / "newer")
+    server.binary = earlier
+    server.configure()
+    server.start(flags=[f"-restore={tmp_path}/before-upgrade.snap"])
+    assert root.read("kv/key") == {"value": "before"}

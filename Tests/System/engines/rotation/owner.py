@@ -9,8 +9,8 @@ from kubernetes.processes import Background
 from server.configuration.administrator import Administrator
 
 
-def example(name, port, authority, changes=None):
-    text = (ROOT / f"Deploy/Rotations/{name}.hcl").read_text()
+def example(name, port, authority, changes=None, deploy=ROOT / "Deploy"):
+    text = (deploy / f"Rotations/{name}.hcl").read_text()
     text = re.sub(r"host +=.*", f'host = "127.0.0.1:{port}"\nca_cert = <<EOT\n{Path(authority).read_text()}EOT', text)
     for old, new in ({"  interval =": '  grace = "0s"\n  interval ='} | (changes or {})).items():
         text = text.replace(old, new)

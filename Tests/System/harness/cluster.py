@@ -108,10 +108,10 @@ class Cluster(Kubernetes):
             volume["metadata"].pop("resourceVersion", None)
         self.kubectl("apply", "-f", "-", input="".join(map(json.dumps, volumes)))
 
-    def load_image(self, binary):
+    def load_image(self, binary, source=ROOT):
         """Makes an image of the program, puts it on the node, and returns its name."""
         with tempfile.TemporaryDirectory() as folder:
-            report = subprocess.check_output([ROOT / "Scripts/Release/image", binary, folder], text=True)
+            report = subprocess.check_output([source / "Scripts/Release/image", binary, folder], text=True)
             self.ctr("images", "import", f"{folder}/coffer.tar")
         return re.search(r"^(localhost/coffer:\S+): ", report, re.MULTILINE)[1]
 

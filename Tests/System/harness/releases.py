@@ -1,5 +1,6 @@
 """The programs and files of earlier releases, by their commits."""
 
+import shutil
 import subprocess
 
 import pytest
@@ -19,11 +20,13 @@ def program_of(commit):
     return subprocess.check_output([ROOT / "Scripts/earlier-release", commit], text=True).strip()
 
 
-def deployment_files_of(commit, folder):
-    """Unpacks the folder Deploy of that release into `folder`, and returns its path."""
-    archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit, "Deploy"])
+def files_of(commit, folder):
+    """Unpacks what that release's chart and image are made of into `folder`, and returns it."""
+    archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit, "Deploy", "Sources", "LICENSE"])
     subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
-    return folder / "Deploy"
+    # The scripts of that commit could replace the toolchain in the cache.
+    shutil.copytree(ROOT / "Scripts", folder / "Scripts")
+    return folder
 
 
 def replace_program(server, binary):

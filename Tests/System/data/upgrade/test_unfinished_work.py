@@ -11,7 +11,7 @@ import pytest
 from engines.rotation.owner import Owner, example
 from engines.rotation.vendor import Vendor
 from harness.client import Client
-from harness.releases import LATEST, MARKS, deployment_files_of, program_of, replace_program
+from harness.releases import LATEST, MARKS, files_of, program_of, replace_program
 from harness.waiting import eventually
 
 pytestmark = MARKS
@@ -65,7 +65,7 @@ def test_a_rotation_with_programs_revokes_the_key_that_waited(owner, binary):
 
 
 def test_a_declared_rotation_revokes_the_key_that_waited(owner, binary, tmp_path_factory):
-    deploy = deployment_files_of(LATEST, tmp_path_factory.mktemp("release"))
+    deploy = files_of(LATEST, tmp_path_factory.mktemp("release")) / "Deploy"
     owner.write("secret/data/rotators/openai", data={"token": "admin-token"})
     owner.write("secret/data/shop/openai", data={"id": "first", "key": "sk-first"})
     with Vendor(owner.folder) as vendor:

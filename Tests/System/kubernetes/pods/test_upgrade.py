@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from harness.postgresql import Cluster
-from harness.releases import LATEST, MARKS, deployment_files_of, program_of
+from harness.releases import LATEST, MARKS, files_of, program_of
 
 from .installation import CHART, Installation, secret
 from .writer import Writer
@@ -33,8 +33,9 @@ def earlier_chart(cluster, image, tmp_path_factory):
     """Also puts the images `earlier` and `current` on the node."""
     # Both images can have the same version, and so the same name.
     cluster.ctr("images", "tag", image, "localhost/coffer:current")
-    cluster.ctr("images", "tag", cluster.load_image(program_of(LATEST)), "localhost/coffer:earlier")
-    return deployment_files_of(LATEST, tmp_path_factory.mktemp("release")) / "Helm/coffer"
+    source = files_of(LATEST, tmp_path_factory.mktemp("release"))
+    cluster.ctr("images", "tag", cluster.load_image(program_of(LATEST), source), "localhost/coffer:earlier")
+    return source / "Deploy/Helm/coffer"
 
 
 def test_an_upgrade_loses_no_confirmed_write(earlier_chart, namespace):
@@ -101,7 +102,7 @@ class Shop:
         done = self.coffer.cluster.attempt(*words) if command[0] == "rollback" else self.coffer.helm(*command)
         assert done.returncode == 0, done.stderr
         self.coffer.await_ready()
-        self.coffer.kubectl("rollout status deployment/coffer-agent-injector --timeout=280s")
+        self.coffer.kubectl("rollout status deployment/coffer-injector --timeout=280s")
         self.coffer.await_voters(3)
         images = self.coffer.kubectl("get statefulsets,deployments", "-o=jsonpath={..containers[*].image}")
         assert set(images.split()) == {f"localhost/coffer:{image}"}

@@ -18,8 +18,8 @@ extension TokenEndpoints {
   static let inheritedEntitiesRoute = Route<TokenEndpoints>(
     "inherited-entities", traits: .sudo, fields: [Fields.after.description, Fields.accessors.description],
     summary: "Find the orphans that have the entity of their creator, and remove it from them",
-    help: "A read looks at \(tokensPerPage) tokens; repeat it until `next` is empty. A token with a `doubt` needs a "
-      + "person's decision. A write also changes the descendants of the tokens.",
+    help: "A read looks at \(tokensPerPage) tokens; repeat it until `next` is empty. A token's `doubt` says why "
+      + "removing its entity could be wrong. A write also changes the descendants of the tokens.",
     [
       .read: { engine, call in try engine.findInheritedEntities(call) },
       .update: { engine, call in try engine.removeInheritedEntities(call) },

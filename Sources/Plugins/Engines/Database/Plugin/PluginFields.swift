@@ -23,6 +23,7 @@ enum PluginFields {
   }
 
   private static let helpTexts: StringMap<String> = [
+    "auth_type": "PostgreSQL: refused, because logins with a cloud's IAM are not supported.",
     "ca_cert": "Redis: the CA certificate of the server, in PEM.",
     "connect_timeout": "MongoDB: the time limit for opening a connection. The default is 10s.",
     "connection_url": "The address of the database. {{username}} and {{password}} stand for the login.",
@@ -42,6 +43,8 @@ enum PluginFields {
     "private_key": "PostgreSQL: the key of the client certificate, in PEM.",
     "server_selection_timeout": "MongoDB: the time limit for finding the primary. The default is 20s.",
     "socket_timeout": "MongoDB: the time limit for a response. The default is 60s.",
+    "self_managed": "PostgreSQL: refused. Give a static role `self_managed_password` instead.",
+    "service_account_json": "Without effect. Reads never return it.",
     "tls": "Redis: connect with TLS.",
     "tls_ca": """
     The CA certificate of the server, in PEM. It turns TLS on, unless a URL for PostgreSQL has \

@@ -93,10 +93,10 @@ extension CredentialSettings: Record {
   private static let configField: Field<StringMap<String>> = .keyValues(
     "credential_config",
     """
-    Options for credentials of this type. A write replaces all of them. For passwords: `password_policy`. For \
-    client certificates: `ca_cert` and `ca_private_key` (required, in PEM without a passphrase; the key is never \
-    returned), `key_type` (required: rsa, ec or ed25519), `key_bits` (rsa: 2048 by default, 3072, 4096; ec: 224, \
-    256 by default, 384, 521), `signature_bits` (256 by default, 384, 512) and `common_name_template`, which \
+    Options for credentials of this type. A write replaces all of them. For passwords: `password_policy`. For a \
+    dynamic role's certificates: `ca_cert` and `ca_private_key` (required, in PEM without a passphrase; the key is \
+    never returned), `key_type` (required: rsa, ec or ed25519), `key_bits` (rsa: 2048 by default, 3072, 4096; ec: \
+    224, 256 by default, 384, 521), `signature_bits` (256 by default, 384, 512) and `common_name_template`, which \
     replaces `username_template`.
     """)
 

@@ -20,7 +20,7 @@ extension VersionedSecrets {
     static let versions = Field.commaInts("versions", "The numbers of the versions.", required: true)
     static let depth = Field.int("depth", "The maximum number of levels. 0 means no limit.")
     static let maxVersions = Field.int(
-      "max_versions", "The maximum number of versions. 0 means the mount's setting, or 10 if the mount has none.")
+      "max_versions", "How many versions to keep. The greater of the mount's and the secret's applies, or 10 for 0.")
     static let casRequired = Field.bool("cas_required", "Whether each write must contain the check-and-set option.")
     static let mountDeleteVersionAfter = Field.signedDuration(
       "delete_version_after",

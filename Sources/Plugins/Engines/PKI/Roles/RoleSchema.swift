@@ -16,7 +16,11 @@ extension Role: Record {
       "Domains for certificates. They need allow_bare_domains, allow_subdomains or allow_glob_domains.")
     role.field(
       \.domainsAreTemplates, "allowed_domains_template",
-      "Whether allowed_domains contain templates such as {{identity.entity.name}}.")
+      """
+      Whether allowed_domains contain templates. To give everybody only their own login name, allow \
+      `{{identity.entity.aliases.ACCESSOR.name}}` with `allow_bare_domains`, and turn off `allow_localhost` and \
+      `allow_ip_sans`.
+      """)
     role.field(\.domains.allowsLocalhost, "allow_localhost", "Allow localhost and localdomain.")
     role.field(\.domains.allowsBareDomains, "allow_bare_domains", "Allow the domains themselves.")
     role.field(\.domains.allowsSubdomains, "allow_subdomains", "Allow names below the domains, including wildcards.")

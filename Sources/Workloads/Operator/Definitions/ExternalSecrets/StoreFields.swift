@@ -41,7 +41,7 @@ extension ExternalSecretsDefinitions {
       "path": .text("The path of the KV engine."),
       "version": .text("The engine's version.").oneOf("v1", "v2").default("v2"),
       "namespace": .text("The namespace in Vault."),
-      "caBundle": .base64("PEM certificates of the server's authority."),
+      "caBundle": .base64("PEM certificates of the server's authority, in base64."),
       "caProvider": .object(
         "An object with the certificates of the server's authority.",
         [

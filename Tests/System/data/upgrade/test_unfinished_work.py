@@ -40,13 +40,6 @@ def kill_in_grace_period(owner, command, secret):
         eventually(lambda: owner.read(f"secret/rotation-status/{secret}")["stage"] == "published", "it is published")
 
 
-def await_free_journal(owner, secret):
-    """A killed run keeps its lock for some seconds."""
-    path = f"secret/rotation-journal/{secret}"
-    eventually(lambda: owner.write(path, runner="test", lock="take")["has_lock"], "the lock ends", every=1)
-    owner.write(path, runner="test", lock="release")
-
-
 def test_a_rotation_with_programs_revokes_the_key_that_waited(owner, binary):
     command = "kv rotate -field=key -check=./check -revoke=./revoke -grace={} secret/app -- ./new"
     owner.save("keys/old", "")
@@ -58,7 +51,7 @@ def test_a_rotation_with_programs_revokes_the_key_that_waited(owner, binary):
     assert len(list((owner.folder / "keys").iterdir())) == 2
 
     replace_program(owner.server, binary)
-    await_free_journal(owner, "app")
+    owner.await_free_journal("app")
     owner.run(command.format("0s"), says=["Finished an earlier rotation"])
     assert [{"key": file.name, "user": "shop"} for file in (owner.folder / "keys").iterdir()] == [owner.value("app")]
     assert owner.problems() == []
@@ -76,7 +69,7 @@ def test_a_declared_rotation_revokes_the_key_that_waited(owner, binary, tmp_path
         assert len(vendor.keys) == 2
 
         replace_program(owner.server, binary)
-        await_free_journal(owner, "shop/openai")
+        owner.await_free_journal("shop/openai")
         owner.save("rotation.hcl", block.replace('"20s"', '"0s"'))
         owner.run("config rotate openai")
         assert list(vendor.keys.values()) == [owner.value("shop/openai")["key"]]

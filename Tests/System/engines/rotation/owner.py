@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 from harness.paths import ROOT
+from harness.waiting import eventually
 from kubernetes.processes import Background
 from server.configuration.administrator import Administrator
 
@@ -27,6 +28,12 @@ class Owner(Administrator):
     def problems(self):
         ids = (each["id"] for each in self.read("sys/problems")["problems"])
         return sorted(each for each in ids if each.startswith(("rotation_", "account_")))
+
+    def await_free_journal(self, key):
+        """A killed run keeps its lock for some seconds."""
+        path = f"secret/rotation-journal/{key}"
+        eventually(lambda: self.write(path, runner="test", lock="take")["has_lock"], "the lock ends", every=1)
+        self.write(path, runner="test", lock="release")
 
     def start(self, command):
         variables = {"VAULT_ADDR": self.server.url, "VAULT_TOKEN": self.token}

@@ -107,10 +107,7 @@ def test_two_runs_create_one_key_and_a_rollback_keeps_its_key(owner, keys):
         owner.run(ROTATE, status=2, says=["Another run"])
         assert len(keys()) == 2
     owner.run("kv rollback -version=1 secret/app")
-    eventually(
-        lambda: owner.write("secret/rotation-journal/app", runner="a", lock="take")["has_lock"], "it ends", every=1
-    )
-    owner.write("secret/rotation-journal/app", runner="a", lock="release")
+    owner.await_free_journal("app")
     owner.run(ROTATE.replace("./new", "false"), status=1)
     assert "old" in keys()
     owner.run(ROTATE)

@@ -23,6 +23,8 @@ struct ProblemEntry: Sendable {
   var changed: TimeSpan?
   var isListed: Bool = false
   var isTold: Bool = false
+  /// Whether an administrator has accepted it since it last began or was loaded.
+  var isAccepted: Bool = false
   /// An entry is kept after its end: until the owner has been told, or to add its time to that of its return.
   var hasEnded: Bool = false
   var hasReturned: Bool = false
@@ -87,6 +89,7 @@ struct ProblemEntry: Sendable {
   mutating func end(at uptime: TimeSpan) {
     if !check.isSampled { advance(to: uptime) }
     hasEnded = true
+    isAccepted = false
     updated = uptime
     changed = uptime
   }

@@ -220,12 +220,20 @@ package struct ProblemLedger: Sendable {
 
   // MARK: Restarts and changes of the leader
 
+  /// Makes the problems with this ID or group ID worth storing, however new they are. One that is not stored begins
+  /// again after a restart, and its acceptance does not cover that.
+  package mutating func noteAcceptance(of id: String) {
+    for (index, entry) in entries.enumerated() where entry.isOpen && entry.problem.matches(id: id) {
+      entries[index].isAccepted = true
+    }
+  }
+
   /// Returns the records to store for the node's or the cluster's problems. Causes are left out, because they change
   /// often and must not appear in a file outside the barrier.
   package func stored(ofCluster: Bool, uptime: TimeSpan) -> [JSONValue] {
     entries.compactMap { entry in
       guard entry.check.isOfCluster == ofCluster, entry.isListed || entry.isTold, entry.problem.node.isEmpty,
-        entry.isTold
+        entry.isTold || entry.isAccepted
           || !entry.hasEnded
             && (entry.problem.kind == .auditBlocked || entry.lasted(at: uptime) >= Self.timeUntilStored)
       else { return nil }

@@ -39,6 +39,9 @@ package struct ServerProblem: Sendable, Equatable {
   /// The problem's ID, by which people refer to it and filter it. It stays the same for as long as the problem lasts.
   package var id: String { subject.isEmpty ? kind.rawValue : kind.rawValue + ":" + subject }
 
+  /// Whether `other` is its own ID or that of its group.
+  package func matches(id other: String) -> Bool { other.hasSameBytes(as: id) || other.hasSameBytes(as: groupID) }
+
   /// The ID under which people can accept this problem together with all like it that exist at that time. Release 0.3.0
   /// stored problems and acceptances under these IDs.
   package var groupID: String {

@@ -43,7 +43,7 @@ package struct AcceptedWarnings: Record {
   /// ended and begun again since it was given.
   package func acceptance(of problem: ServerProblem, at now: Timestamp) -> Acceptance? {
     guard problem.kind.severity == .warning, let since = problem.since else { return nil }
-    return current(at: now).first { [problem.id, problem.groupID].contains($0.id) && since <= $0.time }
+    return current(at: now).first { problem.matches(id: $0.id) && since <= $0.time }
   }
 
   package mutating func add(_ acceptance: Acceptance) throws(EngineError) {

@@ -35,6 +35,8 @@ package final class ProblemList: NodePart {
   /// A mutex that is held while the leader checks the cluster for problems, so that an older finding cannot replace a
   /// newer one.
   let examination: FiberMutex<Void> = FiberMutex(())
+  /// A mutex that is held while the problems are stored, so that an older list cannot replace a newer one.
+  private let storing: FiberMutex<Void> = FiberMutex(())
 
   init(context: NodeContext, lifecycle: Lifecycle) {
     self.context = context
@@ -151,9 +153,13 @@ package final class ProblemList: NodePart {
     updateMetric()
   }
 
+  package func noteAcceptance(of id: String) { state.withLock { $0.ledger.noteAcceptance(of: id) } }
+
   /// Stores the node's and the cluster's problems if they have changed. A failed write is only retried at the next
   /// call, because the problem to be stored may be a full volume.
-  func store(_ active: ActiveState?) {
+  func store(_ active: ActiveState?) { storing.withLock { _ in storeChanges(active) } }
+
+  private func storeChanges(_ active: ActiveState?) {
     let uptime = uptime
     let last = state.withLock { $0 }
     let own = last.ledger.stored(ofCluster: false, uptime: uptime)

@@ -52,9 +52,11 @@ extension SystemEngine {
     acceptance.person = person.isEmpty ? token?.displayName ?? "" : person
     acceptance.time = call.now
     acceptance.until = call.now + ttl
-    let state = try call.active.state
+    let (session, state) = try call.active
     try state.acceptedWarnings.change { warnings, _ in try warnings.add(acceptance) }
     try state.changeLastRestore { $0.accept(problem: acceptance.id) }
+    session.node.problemList.noteAcceptance(of: acceptance.id)
+    session.node.storeProblems()
     return .data(acceptance.json.objectValue ?? [:])
   }
 
@@ -67,7 +69,7 @@ extension SystemEngine {
   /// Throws unless a current warning has the given ID, so that nobody can silence a warning before it appears.
   private static func requireWarning(_ id: String, _ call: Call) throws {
     let failure: EngineError = .invalid("this is a failure, and only warnings can be accepted")
-    if let problem = try call.session.node.problemList.problems().first(where: { $0.id == id || $0.groupID == id }) {
+    if let problem = try call.session.node.problemList.problems().first(where: { $0.matches(id: id) }) {
       if problem.kind.severity == .failure { throw failure }
       return
     }

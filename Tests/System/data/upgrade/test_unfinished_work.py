@@ -105,7 +105,7 @@ def test_an_acceptance_covers_its_warning_and_no_later_one(owner, binary):
     make_overdue("known")
     await_problem("secrets_overdue")
     owner.write("sys/problems/accept", id="secrets_overdue", ttl="30d", reason="It is replaced in March")
-    # A problem is stored once it has lasted a minute. Any other begins anew after a restart, without its acceptance.
+    # 0.3.0 stores a problem only once it has lasted a minute, even an accepted one.
     time.sleep(75)
 
     replace_program(owner.server, binary)

@@ -12,6 +12,7 @@ WIDTH: int = 100
 # What the addresses of a transcript's servers stand for.
 ADDRESSES: dict[str, str] = {
     "{{addr}}": "https://vault.example.com:8200",
+    "https://localhost:{{port1}}": "https://vault.example.com:8200",
     "{{mock}}": "https://api.example.com",
     "{{pg}}": "db.example.com:5432",
     "127.0.0.1:{{port1}}": "ldap.example.com",
@@ -29,8 +30,13 @@ def read(subject: str, paths: list[str]) -> dict[str, list[str]]:
     listings: dict[str, list[str]] = {}
     for exchange in exchanges:
         if found := re.fullmatch(r"[A-Z]+ /v1/([^?]*).*", exchange.head):
-            text = readable(f"{request(exchange)}\n\n{response(exchange)}", saved)
-            listings.setdefault(route_of(found[1], paths), []).append(f"```http\n{text}\n```")
+            listing = f"```http\n{request(exchange)}\n\n{response(exchange)}\n```"
+        # Only a command can present a client certificate.
+        elif found := re.match(r"RUN curl https://\S+/v1/(\S+)", exchange.head):
+            listing = f"```text\n{exchange.head.removeprefix('RUN ')}\n\n{layout(json.loads(exchange.expected))}\n```"
+        else:
+            continue
+        listings.setdefault(route_of(found[1], paths), []).append(readable(listing, saved))
     return listings
 
 

@@ -100,7 +100,7 @@ def write_routes(
     if subject.later_headings:
         blocks.add("Rules below the routes: " + "; ".join(map(link, subject.later_headings)) + ".")
     blocks.add("## Routes", "[HTTP API](../api.md) explains how to send requests, and how to read the examples.")
-    if len(items) > 1 and not items.keys() & listings.keys():
+    if not items.keys() & listings.keys():
         pages.undescribed.append(f"{subject.name}, which has no example in {examples.FOLDER}")
     seen: dict[str, str] = {}
     for path, item in items.items():

@@ -304,6 +304,12 @@ def test_helm_keeps_the_majority_and_the_runbooks_work(coffer):
         coffer.eventually(lambda: coffer.kubectl(f"exec {pod} -- coffer operator recover {flag} /vault/data"), flag)
         replace(pod)
 
+    def restart_count(pod):
+        return int(coffer.kubectl(f"get pod {pod} -o=jsonpath={{.status.containerStatuses[0].restartCount}}"))
+
+    def await_secret():
+        coffer.eventually(lambda: coffer.output("kv", "get", "-field=key", "secret/kept") == "kept", "two nodes serve")
+
     upgrade("--wait")
     coffer.output("kv", "put", "secret/kept", "key=kept")
     assert "Prune=false" in coffer.kubectl("get pvc data-coffer-2 -o=jsonpath={.metadata.annotations}")
@@ -311,10 +317,18 @@ def test_helm_keeps_the_majority_and_the_runbooks_work(coffer):
 
     upgrade('--set=server.extraConfig=default_lease_ttl = "12 hours"')
     coffer.eventually(lambda: "extra.hcl:1" in coffer.kubectl("logs coffer-2"), "the new revision fails")
+    drain = ["drain", "node", "--pod-selector=statefulset.kubernetes.io/pod-name=coffer-1", "--delete-emptydir-data"]
+    assert "disruption budget" in coffer.cluster.attempt("kubectl", *drain, "--dry-run=server", "--timeout=5s").stderr
+    restarts = restart_count("coffer-1")
+    coffer.kubectl("exec coffer-1 -- sh -c", "kill 1")
+    coffer.eventually(lambda: restart_count("coffer-1") > restarts, "the container restarts")
+    await_secret()
+    replace("coffer-0")
+    await_secret()
+    # Kubernetes gives the new revision to the pod that is next in the rollout, so the correction has to repair two.
     replace("coffer-1")
-    coffer.eventually(
-        lambda: coffer.kubectl("wait --for=condition=Ready pod/coffer-1 --timeout=5s"), "the former one runs"
-    )
+    coffer.eventually(lambda: "extra.hcl:1" in coffer.kubectl("logs coffer-1"), "the next pod fails, too")
+    coffer.kubectl("wait --for=condition=Ready=false pod/coffer-0 --timeout=120s")
     upgrade()
     coffer.await_ready()
     coffer.await_voters(3)

@@ -18,7 +18,7 @@ spec:
   # All at once: with a new cluster, the first pod only becomes ready after people initialize it.
   podManagementPolicy: Parallel
   replicas: {{ include "coffer.replicas" . }}
-  # Without `rollingUpdate`, a pod that the rollout has not reached comes back with its former revision.
+  # Without `rollingUpdate`, a deleted pod comes back with its former revision, unless it is the next in the rollout.
   updateStrategy:
     type: {{ include "coffer.updateStrategy" . }}
   {{- with $server.persistentVolumeClaimRetentionPolicy }}

@@ -45,25 +45,33 @@ const PAGES_OF_COMMANDS = {
   'coffer read MOUNT/issuers/expiring': 'inventory/certificates',
 };
 
+/** By the kind of a listed problem, with which its ID begins. @type {Record<string, string>} */
+const PAGES_OF_KINDS = {
+  issuer_expiring: 'inventory/certificates',
+  secrets_expiring: 'inventory/old-secrets',
+  secrets_overdue: 'inventory/old-secrets',
+};
+
 /** @param {string} path */
 const remedyAt = (path) => ({ label: t.remedies[path], href: href(path) });
 
 /**
  * A warning of the server is a sentence, and may end with the command that helps. Sentences get reworded, but commands
- * keep working, so the command says what the warning is about.
+ * keep working, so the command says what a warning without an ID is about.
  * @param {string} warning
+ * @param {string} [id]
  * @returns {Problem}
  */
-function ofWarning(warning) {
+function ofWarning(warning, id = '') {
   const [, text = warning, command] = /^(.*): (coffer .*)$/s.exec(warning) ?? [];
   if (command === 'coffer operator recovery-keys create')
     return { kind: 'warning', title: t.noRecoveryKeys, lines: [t.noRecoveryKeysText], command };
-  const path = PAGES_OF_COMMANDS[command ?? ''];
+  const path = PAGES_OF_KINDS[id.split(':')[0]] ?? PAGES_OF_COMMANDS[command ?? ''];
   return { kind: 'warning', title: capitalised(text), lines: [], ...(path ? { remedy: remedyAt(path) } : { command }) };
 }
 
 /** @param {Finding} finding @returns {Problem} */
-function ofFinding({ check, result, message, advice, mount, policy, details = [] }) {
+function ofFinding({ id, check, result, message, advice, mount, policy, details = [] }) {
   const kind = KINDS[result];
   if (mount) {
     const path = mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
@@ -74,7 +82,7 @@ function ofFinding({ check, result, message, advice, mount, policy, details = []
     };
     return { kind, title, lines: [...new Set(details)], remedy };
   }
-  if (check === 'status') return { ...ofWarning(message), kind };
+  if (check === 'status') return { ...ofWarning(message, id), kind };
   const path = PAGES_OF_CHECKS[check];
   const isReplacedByPage = path && check !== 'tokens' && /^(coffer |docs\/)/.test(advice);
   const isLiteral = /^(coffer |journalctl |systemctl |ch(mod|own) |\S*[/_=.])/.test(advice);
@@ -109,7 +117,8 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
       `node_unhealthy:${name}`,
       state === 'unreachable' ? `peer_unreachable:${name}` : state,
     ]),
-    ...(failingSeals.length ? ['seal_failing'] : []),
+    // The ID names the seal only if there are several.
+    ...failingSeals.flatMap((name) => ['seal_failing', `seal_failing:${name}`]),
   ];
   for (const finding of findings ?? []) {
     const { id, since, accepted, check, result, mount } = finding;
@@ -122,7 +131,7 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
     else found.push(problem);
   }
   if (!findings) {
-    found.push(...(seal.warnings ?? []).map(ofWarning));
+    found.push(...(seal.warnings ?? []).map((warning) => ofWarning(warning)));
     for (const id of seal.problems ?? []) found.push({ kind: 'error', title: t.withoutCause, lines: [], id });
   }
   for (const name of failingSeals)

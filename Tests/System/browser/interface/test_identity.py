@@ -156,11 +156,11 @@ def test_creates_a_token_with_a_new_role(site, person, ann):
 
 
 @pytest.mark.long
-def test_maps_an_external_group(site, person):
+def test_maps_an_external_group(site, person, ann):
     site.root.write("sys/auth/sso", type="oidc")
     person.log_in(to="/ui/access/people")
     person.press("Groups")
-    submit(person, "New external group", {"Name": "admins", "Policies": "default"})
+    submit(person, "New external group", {"Name": "admins", "staff": True})
     person.press("Add alias")
     person.choose("Auth method", "sso")
     person.fill("Name", "ops")
@@ -187,9 +187,9 @@ def test_editing_second_factors_keeps_their_other_settings(site, person, ann):
     before = [site.root.read(path) for path in paths]
     person.log_in(to="/ui/access/mfa")
     person.press("Actions for phone")
-    submit(person, "Edit phone", {"Issuer": "Other"}, "Save")
+    submit(person, "Edit phone", {"Name in the app": "Other"}, "Save")
     person.press("Actions for staff")
-    submit(person, "Edit staff", {"Entities": "ann"}, "Save")
+    submit(person, "Edit staff", {"ann": True}, "Save")
     person.confirm("Enforce anyway")
     person.await_text("Saved staff")
     assert site.root.read(paths[0]) == before[0] | {"issuer": "Other"}
@@ -220,7 +220,7 @@ def test_a_user_with_few_rights_is_never_refused_and_learns_what_a_token_inherit
     site.root.write("sys/policies/acl/maker", policy='path "auth/token/create" { capabilities = ["update"] }')
     site.root.write(f"identity/entity/id/{entity_of(ann)}", policies=["maker"])
     person.log_in(ann.token, to=f"/ui/access/people/{entity_of(ann)}")
-    person.await_text("Policies set on the entity")
+    person.await_text("Policies assigned directly")
     assert not any(map(person.has, ("Edit", "Merge", "Add alias", "Actions for userpass: ann")))
     for page in ("people", "mfa", "oidc", "tokens"):
         person.follow("/ui/access/" + page)

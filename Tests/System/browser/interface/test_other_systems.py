@@ -107,4 +107,4 @@ def test_knows_the_warnings_of_the_server(site, person):
     person.log_in(to="/ui/operations/health")
     person.element("Open pki")
     person.element("Review certificates")
-    assert person.run("return document.querySelector('.findings a[href$=\"/overdue\"]') !== null")
+    assert person.run("return document.querySelector('.findings a[href$=\"/old-secrets\"]') !== null")

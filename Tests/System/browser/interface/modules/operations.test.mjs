@@ -77,6 +77,15 @@ test('warnings are known by their commands, and appear once', () => {
   }
 });
 
+test('listed problems are known by their kinds, and a failing seal appears once', () => {
+  const ids = ['issuer_expiring:pki/1', 'secrets_overdue:secret/a', 'secrets_expiring:secret/b', 'seal_failing:cloud'];
+  const findings = ids.map((id) => ({ id, check: 'status', result: 'warning', message: 'text', advice: '' }));
+  assert.deepEqual(
+    problemsOf({ seal: {}, nodes: [] }, { findings, failingSeals: ['cloud'] }).map(({ remedy }) => remedy?.href),
+    ['/ui/operations/seals', '/ui/inventory/certificates', '/ui/inventory/old-secrets', '/ui/inventory/old-secrets'],
+  );
+});
+
 test('times are rounded, in a unit that is fine enough', () => {
   const minutes = {
     59.9: 'in 1 hour',

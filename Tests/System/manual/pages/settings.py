@@ -624,6 +624,10 @@ class Kubernetes(Development):
         self.environment.update(KUBECONFIG=self.cluster.path("kubeconfig"))
         return self.cluster.program_in_pod(self.binary)
 
+    def allow_token_reviews(self):
+        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
+                             "--serviceaccount=coffer:coffer")
+
 
 class Shapes(Kubernetes):
     """The operator, the first resources of the guides for both families, and the roles with which they log in."""
@@ -634,8 +638,7 @@ class Shapes(Kubernetes):
         super().prepare()
         address = self.environment["VAULT_ADDR"]
         self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
-        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
-                             "--serviceaccount=coffer:coffer")
+        self.allow_token_reviews()
         self.watch("operator.log")
         with open(self.path("operator.log"), "w") as log:
             self.start(
@@ -683,8 +686,7 @@ class Recipes(Kubernetes):
                 ("https://gitlab.example.com", "/gitlab", "GITLAB_JWT", gitlab), ("https://git.example.com/api/actions", "", "FORGE_JWT", github)):
             self.replaced.append((url, self.issuer.url + path))
             self.environment[variable] = self.issuer.token(iss=self.issuer.url + path, aud="https://vault.example.com", **claims)
-        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
-                             "--serviceaccount=coffer:coffer")
+        self.allow_token_reviews()
 
     @staticmethod
     def require_everything():

@@ -156,7 +156,8 @@ def test_creates_a_token_with_a_new_role(site, person, ann):
 
 
 @pytest.mark.long
-def test_maps_an_external_group(site, person, ann):
+def test_maps_an_external_group(site, person):
+    contents.add_staff(site)
     site.root.write("sys/auth/sso", type="oidc")
     person.log_in(to="/ui/access/people")
     person.press("Groups")

@@ -9,6 +9,7 @@ import itertools
 import json
 import os
 import random
+import re
 import shutil
 import time
 
@@ -80,6 +81,10 @@ def originals():
 def convert_damaged(binary, folder, originals, seed):
     write_source(folder / "source", *originals, random.Random(seed))
     result = migrate(binary, folder / "data", folder / "source", KEYS)
+    # A damaged transit key stops the conversion, with advice on how to go on without it.
+    if flags := re.findall(r"(-drop-key=.*?)(?:\. Coffer cannot|$)", result.stderr):
+        assert (result.returncode, os.listdir(folder)) == (1, ["source"]), f"COFFER_SEED={seed}"
+        result = migrate(binary, folder / "data", folder / "source", KEYS, *flags)
     if result.returncode == 0:
         shutil.rmtree(folder / "data")
     else:

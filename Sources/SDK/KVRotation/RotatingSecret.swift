@@ -31,8 +31,6 @@ struct RotatingSecret: RotationTarget {
 
   var now: Timestamp { environment.clock.now() }
 
-  var history: [JSONObject] { state.needsHistory ? store.readVersions(after: 0, before: state.secret.number) : [] }
-
   /// Saves the journal, which also proves that this run still has the lock.
   func save() throws(RotationError) {
     try store.write(state.journal, fields: state.vendor.fields.isEmpty ? state.journal.new.names : state.vendor.fields)
@@ -178,7 +176,7 @@ struct RotatingSecret: RotationTarget {
   mutating func claim(_ value: JSONObject) throws(RotationError) -> Bool {
     if value.hasOnlyNulls || state.journal.origin(of: value) == .own { return true }
     let verification = check(value, as: .other)
-    if state.journal.origin(of: value) == .inherited, !verification.isWrong, !state.isEdited(value, history: history) {
+    if state.journal.origin(of: value) == .inherited, !verification.isWrong {
       if case .untried(let reason) = verification { throw .failed("A recorded key could not be checked: \(reason)") }
       return true
     }

@@ -15,6 +15,11 @@ package struct RotationJournal {
     case inherited
     /// It is never revoked, only tried and reported.
     case observed
+    /// Another version of the secret had its key with another ID. It is treated like an observed value, and that ID is
+    /// never trusted. The journal remembers this, because later versions displace the one that shows it.
+    case edited
+
+    var isRevocable: Bool { self == .own || self == .inherited }
   }
 
   /// The last check of the stored value by a watch.
@@ -113,7 +118,7 @@ package struct RotationJournal {
   }
 
   /// Whether it has a key that may be valid, and that only a rotation or a person would revoke.
-  package var hasUnrevokedKeys: Bool { !kept.isEmpty || known.contains { $0.origin != .observed } }
+  package var hasUnrevokedKeys: Bool { !kept.isEmpty || known.contains { $0.origin.isRevocable } }
 
   /// A value that the journal does not know counts as observed.
   func origin(of value: JSONObject) -> Origin {
@@ -155,10 +160,10 @@ package struct RotationJournal {
   /// - Returns: whether the journal still has a destroyed value.
   package mutating func remove(destroyed data: JSONObject, current: JSONObject) -> Bool {
     func isDestroyed(_ value: JSONObject) -> Bool { !value.hasOnlyNulls && data.holds(value) && !current.holds(value) }
-    if isDestroyed(old), origin(of: old) == .observed, stage != .published {
+    if isDestroyed(old), !origin(of: old).isRevocable, stage != .published {
       old = JSONObject().value(of: old.names)
     }
-    known.removeAll { $0.origin == .observed && isDestroyed($0.value) }
+    known.removeAll { !$0.origin.isRevocable && isDestroyed($0.value) }
     return ([new, old] + kept + known.map(\.value)).contains(where: isDestroyed)
   }
 }

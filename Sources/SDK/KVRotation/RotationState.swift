@@ -107,14 +107,24 @@ struct RotationState {
   /// version has the same key with another ID.
   mutating func adopt(_ value: JSONObject, history: [JSONObject]) {
     guard canAdopt(value) else { return }
+    if isEdited(value, history: history) { return journal.remember(value, as: .edited) }
     let knowsOwnKey = journal.known.contains { $0.origin == .own && $0.value.names.contains { value[$0] != nil } }
-    let isTrusted = vendor.checkCoversRevocation || !knowsOwnKey && !isEdited(value, history: history)
+    let isTrusted = vendor.checkCoversRevocation || !knowsOwnKey
     journal.remember(value, as: vendor.revokes && isTrusted ? .own : .observed)
   }
 
-  /// Whether some version of the secret has the same key with another ID.
-  func isEdited(_ value: JSONObject, history: [JSONObject]) -> Bool {
+  var inheritedValues: [JSONObject] {
+    journal.known.filter { $0.origin == .inherited }.map(\.value).filter(vendor.concerns)
+  }
+
+  mutating func noteEditsOfInheritedValues(history: [JSONObject]) {
+    for value in inheritedValues where isEdited(value, history: history) { journal.remember(value, as: .edited) }
+  }
+
+  /// Whether some version of the secret has, or was seen to have, the same key with another ID.
+  private func isEdited(_ value: JSONObject, history: [JSONObject]) -> Bool {
     guard needsHistory else { return false }
+    if journal.origin(of: value) == .edited { return true }
     return (history + [data]).contains { other in
       let name = other.value(of: vendor.revokedFields)
       return other.holds(value.value(of: vendor.checkedFields)) && !name.hasOnlyNulls && !value.holds(name)

@@ -14,8 +14,8 @@ package protocol RotationStore {
   func report(failure: String?) throws(RotationError)
 
   func readSecret() throws(RotationError) -> SecretVersion
-  /// The data of the newest few versions between these two, as far as they can be read.
-  func readVersions(after first: Int64, before version: Int64) -> [JSONObject]
+  /// The data of the newest few versions between these two, except those that are deleted or that a policy denies.
+  func readVersions(after first: Int64, before version: Int64) throws(RotationError) -> [JSONObject]
   /// Writes the next version with check-and-set. Returns why that may have failed; only reading the secret tells.
   func write(_ data: JSONObject, after version: Int64) throws(RotationError) -> String?
   func readSchedule() throws(RotationError) -> SecretSchedule

@@ -64,6 +64,7 @@ package struct SecretRotation {
   package mutating func run() throws(RotationError) {
     do throws(RotationError) {
       try readSchedule()
+      try inspectInheritedValues()
       var run = RotationRun(state, now: secret.now)
       while let step = run.next() { try perform(step, &run) }
       if publishedVersion != nil { try requireNewSchedule() }
@@ -80,6 +81,17 @@ package struct SecretRotation {
     // The server learns the interval from the journal.
     try secret.save()
     secret.state.schedule = try secret.store.readSchedule()
+  }
+
+  private func readHistory() throws(RotationError) -> [JSONObject] {
+    state.needsHistory ? try secret.store.readVersions(after: 0, before: version) : []
+  }
+
+  /// Looks for edited IDs at the start of a run: by the time of a revocation, the version that shows one can be gone.
+  private mutating func inspectInheritedValues() throws(RotationError) {
+    if state.inheritedValues.isEmpty { return }
+    let history = try readHistory()
+    try change { $0.state.noteEditsOfInheritedValues(history: history) }
   }
 
   /// Keeps a watch from rotating without end.
@@ -110,8 +122,10 @@ package struct SecretRotation {
       run.checkedRandom(secret.check(value, as: .other), state)
     case .checkVanished: try change { $0.tryUnused($0.state.vanishedValues, as: .old) }
     case .checkLeftovers: try change { $0.tryUnused($0.state.leftovers, as: .other) }
-    case .checkEarlierVersions: try change { $0.tryEarlierVersions() }
-    case .adopt: try change { $0.adopt() }
+    case .checkEarlierVersions:
+      let history = try secret.store.readVersions(after: journal.lastVersion, before: version)
+      try change { $0.tryUnknownValues(in: history) }
+    case .adopt: try adopt()
     case .generate: if secret.create() != .accepted { throw noValue ?? .failed("No new value was chosen") }
     case .advance:
       let outcome = try advance()
@@ -131,6 +145,13 @@ package struct SecretRotation {
     let before = journal.json
     edit(&secret)
     if journal.json != before { try secret.save() }
+  }
+
+  private mutating func adopt() throws(RotationError) {
+    let value = state.data.value(of: state.vendor.fields)
+    guard state.canAdopt(value) else { return }
+    let history = try readHistory()
+    try change { $0.state.adopt(value, history: history) }
   }
 
   private mutating func advance() throws(RotationError) -> Rotation.Outcome {
@@ -159,14 +180,7 @@ extension RotatingSecret {
     for value in state.journal.kept where state.data.holds(value) { state.journal.release(value) }
   }
 
-  fileprivate mutating func tryEarlierVersions() {
-    let history = store.readVersions(after: state.journal.lastVersion, before: state.secret.number)
+  fileprivate mutating func tryUnknownValues(in history: [JSONObject]) {
     for value in state.unknownValues(in: history) where !check(value, as: .other).isWrong { state.journal.keep(value) }
-  }
-
-  fileprivate mutating func adopt() {
-    let value = state.data.value(of: state.vendor.fields)
-    guard state.canAdopt(value) else { return }
-    state.adopt(value, history: history)
   }
 }

@@ -1,5 +1,7 @@
 """HTTP servers that stand for other systems."""
 
+import contextlib
+import http.client
 import http.server
 import threading
 
@@ -17,6 +19,13 @@ class MockHandler(http.server.BaseHTTPRequestHandler):
             self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+    def relay(self, url):
+        """Replies with the status and body that the server at `url` has for this request."""
+        with contextlib.closing(http.client.HTTPConnection(url.removeprefix("http://"), timeout=10)) as connection:
+            connection.request(self.command, self.path, self.read_body() or None, dict(self.headers))
+            response = connection.getresponse()
+            self.reply(response.status, response.read())
 
     def log_message(self, *_):
         pass

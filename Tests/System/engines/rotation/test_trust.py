@@ -5,6 +5,7 @@ import json
 import pytest
 
 from harness.faults import Clock
+from harness.http_mock import MockHandler, MockServer
 from harness.waiting import eventually
 
 from ..database.lab import connection
@@ -33,6 +34,46 @@ def test_a_rollback_and_an_edited_id_hide_no_key_and_revoke_no_foreign_one(owner
         owner.run("config rotate openai")
         assert set(vendor.keys) == {"foreign", owner.value("shop/openai")["id"]} and owner.problems() == []
         owner.run(f"kv patch {SECRET} id=foreign")
+
+
+class VersionBlockingProxy(MockHandler):
+    def do_GET(self):
+        if "?version=" in self.path:
+            self.reply(403, "<title>Blocked</title>")
+        else:
+            self.relay(self.server.target)
+
+    do_PUT = do_POST = do_GET
+
+
+def test_neither_a_failed_read_nor_later_versions_hide_an_edited_id(owner, vendor):
+    prepare(owner, vendor)
+    vendor.keys["foreign"] = "sk-foreign"
+    owner.run(f"kv patch {SECRET} id=foreign")
+    with MockServer(VersionBlockingProxy, target=owner.server.url) as proxy:
+        owner.run("config rotate openai", variables={"VAULT_ADDR": proxy.url}, status=2, says=["reading version 1"])
+    assert set(vendor.keys) == {"first", "foreign"}
+    with owner.start("config apply -watch"):
+        eventually(lambda: "last_check" in owner.read("secret/rotation-journal/shop/openai")["journal"], "a check")
+    owner.await_free_journal("shop/openai")
+    for _ in range(10):
+        owner.write("secret/data/shop/openai", data=owner.value("shop/openai"))
+    owner.run("config rotate openai")
+    assert set(vendor.keys) == {"first", "foreign", owner.value("shop/openai")["id"]}
+    assert owner.problems() == [f"rotation_leftover:{SECRET}"]
+
+
+def test_a_version_that_is_deleted_or_denied_does_not_stop_a_rotation(owner, vendor):
+    prepare(owner, vendor)
+    for _ in range(2):
+        owner.run(f"kv patch {SECRET} other=changed")
+    owner.run(f"kv delete -versions=2 {SECRET}")
+    denial = 'path "secret/data/shop/openai" {\n capabilities = ["read"]\n denied_parameters = { version = ["1"] }\n}'
+    owner.write("sys/policies/acl/rotator", policy=owner.run("config rotate -output-policy openai").stdout + denial)
+    rotator = {"VAULT_TOKEN": owner.login("auth/token/create", policies=["rotator"]).token}
+    owner.run(f"kv get -version=1 {SECRET}", variables=rotator, status=2, says=["permission denied"])
+    owner.run("config rotate openai", variables=rotator)
+    assert list(vendor.keys.values()) == [owner.value("shop/openai")["key"]] != ["sk-first"]
 
 
 def test_what_is_refused_before_a_key_is_created(owner, vendor):

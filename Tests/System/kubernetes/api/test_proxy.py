@@ -1,7 +1,5 @@
 """The operator with a reverse proxy before its server."""
 
-import contextlib
-import http.client
 
 import pytest
 
@@ -37,18 +35,16 @@ class Proxy(MockHandler):
     """Passes requests on, unless its server has an answer of its own. It passes on no events."""
 
     def do_GET(self):
-        status, body = self.server.answer or (404, b"")
-        if not self.server.answer and "/events/" not in self.path:
-            with contextlib.closing(http.client.HTTPConnection(self.server.target, timeout=10)) as connection:
-                connection.request("GET", self.path, headers=dict(self.headers))
-                response = connection.getresponse()
-                status, body = response.status, response.read()
-        self.reply(status, body)
+        answer = self.server.answer
+        if answer or "/events/" in self.path:
+            self.reply(*answer or (404, b""))
+        else:
+            self.relay(self.server.target)
 
 
 @pytest.fixture
 def proxy(server):
-    with MockServer(Proxy, target=server.url.removeprefix("http://"), answer=None) as proxy:
+    with MockServer(Proxy, target=server.url, answer=None) as proxy:
         yield proxy
 
 

@@ -132,8 +132,8 @@ final class RotationWorld: Vendor, RotationStore {
     try stored { SecretVersion(number: Int64(server.versions.count), data: data) }
   }
 
-  func readVersions(after first: Int64, before version: Int64) -> [JSONObject] {
-    server.versions.prefix(Int(version) - 1).dropFirst(Int(first)).suffix(9)
+  func readVersions(after first: Int64, before version: Int64) throws(RotationError) -> [JSONObject] {
+    try stored { server.versions.prefix(Int(version) - 1).dropFirst(Int(first)).suffix(9) }
   }
 
   func write(_ new: JSONObject, after version: Int64) throws(RotationError) -> String? {

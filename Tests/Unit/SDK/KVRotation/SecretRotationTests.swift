@@ -73,6 +73,23 @@ struct SecretRotationTests {
       world.run(command) != nil && world.keys.keys.sorted() == ["foreign", "id2"] && world.server.leftover.isEmpty)
   }
 
+  @Test func anEditedIDIsNotAdoptedWhenTheVersionWithTheTrueOneIsGone() {
+    world.server.versions.append(["id": "foreign", "key": "key-first"])
+    world.watch()
+    world.server.versions += Array(repeating: world.data, count: 10)
+    #expect(world.run(command)?.hasLeftovers == true && world.keys.keys.sorted() == ["first", "foreign", "id1"])
+    world.keys["first"] = nil
+    #expect(world.run(command)?.hasLeftovers == false && world.keys.keys.sorted() == ["foreign", "id2"])
+  }
+
+  @Test(arguments: [true, false]) func aForgedLeftoverIsNotRevokedWhenTheVersionWithTheTrueIDIsGone(rotates: Bool) {
+    world.server.journal = ["kept": [["id": "foreign", "key": "key-first"]]]
+    world.server.versions.append(world.issue())
+    if rotates { world.run(command) } else { world.watch() }
+    world.server.versions += Array(repeating: world.data, count: 10)
+    #expect(world.run(command)?.hasLeftovers == true && world.keys["foreign"] != nil)
+  }
+
   @Test func aDestroyedValueStaysOnlyIfItCanBeRevoked() throws {
     for revokes in [true, false] {
       let world = RotationWorld(revokes: revokes)

@@ -76,11 +76,19 @@ final class ServerRotationStore: RotationStore {
       copiedFields: FieldCopy.from(title, metadata: metadata).map(\.source.field))
   }
 
-  func readVersions(after first: Int64, before version: Int64) -> [JSONObject] {
-    stride(from: version - 1, to: max(first, version - 1 - Self.versionsToRead), by: -1).compactMap { number in
-      let query = [(name: "version", value: String(number))]
-      let stored = try? retrying { () throws(APIError) in try client.stored(dataPath, query: query) }
-      return stored?.data?["data"]?.objectValue
+  func readVersions(after first: Int64, before version: Int64) throws(RotationError) -> [JSONObject] {
+    try stride(from: version - 1, to: max(first, version - 1 - Self.versionsToRead), by: -1).map(readVersion)
+      .compactMap(\.self)
+  }
+
+  private func readVersion(_ number: Int64) throws(RotationError) -> JSONObject? {
+    let query = [(name: "version", value: String(number))]
+    do throws(APIError) {
+      return try retrying { () throws(APIError) in try client.stored(dataPath, query: query) }?.data?["data"]?
+        .objectValue
+    } catch {
+      if error.status == 403, error.isFromServer { return nil }
+      throw .store("Error reading version \(number) of \(dataPath): \(error.summary)")
     }
   }
 

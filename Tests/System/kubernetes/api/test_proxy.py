@@ -1,6 +1,5 @@
 """The operator with a reverse proxy before its server."""
 
-
 import pytest
 
 from harness.client import Client

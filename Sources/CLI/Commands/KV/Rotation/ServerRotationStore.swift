@@ -84,8 +84,8 @@ final class ServerRotationStore: RotationStore {
   private func readVersion(_ number: Int64) throws(RotationError) -> JSONObject? {
     let query = [(name: "version", value: String(number))]
     do throws(APIError) {
-      return try retrying { () throws(APIError) in try client.stored(dataPath, query: query) }?.data?["data"]?
-        .objectValue
+      let stored = try retrying { () throws(APIError) in try client.stored(dataPath, query: query) }
+      return stored?.data?["data"]?.objectValue
     } catch {
       if error.status == 403, error.isFromServer { return nil }
       throw .store("Error reading version \(number) of \(dataPath): \(error.summary)")

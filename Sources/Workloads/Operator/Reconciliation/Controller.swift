@@ -244,6 +244,8 @@ package struct Controller: Sendable {
   /// The logins with which the existing objects have last sent requests.
   package var recentLogins: StringSet { StringSet(logins.values.joined()) }
 
+  package func recentLogins(of key: ObjectKey) -> [String] { logins[key] ?? [] }
+
   /// Whether another object has leases of the login.
   package func isFollowed(_ login: String, byOthersThan key: ObjectKey) -> Bool {
     followers[login]?.contains { $0 != key } ?? false

@@ -20,8 +20,9 @@ import Testing
   private static let seeds: [UInt64] = {
     let first = setting("COFFER_FIRST_HISTORY") ?? 0
     let count = setting("COFFER_HISTORIES") ?? (getenv("COFFER_ALL_ROUNDS") == nil ? 100 : 10_000)
-    // In this one, two logins of one identity have a token each when the operator starts.
-    return Array(first..<first + count) + (first + count <= 826 ? [826] : [])
+    // In these, two logins of one identity have a token each when the operator starts, or when a timeout changes.
+    let rare: [UInt64] = [826, 6631]
+    return Array(first..<first + count) + rare.filter { $0 >= first + count }
   }()
 
   @Test(arguments: seeds)

@@ -59,7 +59,9 @@ final class SessionPool: Sendable {
   }
 
   /// - Returns: with whether the session has just taken over a token with leases from another one.
-  private func session(_ settings: LoginSettings) -> (session: LoginSession, hasInheritedLeases: Bool) {
+  private func session(
+    _ settings: LoginSettings, after recent: [String]
+  ) -> (session: LoginSession, hasInheritedLeases: Bool) {
     let id = settings.id
     let now = clock.now()
     let hasOwnToken = tokens.hasOwnToken(id)
@@ -72,7 +74,8 @@ final class SessionPool: Sendable {
       // A new timeout or CA must not replace the token, because its leases would end with it. Nor must a peer's token
       // replace the one that the last leader has stored for this login.
       let peers = state.sessions.values.filter { !hasOwnToken && $0.identity == session.identity && $0.current != nil }
-      let holder = peers.first { state.stored[$0.id] != nil }
+      let holders = peers.filter { state.stored[$0.id] != nil }
+      let holder = holders.first { recent.contains($0.id) } ?? holders.first
       if let peer = holder ?? peers.first { session.inherit(from: peer) }
       state.sessions[id] = session
       return (session, holder != nil)
@@ -82,19 +85,25 @@ final class SessionPool: Sendable {
   // MARK: Requests
 
   /// Logs in if necessary.
+  /// - Parameter recent: the logins that the resource has used last. Logins of one identity can have a token each, and a
+  ///   new one continues with the token that has the resource's leases.
   func token(
-    _ settings: LoginSettings, _ limit: WorkLimit? = nil
+    _ settings: LoginSettings, _ limit: WorkLimit? = nil, after recent: [String] = []
   ) throws(ServerError) -> (session: LoginSession, token: LoginSession.Token) {
-    let session = try prepared(settings, limit)
+    let session = try prepared(settings, limit, after: recent)
     return (session, try session.token(limit))
   }
 
-  func logIn(_ settings: LoginSettings, _ limit: WorkLimit? = nil) throws(ServerError) -> ServerResponse {
-    ServerResponse(status: 200, json: [:], tokenID: try token(settings, limit).token.id)
+  func logIn(
+    _ settings: LoginSettings, _ limit: WorkLimit? = nil, after recent: [String] = []
+  ) throws(ServerError) -> ServerResponse {
+    ServerResponse(status: 200, json: [:], tokenID: try token(settings, limit, after: recent).token.id)
   }
 
-  func send(_ request: ServerRequest, _ limit: WorkLimit? = nil) throws(ServerError) -> ServerResponse {
-    let (session, token) = try token(request.login, limit)
+  func send(
+    _ request: ServerRequest, _ limit: WorkLimit? = nil, after recent: [String] = []
+  ) throws(ServerError) -> ServerResponse {
+    let (session, token) = try token(request.login, limit, after: recent)
     if request.isOptional || request.isCheck, token.hasLimitedUses {
       throw .refused(status: 403, "the token has a limited number of uses")
     }
@@ -151,10 +160,12 @@ final class SessionPool: Sendable {
     return state.withLock { Array($0.sessions.values) }.contains { $0 !== session && $0.current?.id == token }
   }
 
-  private func prepared(_ settings: LoginSettings, _ limit: WorkLimit?) throws(ServerError) -> LoginSession {
+  private func prepared(
+    _ settings: LoginSettings, _ limit: WorkLimit?, after recent: [String]
+  ) throws(ServerError) -> LoginSession {
     // Before the session exists: the installation's own resources can have a login with the same id.
     try credentials.check(settings)
-    let (session, hasInheritedLeases) = session(settings)
+    let (session, hasInheritedLeases) = session(settings, after: recent)
     if hasInheritedLeases, let token = session.current { store(session, token, inSecret: settings.mayBeStored) }
     if session.current == nil, tokens.token(of: session.id, identity: session.identity) != nil {
       try session.adopt(from: tokens, limit)

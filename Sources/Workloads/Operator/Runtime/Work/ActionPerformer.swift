@@ -11,6 +11,8 @@ struct ActionPerformer: Sendable {
   /// Called with each object that was written, and with its type.
   let wrote: @Sendable (ResourceType, KubernetesObject) -> Void
   let deleted: @Sendable (ResourceType, ObjectName, _ uid: String) -> Void
+  /// The logins with which an object has sent requests before its running attempt.
+  let recentLogins: @Sendable (ObjectKey) -> [String]
   /// Whether objects other than this one have leases of the login.
   let isLoginUsed: @Sendable (_ login: String, ObjectKey) -> Bool
 
@@ -51,8 +53,8 @@ struct ActionPerformer: Sendable {
   private func performOnServer(_ action: Action, _ key: ObjectKey, _ limit: WorkLimit) -> ActionResult {
     do throws(ServerError) {
       switch action {
-      case .request(let request): return .response(try sessions.send(request, limit))
-      case .logIn(let login): return .response(try sessions.logIn(login, limit))
+      case .request(let request): return .response(try sessions.send(request, limit, after: recentLogins(key)))
+      case .logIn(let login): return .response(try sessions.logIn(login, limit, after: recentLogins(key)))
       case .probe(let connection): try sessions.probe(connection, limit)
       case .requestWithCurrentLogin(let id, let path, let body, let namespace):
         try sessions.send(id: id, path, body, namespace: namespace)

@@ -99,6 +99,7 @@ package final class OperatorRuntime: Sendable {
       api: api, sessions: sessions, events: events, calendar: calendar,
       wrote: { type, object in state.withLock { $0.controller.store(type, object) } },
       deleted: { type, name, uid in state.withLock { $0.controller.delete(type, name, uid: uid) } },
+      recentLogins: { key in state.withLock { $0.controller.recentLogins(of: key) } },
       isLoginUsed: { login, key in state.withLock { $0.controller.isFollowed(login, byOthersThan: key) } })
   }
 

@@ -75,6 +75,24 @@ import WorkloadAccess
     #expect(http.remaining == 0)
   }
 
+  @Test func aNewTimeoutKeepsTheTokenOfTheResourceAmongSeveralWithLeases() throws {
+    func settings(timeout: Int64) -> LoginSettings {
+      var settings = login
+      settings.connection.timeout = .seconds(timeout)
+      return settings
+    }
+    let logins = [settings(timeout: 1), settings(timeout: 2)]
+    for login in logins { tokens.store(login.id, identity: login.identity, SecretBytes(copying: login.id.utf8)) }
+    try tokens.load()
+    let pool = pool(
+      ScriptedHTTPClient { (_) throws(HTTPClientError) in .json(#"{"lease_id":"","data":{"ttl":3600}}"#) })
+    let before = try logins.map { try pool.logIn($0).tokenID }
+    #expect(before[0] != before[1])
+    #expect(try pool.logIn(settings(timeout: 3), after: [logins[0].id]).tokenID == before[0])
+    let request = ServerRequest(settings(timeout: 4), "GET", "secret/data/shop")
+    #expect(try pool.send(request, after: [logins[1].id]).tokenID == before[1])
+  }
+
   /// Their leases ended with the old token.
   @Test func allResourcesLearnOfALoginThatARequestReplaced() throws {
     func token(_ name: String) -> OutboundResponse {

@@ -1,6 +1,5 @@
 import AuditAPI
 import AuditTrail
-import Glibc
 import JSONText
 import Primitives
 import Testing
@@ -172,22 +171,6 @@ import Testing
   #expect(hung.state.wait(atMost: .seconds(30)) { $0.isClosed ? true : nil } == true)
 }
 
-/// A prompt device that hangs blocks only the thread that writes to it.
-@Test func waitingForAnotherThreadIsLimited() throws {
-  let hung = Tape()
-  let trail = Trail(["hung": hung], bound: .milliseconds(20))
-  try trail.enable("hung")
-  hung.state.update { $0.blocks = true }
-  let broker = trail.broker
-  let first = Thread { _ = try? broker.request(request(), by: nil) }
-  _ = hung.state.wait { $0.isBlocked ? true : nil }
-  #expect(throws: AuditFailure.self) { try broker.request(request(), by: nil) }
-  hung.state.update { $0.blocks = false }
-  first.join()
-  _ = try broker.request(request(), by: nil)
-  #expect(hung.lines.count == 3)
-}
-
 @Test(arguments: [true, false])
 func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
   let tape = Tape(isPrompt: isPrompt)
@@ -195,7 +178,7 @@ func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
   try trail.enable("tape")
   let broker = trail.broker
   let threads = (0..<8).map { number in
-    Thread {
+    BackgroundThread {
       for mutex in 0..<200 {
         let receipt = try? broker.request(
           AuditRequest(id: "\(number).\(mutex)", operation: "read", path: "p"), by: nil)
@@ -203,7 +186,7 @@ func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
       }
     }
   }
-  for thread in threads { thread.join() }
+  for thread in threads { thread?.join() }
   let entries = try tape.entries()
   #expect(entries.count == 8 * 200 * 2)
   #expect(StringSet(entries.compactMap { $0["request"]?["id"]?.stringValue }).count == 8 * 200)
@@ -227,26 +210,4 @@ func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
   _ = try trail.broker.request(request(), by: nil)
   #expect(tape.lines.count == 1)
   trail.broker.removeAll()
-}
-
-/// A thread that the test can join.
-private final class Thread: @unchecked Sendable {
-  private final class Body: Sendable {
-    let run: @Sendable () -> Void
-    init(run: @escaping @Sendable () -> Void) { self.run = run }
-  }
-
-  private var thread = pthread_t()
-
-  init(_ run: @escaping @Sendable () -> Void) {
-    let body = Unmanaged.passRetained(Body(run: run))
-    pthread_create(
-      &thread, nil,
-      { argument in
-        if let argument { Unmanaged<Body>.fromOpaque(argument).takeRetainedValue().run() }
-        return nil
-      }, body.toOpaque())
-  }
-
-  func join() { pthread_join(thread, nil) }
 }

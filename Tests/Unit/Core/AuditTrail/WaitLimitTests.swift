@@ -1,5 +1,6 @@
 import AuditTrail
 import FiberFixture
+import JSONText
 import Primitives
 import Testing
 
@@ -70,6 +71,33 @@ func hangingDevicesDelayRequestsForTheLimitAtMost(count: Int) throws {
   }
   #expect(cost == .seconds(5))
   for tape in tapes.values { tape.state.update { $0.blocks = false } }
+}
+
+/// A prompt device that hangs blocks only the thread that writes to it. Another request fails after the limit, and its
+/// entry is written later. Once the write has hung for the limit, requests fail at once and leave no entry.
+@Test(arguments: [
+  (hungFor: TimeSpan.zero, wait: TimeSpan.seconds(5), recorded: ["first", "second", "third"]),
+  (hungFor: .milliseconds(4999), wait: .seconds(5), recorded: ["first", "second", "third"]),
+  (hungFor: .seconds(5), wait: .zero, recorded: ["first", "third"]),
+])
+func waitingForAnotherThreadIsLimited(hungFor: TimeSpan, wait: TimeSpan, recorded: [String]) throws {
+  let clock = VirtualClock()
+  let hung = Tape()
+  let trail = Trail(["hung": hung], waitLimit: clock.waitLimit(.seconds(5)))
+  try trail.enable("hung")
+  hung.state.update { $0.blocks = true }
+  let broker = trail.broker
+  let first = BackgroundThread { _ = try? broker.request(request("update", "first"), by: nil) }
+  try #require(hung.state.wait(atMost: .seconds(30)) { $0.isBlocked ? true : nil } == true)
+  clock.advance(hungFor)
+  let cost = clock.cost {
+    #expect(throws: AuditFailure(devices: ["hung/"])) { try broker.request(request("update", "second"), by: nil) }
+  }
+  #expect(cost == wait)
+  hung.state.update { $0.blocks = false }
+  first?.join()
+  _ = try broker.request(request("update", "third"), by: nil)
+  #expect(try hung.entries().compactMap { $0["request"]?["path"]?.stringValue } == recorded)
 }
 
 /// The metric shows operators that a device is too slow.

@@ -19,15 +19,14 @@ struct TimeLimitTests {
   init() { signal(SIGPIPE, SIG_IGN) }
 
   private static func settings(_ urls: String...) -> LDAPSettings {
-    var settings = LDAPSettings(servers: urls.compactMap { LDAPServer($0) })
-    settings.connectTimeout = .milliseconds(100)
-    settings.operationTimeout = .milliseconds(50)
-    return settings
+    LDAPSettings(servers: urls.compactMap { LDAPServer($0) })
   }
 
   @Test func anOperationEndsAfterItsLimit() throws {
     let server = try LoopbackServer()
-    let connection = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(server.port)"), access: .unrestricted)
+    var settings = Self.settings("ldap://127.0.0.1:\(server.port)")
+    settings.operationTimeout = .milliseconds(50)
+    let connection = try LDAPConnection.open(settings, access: .unrestricted)
     let password = SecretBytes(copying: Array("pw".utf8))
     #expect(failure { try connection.bind("cn=a", password: password) } == .timeout)
     // The connection is not used again.
@@ -37,8 +36,10 @@ struct TimeLimitTests {
   @Test func anEncryptionEndsAfterTheLimitForConnecting() throws {
     let server = try LoopbackServer()
     var settings = Self.settings("ldaps://127.0.0.1:\(server.port)")
+    settings.connectTimeout = .milliseconds(100)
     #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings, access: .unrestricted) }
     settings = Self.settings("ldap://127.0.0.1:\(server.port)")
+    settings.connectTimeout = .milliseconds(100)
     settings.startsTLS = true
     #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings, access: .unrestricted) }
   }

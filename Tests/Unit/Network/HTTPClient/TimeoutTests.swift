@@ -16,7 +16,7 @@ import Testing
     let connecting = failure { () throws(HTTPClientError) in try client.send(request) }
     #expect(
       connecting == HTTPClientError(.timeout, "dial tcp 127.0.0.1:\(silent.port): i/o timeout", mayHaveArrived: false))
-    request.url = "http://127.0.0.1:\(silent.port)/"
+    request = OutboundRequest("GET", "http://127.0.0.1:\(silent.port)/")
     request.limits.total = .milliseconds(50)
     let waiting = failure { () throws(HTTPClientError) in try client.send(request) }
     #expect(

@@ -1,5 +1,6 @@
 import Glibc
 import Primitives
+import Testing
 
 @testable import HTTPServer
 
@@ -123,6 +124,8 @@ final class RawClient {
     var buffer = [UInt8](repeating: 0, count: 64 << 10)
     while received.count < count, !isAtEnd {
       let got = recv(descriptor, &buffer, buffer.count, 0)
+      if got < 0, errno == EINTR { continue }
+      if got < 0, errno == EAGAIN { Issue.record("the server neither sends nor closes the connection") }
       if got <= 0 { isAtEnd = true } else { received.append(contentsOf: buffer[..<got]) }
     }
     return received.count >= count

@@ -14,7 +14,7 @@ from harness.waiting import eventually
 
 from ..handover.eso_cases import provider, stored
 from ..handover.kubelet import ESO_LABELS, pod_in_phase
-from ..handover.objects import DEFINITIONS, ESO, OLD_ESO, VSO, condition, data_of, manifest
+from ..handover.objects import DEFINITIONS, ESO, OLD_ESO, VSO, data_of, is_established, manifest
 from ..handover.site import Site
 
 ANYTHING = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
@@ -74,8 +74,8 @@ def definitions(tmp_path_factory):
 def site(binary, api_server, module_servers, definitions):
     with Site(binary, api_server, module_servers.start(dev=True)) as site:
         for each in definitions:
-            site.objects.apply(each, "helm")
-        eventually(lambda: all(condition(site.objects.get(each), "Established") for each in definitions), "CRDs")
+            assert not is_established(site.objects.apply(each, "helm")), "the CRD is new"
+        eventually(lambda: all(is_established(site.objects.get(each)) for each in definitions), "CRDs")
         site.objects.create_namespace("eso")
         yield site
 

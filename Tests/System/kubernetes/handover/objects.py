@@ -36,7 +36,12 @@ def data_of(secret):
 
 
 def condition(item, name="Ready"):
-    return next((each for each in item.get("status", {}).get("conditions", []) if each["type"] == name), {})
+    # The conditions of a new CRD are null.
+    return next((each for each in item.get("status", {}).get("conditions") or [] if each["type"] == name), {})
+
+
+def is_established(definition):
+    return condition(definition, "Established").get("status") == "True"
 
 
 def timestamp(seconds=None):

@@ -17,7 +17,7 @@ from harness.server_certificate import ServerCertificate
 from harness.server_process import launch
 from harness.waiting import eventually
 
-from ..handover.objects import DEFINITIONS, condition
+from ..handover.objects import DEFINITIONS, is_established
 
 PROGRAM_NAMES = {"vso": "vault-secrets-operator", "eso": "external-secrets"}
 
@@ -36,10 +36,7 @@ def install_definitions(objects, definitions):
     for definition in definitions:
         objects.apply(definition, "helm")
     for definition in definitions:
-        eventually(
-            lambda definition=definition: condition(objects.get(definition), "Established").get("status") == "True",
-            "the CRD is served",
-        )
+        eventually(lambda definition=definition: is_established(objects.get(definition)), "the CRD is served")
 
 
 class Process:

@@ -44,9 +44,10 @@ class Browser:
         find("chromedriver")
         self.folder = tempfile.mkdtemp(prefix="coffer-browser-")
         self.port, self.session = free_port(), None
+        # The shell saves downloads in its working directory.
         self.driver = subprocess.Popen(
             ["chromedriver", f"--port={self.port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            env={**os.environ, "TMPDIR": self.folder})
+            cwd=self.folder, env={**os.environ, "TMPDIR": self.folder})
         try:
             self.wait("chromedriver", self.is_ready)
             # The shell gets a first tab only if the driver makes the profile.

@@ -21,6 +21,8 @@ const name = element => (element.getAttribute('aria-label') ?? element.labels?.[
 return all.filter(element => top.contains(element) && element.checkVisibility({visibilityProperty: true}))
   .findLast(element => name(element) === wanted || name(element).startsWith(wanted + ':')) ?? null;
 """
+# Whether the page shows a text, or null while it waits for an answer. Tabs that a page opens have no instruments.
+SHOWS = "return window.instruments?.isIdle() === false ? null : document.body?.innerText.includes(arguments[0])"
 # The size of the page after the next frame, if it has content and waits for nothing.
 SETTLED = """return new Promise(resolve => requestAnimationFrame(() => setTimeout(() => resolve(
   window.instruments?.isIdle() && document.querySelector('h1, h2, [role=alert]') && document.body.innerHTML.length))))"""
@@ -182,8 +184,20 @@ class Person(webdriver.Browser):
         finally:
             self.command("Network.setBlockedURLs", urls=[])
 
+    def delay_requests(self):
+        """Each request of this document waits so long that the page shows its placeholder."""
+        self.run("""const send = fetch;
+          window.fetch = (...all) => new Promise(go => setTimeout(go, 600)).then(() => send(...all))""")
+
+    def await_text(self, text):
+        """Also waits for all answers: a toast appears before the reload, which a test's next change could overtake."""
+        __tracebackhide__ = True
+        self.wait(
+            lambda: f"the page is busy or does not show {text!r}, but {self.url}:\n{self.text}",
+            lambda: self.run(SHOWS, text))
+
     def await_gone(self, text):
-        self.wait(f"the page still shows {text!r}", lambda: text not in self.text)
+        self.wait(f"the page is busy or still shows {text!r}", lambda: self.run(SHOWS, text) is False)
 
     @property
     def focus(self):

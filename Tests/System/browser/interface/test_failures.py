@@ -62,7 +62,7 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
     try:
         person.press("Save")
         person.run("instruments.advance(6000)")
-        person.await_text("Waiting for the server")
+        person.wait("the page does not say that it waits", lambda: "Waiting for the server" in person.text)
         person.run("instruments.advance(100_000)")
         person.await_text("It may or may not have carried out this request")
         person.await_gone("Waiting for the server")

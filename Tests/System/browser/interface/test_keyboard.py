@@ -59,10 +59,7 @@ def test_keeps_the_focus_where_the_work_is(site, person):
     person.await_focus("Delete key-2")
 
     # With slow responses, a placeholder replaces the page in between.
-    person.run(
-        "const send = fetch;"
-        "window.fetch = (...all) => new Promise((go) => setTimeout(go, 600)).then(() => send(...all));"
-    )
+    person.delay_requests()
     person.press("Delete key-2")
     person.press("Delete")
     person.await_text("Deleted key-2")

@@ -65,7 +65,7 @@
           button(kind || 'plain', nothing, { kind }),
         ),
         button('disabled', nothing, { disabled: true }),
-        button('busy', nothing, { name: 'busy', 'aria-busy': 'true' }),
+        button('busy', nothing, { 'aria-busy': 'true', 'data-sample': 'true' }),
         button('with icon', nothing, { icon: icon('plus') }),
         button(null, nothing, { icon: icon('trash'), name: 'Icon alone' }),
         ui.linkButton('link as button', location.pathname),

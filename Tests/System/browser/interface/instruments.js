@@ -36,15 +36,14 @@
     if (!held.delete(id)) real.clearTimeout(id);
   };
 
+  const topLayer = () => [...document.querySelectorAll('dialog:modal')].at(-1) ?? document;
   // A closed dialog stays until the next frame, and only then does the page act on its answer.
   const isChanging = () => document.querySelector('body[aria-busy=true], dialog:not([open])');
   // Only its busy button tells that an action imports a module. Buttons behind a dialog wait for the person instead.
-  const isActing = () => {
-    const top = [...document.querySelectorAll('dialog:modal')].at(-1) ?? document;
-    return top.querySelector('button[aria-busy=true]:not([data-sample])');
-  };
+  const isActing = () => topLayer().querySelector('button[aria-busy=true]:not([data-sample])');
 
   window.instruments = {
+    topLayer,
     isIdle: () => requests === 0 && soon.size === 0 && !isChanging() && !isActing(),
     advance(milliseconds) {
       ahead += milliseconds;

@@ -16,7 +16,7 @@ ELEMENTS = f"button, a, summary, {FIELDS}, [role=treeitem], [role=option]"
 FIND = """
 if (!window.instruments?.isIdle()) return null;
 const wanted = arguments[0], all = [...document.querySelectorAll(arguments[1])];
-const top = [...document.querySelectorAll('dialog:modal')].at(-1) ?? document;
+const top = instruments.topLayer();
 const name = element => (element.getAttribute('aria-label') ?? element.labels?.[0]?.innerText ?? element.textContent ?? '').trim();
 return all.filter(element => top.contains(element) && element.checkVisibility({visibilityProperty: true}))
   .findLast(element => name(element) === wanted || name(element).startsWith(wanted + ':')) ?? null;
@@ -185,9 +185,10 @@ class Person(webdriver.Browser):
             self.command("Network.setBlockedURLs", urls=[])
 
     def delay_requests(self):
-        """Each request of this document waits so long that the page shows its placeholder."""
-        self.run("""const send = fetch;
-          window.fetch = (...all) => new Promise(go => setTimeout(go, 600)).then(() => send(...all))""")
+        """Each request of this tab, also for a module, takes so long that the page shows its placeholder."""
+        self.command("Network.enable")
+        unlimited = {"offline": False, "downloadThroughput": -1, "uploadThroughput": -1}
+        self.command("Network.emulateNetworkConditions", latency=600, **unlimited)
 
     def await_text(self, text):
         """Also waits for all answers: a toast appears before the reload, which a test's next change could overtake."""

@@ -13,13 +13,16 @@ package final class CurlHTTPClient: HTTPClient {
   /// Each keeps its own connections, because an address is checked only when it is connected.
   private let loops: Locked<[OutboundAccess: TransferLoop]> = Locked([:])
   private let upload: UploadedFile?
+  private let clock: MonotonicClock
 
   /// - Parameters:
   ///   - variables: the process's, for proxies and the certificate store.
   ///   - upload: the body of all requests, which must come one after the other.
-  package init(variables: StringMap<String>, upload: UploadedFile? = nil) {
+  ///   - clock: measures the limits of requests.
+  package init(variables: StringMap<String>, upload: UploadedFile? = nil, clock: MonotonicClock = .system) {
     environment = ClientEnvironment(variables)
     self.upload = upload
+    self.clock = clock
   }
 
   deinit { for loop in loops.withLock({ $0 }).values { loop.stop() } }
@@ -58,15 +61,14 @@ package final class CurlHTTPClient: HTTPClient {
   private func follow(
     _ request: OutboundRequest, _ perform: (OutboundRequest) throws(HTTPClientError) -> OutboundResponse
   ) throws(HTTPClientError) -> OutboundResponse {
-    let start = WallClock.monotonicNanoseconds()
+    let start = clock.now()
     let total = request.limits.total
     var request = request
     while true {
       let response = try perform(request)
       guard var next = Redirect.next(after: response, to: request) else { return response }
       if let total {
-        let passed = WallClock.elapsed(since: start)
-        next.limits.total = TimeSpan(nanoseconds: total.nanoseconds &- passed.nanoseconds)
+        next.limits.total = TimeSpan(nanoseconds: total.nanoseconds &- Int64(clamping: clock.now() &- start))
       }
       request = next
     }
@@ -89,7 +91,7 @@ package final class CurlHTTPClient: HTTPClient {
       if isSlow, let named {
         try handle.resolve(named, to: slowLookups.addresses(of: named.host, isObsolete: request.isObsolete))
       }
-      let transfer = Transfer(request, to: url, handle, streaming: streaming)
+      let transfer = Transfer(request, to: url, handle, streaming: streaming, clock: clock)
       let loop = try runningLoop(for: request.access)
       loop.post(.start(transfer))
       do throws(HTTPClientError) { return try wait(transfer, loop) } catch {
@@ -130,7 +132,7 @@ package final class CurlHTTPClient: HTTPClient {
   private func runningLoop(for access: OutboundAccess) throws(HTTPClientError) -> TransferLoop {
     try loops.withLock { (loops) throws(HTTPClientError) in
       if let loop = loops[access] { return loop }
-      guard let new = TransferLoop() else {
+      guard let new = TransferLoop(clock: clock) else {
         throw HTTPClientError(.unreachable, "the system has no resources for outbound requests")
       }
       loops[access] = new

@@ -15,12 +15,13 @@ package final class HTTPServer: Sendable {
   /// Opens the listeners and reads the certificates. `start()` accepts connections.
   package init(
     listeners: [ListenerSettings], limits: ServerLimits = ServerLimits(), handler: any HTTPHandler,
-    log: HTTPServerLog? = nil, clock: WallClock = .system
+    log: HTTPServerLog? = nil, clock: WallClock = .system, timeoutClock: MonotonicClock = .system
   ) throws(HTTPServerError) {
     var opened: [Reactor.Listener] = []
     do throws(HTTPServerError) {
       for settings in listeners { opened.append(try Reactor.Listener(settings)) }
-      reactor = try Reactor(listeners: opened, limits: limits, handler: handler, log: log, clock: clock)
+      reactor = try Reactor(
+        listeners: opened, limits: limits, handler: handler, log: log, clock: clock, timeoutClock: timeoutClock)
     } catch {
       for listener in opened {
         listener.socket.stopListening()

@@ -50,12 +50,17 @@ final class Transfer: @unchecked Sendable {
   private(set) var isTooLarge = false
   private(set) var hasRefusedRepetition: Bool = false
   private let shared: Locked<Shared>
+  private let clock: MonotonicClock
 
-  init(_ request: OutboundRequest, to url: TargetURL, _ handle: EasyHandle, streaming: IncomingResponse.Streaming) {
+  init(
+    _ request: OutboundRequest, to url: TargetURL, _ handle: EasyHandle, streaming: IncomingResponse.Streaming,
+    clock: MonotonicClock
+  ) {
     self.request = request
     self.url = url
     self.handle = handle
-    deadlines = TransferDeadlines(request.limits, now: WallClock.monotonicNanoseconds())
+    self.clock = clock
+    deadlines = TransferDeadlines(request.limits, now: clock.now())
     shared = Locked(Shared(IncomingResponse(maxBytes: request.limits.responseBytes, streaming: streaming)))
   }
 
@@ -123,7 +128,7 @@ final class Transfer: @unchecked Sendable {
   }
 
   func receive(line: UnsafeRawBufferPointer) {
-    deadlines.hasMoved(WallClock.monotonicNanoseconds())
+    deadlines.hasMoved(clock.now())
     let (opens, wake) = shared.withLock { shared in
       shared.response.take(line: line)
       return (shared.response.opensEarly, shared.response.opensEarly ? shared.takeWaker() : nil)
@@ -133,7 +138,7 @@ final class Transfer: @unchecked Sendable {
   }
 
   func receive(body bytes: UnsafeRawBufferPointer) -> IncomingResponse.Intake {
-    deadlines.hasMoved(WallClock.monotonicNanoseconds())
+    deadlines.hasMoved(clock.now())
     let (intake, wake) = shared.withLock { shared in
       let intake = shared.response.take(body: bytes)
       shared.isPaused = intake == .full

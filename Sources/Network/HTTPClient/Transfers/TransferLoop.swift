@@ -30,18 +30,20 @@ final class TransferLoop: @unchecked Sendable {
   private let multi: UnsafeMutableRawPointer
   private let epoll: Int32
   private let bell: Int32
+  private let clock: MonotonicClock
   private let mail = Locked(Mail())
   private let thread = Locked<BackgroundThread?>(nil)
   private var transfers: [UnsafeMutableRawPointer: Transfer] = [:]
-  /// When libcurl wants to be called (monotonic nanoseconds).
+  /// When libcurl wants to be called (nanoseconds of the system's monotonic clock, which it reads itself).
   private var timer = UInt64.max
-  /// No deadline ends earlier.
+  /// No deadline ends earlier, by `clock`.
   private var nextDeadline = UInt64.max
 
   /// Nil where there is no memory, no descriptor or no thread.
-  init?() {
+  init?(clock: MonotonicClock) {
     guard let multi = coffer_curl_multi_make() else { return nil }
     self.multi = multi
+    self.clock = clock
     epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
     bell = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
     if epoll < 0 || bell < 0 || !start() {
@@ -102,12 +104,12 @@ final class TransferLoop: @unchecked Sendable {
         // libcurl looks itself at what the socket is ready for.
         _ = coffer_curl_multi_act(multi, event.data.fd, 0)
       }
-      let now = WallClock.monotonicNanoseconds()
-      if now >= timer {
+      if WallClock.monotonicNanoseconds() >= timer {
         timer = .max
         _ = coffer_curl_multi_act(multi, CURL_SOCKET_BAD, 0)
       }
       endCompleted()
+      let now = clock.now()
       if now >= nextDeadline { endOverdue(now) }
     }
     for transfer in Array(transfers.values) {
@@ -118,10 +120,12 @@ final class TransferLoop: @unchecked Sendable {
 
   /// Milliseconds to wait for events.
   private var pause: Int32 {
-    let next = min(timer, nextDeadline)
-    if next == .max { return -1 }
-    let now = WallClock.monotonicNanoseconds()
-    return next <= now ? 0 : Int32(clamping: (next - now + 999_999) / 1_000_000)
+    if timer == .max && nextDeadline == .max { return -1 }
+    func milliseconds(from now: UInt64, to end: UInt64) -> Int32 {
+      end <= now ? 0 : Int32(clamping: (end - now - 1) / 1_000_000 + 1)
+    }
+    let untilTimer = milliseconds(from: WallClock.monotonicNanoseconds(), to: timer)
+    return min(untilTimer, milliseconds(from: clock.now(), to: nextDeadline))
   }
 
   /// False when the thread must end.
@@ -176,7 +180,7 @@ final class TransferLoop: @unchecked Sendable {
         return CURL_PREREQFUNC_OK
       }, context)
     transfers[easy] = transfer
-    nextDeadline = min(nextDeadline, nextCheck(of: transfer, WallClock.monotonicNanoseconds()))
+    nextDeadline = min(nextDeadline, nextCheck(of: transfer, clock.now()))
     if code != CURLE_OK || coffer_curl_multi_add(multi, easy) != CURLM_OK {
       remove(transfer, HTTPClientError(.unreachable, "the request cannot be started"))
     }
@@ -184,7 +188,7 @@ final class TransferLoop: @unchecked Sendable {
 
   private func resume(_ transfer: Transfer) {
     transfer.deadlines.isPaused = false
-    transfer.deadlines.hasMoved(WallClock.monotonicNanoseconds())
+    transfer.deadlines.hasMoved(clock.now())
     nextDeadline = min(nextDeadline, transfer.deadlines.next)
     _ = coffer_curl_resume(transfer.handle.pointer)
   }

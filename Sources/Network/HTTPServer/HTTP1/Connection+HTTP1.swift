@@ -23,7 +23,7 @@ extension Connection {
       if let outcome = admitBody(isDrained: false, worker) { return outcome }
       switch receive(worker, last: &last) {
       case .bytes(let count):
-        if case .betweenRequests = parser.phase { requestStart = WallClock.monotonicNanoseconds() }
+        if case .betweenRequests = parser.phase { requestStart = reactor.now }
         let bytes = UnsafeRawBufferPointer(start: worker.input.baseAddress, count: count)
         if let outcome = process(bytes.bindMemory(to: UInt8.self), worker) { return outcome }
         received += count
@@ -43,8 +43,7 @@ extension Connection {
     guard case .body = parser.phase else { return nil }
     let (received, length) = parser.bodyProgress
     let wasAdmitted = intake.isAdmitted
-    let step = intake.step(received: received, of: length, isDrained: isDrained, now: WallClock.monotonicNanoseconds())
-    {
+    let step = intake.step(received: received, of: length, isDrained: isDrained, now: reactor.now) {
       reactor.reserveBody(of: request(parser.current, body: []), length: length, token: token)
     }
     if intake.isAdmitted, !wasAdmitted { parser.allocateBody() }
@@ -127,7 +126,7 @@ extension Connection {
     }
     if !keepsAlive { return finish(rest, worker) }
     if rest.isEmpty { return nil }
-    requestStart = WallClock.monotonicNanoseconds()
+    requestStart = reactor.now
     if worker.output.count < 64 << 10, outbound.isEmpty { return nil }
     return sendOrKeep(rest, worker)
   }
@@ -279,15 +278,14 @@ private struct HTTP1BodyWriter: HTTPBodyWriter {
   }
 
   func drain() throws {
-    let deadline = Connection.deadline(
-      WallClock.monotonicNanoseconds(), connection.timeouts.write)
+    let deadline = Connection.deadline(connection.reactor.now, connection.timeouts.write)
     while true {
       switch connection.flush() {
       case .bytes: return
       case .ended, .failed: throw HTTPStreamClosed()
       case .blocked: break
       }
-      let now = WallClock.monotonicNanoseconds()
+      let now = connection.reactor.now
       guard now < deadline else { throw HTTPStreamClosed() }
       let timeout = deadline == .max ? -1 : Int32(clamping: (deadline - now) / 1_000_000 + 1)
       var socket = pollfd(fd: connection.descriptor, events: Int16(POLLOUT), revents: 0)

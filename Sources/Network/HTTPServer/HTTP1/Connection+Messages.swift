@@ -40,7 +40,7 @@ extension Connection {
     }
     let jobs = reactor.jobs
     let token = token
-    let feed = MessageFeed(source, as: format, now: WallClock.monotonicNanoseconds()) {
+    let feed = MessageFeed(source, as: format, now: reactor.now) {
       jobs.push(.resume(token: token))
     }
     let stream = MessageConnection(
@@ -77,7 +77,7 @@ extension Connection {
         return .close
       }
       var part: [UInt8] = []
-      stream.feed.append(to: &part, now: WallClock.monotonicNanoseconds(), isStopping: reactor.isStopping)
+      stream.feed.append(to: &part, now: reactor.now, isStopping: reactor.isStopping)
       if stream.isAbandoned { return .close }
       appendPart(part, of: stream, worker)
       if stream.feed.isFinished, stream.isChunked { worker.output += ResponseEncoder.lastChunk }

@@ -60,7 +60,7 @@ extension Connection {
   func expireHTTP2(_ worker: Worker) -> Outcome {
     guard let session else { return .close }
     // A worker sends the frames, because sources of messages may need the store.
-    if session.expire(now: WallClock.monotonicNanoseconds()) { return .yield }
+    if session.expire(now: reactor.now) { return .yield }
     session.goAway()
     _ = sendFrames(session, worker)
     return .close

@@ -240,7 +240,7 @@ final class HTTP2Session: @unchecked Sendable {
     let jobs = reactor.jobs
     let token = token
     let id = stream.id
-    let feed = MessageFeed(source, as: .lines, now: WallClock.monotonicNanoseconds()) { [weak self] in
+    let feed = MessageFeed(source, as: .lines, now: reactor.now) { [weak self] in
       self?.deliver(.more(id))
       jobs.push(.resume(token: token))
     }
@@ -253,7 +253,7 @@ final class HTTP2Session: @unchecked Sendable {
   private func takeMessages(_ stream: HTTP2Stream) {
     guard stream.sentBytes == stream.responseBody.count else { return }
     var next: [UInt8] = []
-    stream.feed?.append(to: &next, now: WallClock.monotonicNanoseconds(), isStopping: reactor.isStopping)
+    stream.feed?.append(to: &next, now: reactor.now, isStopping: reactor.isStopping)
     bufferedBytes += next.count - stream.responseBody.count
     stream.responseBody = next
     stream.sentBytes = 0
@@ -351,7 +351,7 @@ final class HTTP2Session: @unchecked Sendable {
   // MARK: Requests
 
   fileprivate func streamBegins(_ id: Int32) {
-    streams[id] = HTTP2Stream(id: id)
+    streams[id] = HTTP2Stream(id: id, started: reactor.now)
     if isGoingAway, let session {
       nghttp2_submit_rst_stream(
         session, UInt8(NGHTTP2_FLAG_NONE.rawValue), id, NGHTTP2_REFUSED_STREAM.rawValue)
@@ -412,7 +412,7 @@ final class HTTP2Session: @unchecked Sendable {
       let wasAdmitted = stream.intake.isAdmitted
       let step = stream.intake.step(
         received: stream.receivedBytes, of: stream.contentLength, isDrained: isDrained,
-        now: WallClock.monotonicNanoseconds()
+        now: reactor.now
       ) {
         reactor.reserveBody(
           of: request(of: stream, stream.headers, body: []), length: stream.contentLength, token: token)
@@ -464,7 +464,7 @@ final class HTTP2Session: @unchecked Sendable {
   }
 
   fileprivate func resetByClient() {
-    guard let session, !resets.take(now: WallClock.monotonicNanoseconds()) else { return }
+    guard let session, !resets.take(now: reactor.now) else { return }
     nghttp2_session_terminate_session(session, NGHTTP2_ENHANCE_YOUR_CALM.rawValue)
   }
 

@@ -15,7 +15,7 @@ final class HTTP2Stream {
   /// The client waits for status 100 before it sends the body (RFC 9110, section 10.1.1).
   private(set) var expectsContinue = false
   private(set) var failure: HTTPFailure?
-  let started = WallClock.monotonicNanoseconds()
+  let started: UInt64
 
   var body: [UInt8] = []
   /// What comes before `body`, if that is too much for memory.
@@ -33,7 +33,10 @@ final class HTTP2Stream {
   /// The source of `responseBody` if the response is a stream of messages.
   var feed: MessageFeed?
 
-  init(id: Int32) { self.id = id }
+  init(id: Int32, started: UInt64) {
+    self.id = id
+    self.started = started
+  }
 
   var isHead: Bool { method == "HEAD" }
 

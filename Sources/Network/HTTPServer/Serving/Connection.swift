@@ -60,7 +60,7 @@ final class Connection: @unchecked Sendable {
   /// The epoll events that report the end of the connection.
   private(set) var hangup: UInt32 = 0
   /// When the first byte of the current request arrived. For the first request, when the connection was opened.
-  var requestStart = WallClock.monotonicNanoseconds()
+  var requestStart: UInt64
   var hasServed = false
   /// Whether epoll reports when the socket becomes writable.
   var watchesWritable = false
@@ -89,6 +89,7 @@ final class Connection: @unchecked Sendable {
     timeouts = settings.timeouts ?? reactor.limits.timeouts
     self.peer = peer
     self.reactor = reactor
+    requestStart = reactor.now
     isTLS = transport.isTLS
     parser = RequestParser(
       headerBytes: reactor.limits.headerBytes, headerCount: reactor.limits.headerCount,
@@ -223,7 +224,7 @@ final class Connection: @unchecked Sendable {
       // Only 64 KiB restart the timeout, so a client cannot prolong it by reading single bytes.
       writtenSinceStart += sent
       if writeStart == 0 || writtenSinceStart >= 64 << 10 {
-        writeStart = WallClock.monotonicNanoseconds()
+        writeStart = reactor.now
         writtenSinceStart = 0
       }
     } else {
@@ -260,7 +261,7 @@ final class Connection: @unchecked Sendable {
     stage = .lingering
     leftover = []
     let time = reactor.isStopping ? Self.lingerTime / 4 : Self.lingerTime
-    lingerDeadline = WallClock.monotonicNanoseconds() &+ time
+    lingerDeadline = reactor.now &+ time
     return linger(worker)
   }
 
@@ -324,7 +325,7 @@ final class Connection: @unchecked Sendable {
     case .http1:
       if case .betweenRequests = parser.phase { return .close }
       // A worker looks at the reservation again.
-      if intake.reservation != nil, WallClock.monotonicNanoseconds() < bodyDeadline { return .yield }
+      if intake.reservation != nil, reactor.now < bodyDeadline { return .yield }
       return refuse(.timeout, worker)
     case .http2: return expireHTTP2(worker)
     // A worker continues, because the source of the messages may need the store.

@@ -48,7 +48,7 @@ extension Reactor {
 
   /// On the supervisor's thread.
   func respondToOverdueCalls(_ worker: Worker) {
-    for client in handlerCalls.takeOverdue(now: WallClock.monotonicNanoseconds()) {
+    for client in handlerCalls.takeOverdue(now: now) {
       switch client {
       case .http1(let connection, let unsent):
         worker.output += unsent

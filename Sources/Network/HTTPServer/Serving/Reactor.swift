@@ -35,6 +35,7 @@ final class Reactor: @unchecked Sendable {
   let limits: ServerLimits
   let handler: any HTTPHandler
   let clock: WallClock
+  private let timeoutClock: MonotonicClock
   let log: HTTPServerLog?
   let registry: Registry
   let jobs: JobQueue
@@ -51,7 +52,8 @@ final class Reactor: @unchecked Sendable {
   let pausedListeners = Locked<[Int]>([])
 
   init(
-    listeners: [Listener], limits: ServerLimits, handler: any HTTPHandler, log: HTTPServerLog?, clock: WallClock
+    listeners: [Listener], limits: ServerLimits, handler: any HTTPHandler, log: HTTPServerLog?, clock: WallClock,
+    timeoutClock: MonotonicClock
   ) throws(HTTPServerError) {
     epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
     guard epoll >= 0, let jobs = JobQueue(), let handshakes = HandshakeQueue(), let supervisorWakeup = EventNotifier()
@@ -63,6 +65,7 @@ final class Reactor: @unchecked Sendable {
     self.handler = handler
     self.log = log
     self.clock = clock
+    self.timeoutClock = timeoutClock
     self.jobs = jobs
     self.handshakes = handshakes
     self.supervisorWakeup = supervisorWakeup
@@ -72,6 +75,9 @@ final class Reactor: @unchecked Sendable {
   }
 
   deinit { if epoll >= 0 { Glibc.close(epoll) } }
+
+  /// The time by which connections and handlers time out, in monotonic nanoseconds.
+  var now: UInt64 { timeoutClock.now() }
 
   var isStopping: Bool { stopping.load(ordering: .acquiring) }
 

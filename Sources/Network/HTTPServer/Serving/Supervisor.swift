@@ -36,7 +36,7 @@ extension Reactor {
     }) {
       rearm(listener: listener)
     }
-    for connection in registry.claimExpired(now: WallClock.monotonicNanoseconds()) {
+    for connection in registry.claimExpired(now: now) {
       finish(connection, connection.expire(worker), worker)
     }
     respondToOverdueCalls(worker)

@@ -123,7 +123,7 @@ extension Reactor {
       }
       updateInterest(connection)
       var ready = connection.takeReadyRequests()
-      let parking = connection.parking(now: WallClock.monotonicNanoseconds())
+      let parking = connection.parking(now: now)
       let token = connection.token
       let counts = connection.takeCounts()
       switch registry.release(token, parking, served: counts.served, failed: counts.failed) {

@@ -20,8 +20,7 @@ let cLibraries: [Target] = [
   cLibrary("CLMDB", links: ["lmdb"]),
   cLibrary("CMariaDB"),
   cLibrary("CMemoryFile"),
-  // "=" stands for the root of the toolchain.
-  cLibrary("CMongoDB", settings: [.unsafeFlags(["-I=/usr/include/libmongoc-1.0", "-I=/usr/include/libbson-1.0"])]),
+  cLibrary("CMongoDB", settings: [systemHeaders("libmongoc-1.0"), systemHeaders("libbson-1.0")]),
   cLibrary("CNGHTTP2", links: ["nghttp2"]),
   cLibrary("COpenSSL", links: ["ssl", "crypto"]),
   cLibrary("CPKCS11"),
@@ -493,18 +492,20 @@ let fixtures: [Target] = [
   fixture("ClusterFixture", imports: ["KubernetesClient", "Reconciliation"]),
   fixture("EngineFixture", imports: ["EngineAPI", "HTTPClientAPI", "MemoryStore", "StorageAPI"]),
   fixture("ExampleEngine", imports: ["EngineAPI", "HTTPClientAPI", "ManagedAccounts"]),
-  fixture("FiberFixture", imports: ["CSystem"]),
+  fixture("FiberFixture", imports: ["CSystem", "TimeFixture"]),
   fixture("FolderFixture"),
   fixture("GnuPGFixture", imports: ["FolderFixture"]),
   fixture("GoFixture", imports: ["CheckoutFixture", "GoTemplate"], excluding: ["recorded"]),
-  fixture("HTTPServerFixture", imports: ["FolderFixture", "HTTPServer"]),
+  fixture("HTTPServerFixture", imports: ["FolderFixture", "HTTPServer", "TimeFixture"]),
+  fixture("ProgramFixture"),
   fixture("SampleFixture"),
   fixture("SocketFixture"),
+  fixture("TimeFixture"),
 ]
 
 /// The system tests run these, because they need an API server.
 let clusterTests = Target.testTarget(
-  name: "KubernetesClusterTests", dependencies: dependencies(["HTTPClient", "ResourceDefinitions"]),
+  name: "KubernetesClusterTests", dependencies: dependencies(["HTTPClient", "ResourceDefinitions", "TimeFixture"]),
   path: "Tests/System/kubernetes/api/ClientTests", swiftSettings: swiftSettings())
 
 let benchmark = Target.executableTarget(
@@ -556,9 +557,9 @@ if Context.environment["COFFER_QUICK_BUILD"] == nil {
   }
 }
 
-// All test targets become one program. `make simulate` needs only one, and optimising the others takes half an hour.
-if let wanted = Context.environment["COFFER_TEST_TARGET"] {
-  package.targets.removeAll { $0.isTest && $0.name != wanted }
+// All test targets become one program. FILTER and `make simulate` name those that they need, with commas between them.
+if let wanted = Context.environment["COFFER_TEST_TARGET"]?.split(separator: ",") {
+  package.targets.removeAll { $0.isTest && !wanted.contains($0.name[...]) }
 }
 
 // MARK: The types of the table
@@ -648,6 +649,11 @@ func cLibrary(
     linkerSettings: links.map { .linkedLibrary(isStatic ? ":lib\($0).a" : $0) })
 }
 
+/// A folder in /usr/include. "=" stands for the root of the target's libraries, which only the cached toolchain has.
+func systemHeaders(_ folder: String) -> CSetting {
+  .unsafeFlags(["-I\(Context.environment["SDKROOT"] == nil ? "" : "=")/usr/include/\(folder)"])
+}
+
 func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -> Target {
   .target(
     name: name, dependencies: dependencies(essentials() + imports), path: "Tests/Support/\(name)", exclude: excluding,
@@ -655,9 +661,10 @@ func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -
 }
 
 func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target {
-  .testTarget(
-    name: name, dependencies: dependencies(imports + ["FolderFixture", "SampleFixture"]), path: "Tests/Unit/\(path)",
-    swiftSettings: swiftSettings())
+  let common = ["FolderFixture", "ProgramFixture", "SampleFixture", "TimeFixture"]
+  return .testTarget(
+    name: name, dependencies: dependencies(imports + common), path: "Tests/Unit/\(path)", swiftSettings: swiftSettings()
+  )
 }
 
 func dependencies(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: $0) } }

@@ -1,6 +1,7 @@
 internal import CSystem
 internal import Glibc
 internal import Primitives
+internal import TimeFixture
 
 /// Carriers that run closures, each on a fiber.
 package final class Carriers: Sendable {
@@ -61,7 +62,7 @@ package final class Carriers: Sendable {
       let value = body()
       result.update { $0 = value }
     }
-    return result.wait(atMost: .seconds(20)) { $0 }
+    return result.wait(atMost: .hangLimit) { $0 }
   }
 
   package var fibers: Int { carriers.withLock { $0.reduce(0) { $0 + $1.counts.fibers } } }

@@ -1,6 +1,7 @@
 internal import Glibc
 package import HTTPServer
 internal import Primitives
+internal import TimeFixture
 
 private struct ClosureHandler: HTTPHandler {
   let respond: @Sendable (HTTPRequest) -> HTTPResponse
@@ -8,7 +9,7 @@ private struct ClosureHandler: HTTPHandler {
   func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { HTTPResponse(status: failure.status) }
 }
 
-/// A server on loopback for one test, stopped at its end.
+/// A server on loopback for one test, stopped at its end. Its connections never time out.
 package final class LiveServer: Sendable {
   package let server: HTTPServer
   package let port: Int
@@ -21,7 +22,7 @@ package final class LiveServer: Sendable {
     signal(SIGPIPE, SIG_IGN)
     server = try HTTPServer(
       listeners: [ListenerSettings(address: .tcp(host: "127.0.0.1", port: 0), tls: tls)], limits: limits,
-      handler: ClosureHandler(respond: respond))
+      handler: ClosureHandler(respond: respond), timeoutClock: Stopwatch().clock)
     try server.start()
     port = server.boundPorts.first.flatMap { $0 } ?? 0
   }

@@ -2,10 +2,11 @@ import FiberFixture
 import Glibc
 import Primitives
 import Testing
+import TimeFixture
 
 /// Waits on a plain thread until the number is reached.
 private func reaches(_ number: ConditionLocked<Int>, _ target: Int) -> Bool {
-  number.wait(atMost: .seconds(20)) { $0 >= target ? true : nil } ?? false
+  number.wait(atMost: .hangLimit) { $0 >= target ? true : nil } ?? false
 }
 
 /// Fibers that have started and wait for `mayEnd`.

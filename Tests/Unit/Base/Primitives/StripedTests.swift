@@ -1,6 +1,7 @@
 import FiberFixture
 import Primitives
 import Testing
+import TimeFixture
 
 @Suite struct StripedTests {
   @Test func noChangeIsLost() throws {
@@ -14,7 +15,7 @@ import Testing
         done.update { $0 += 1 }
       }
     }
-    #expect(done.wait(atMost: .seconds(20)) { $0 == 200 ? true : nil } == true)
+    #expect(done.wait(atMost: .hangLimit) { $0 == 200 ? true : nil } == true)
     carriers.stop()
     var total = 0
     sums.forEach { total += $0 }

@@ -4,6 +4,7 @@ import SecretMemory
 import SocketFixture
 import SocketStream
 import Testing
+import TimeFixture
 
 @testable import MySQL
 
@@ -30,7 +31,7 @@ import Testing
       received.withLock { $0 += bytes }
       return []
     }
-    let error = failure(server, tls: true, .seconds(10))
+    let error = failure(server, tls: true, .hangLimit)
     #expect(error?.message.contains("TLS") == true && received.withLock { $0.isEmpty })
   }
 

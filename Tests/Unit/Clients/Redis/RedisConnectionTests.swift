@@ -2,11 +2,12 @@ import Primitives
 import SecretMemory
 import SocketFixture
 import Testing
+import TimeFixture
 
 @testable import Redis
 
 @Suite struct RedisConnectionTests {
-  private func connect(_ server: LoopbackServer, _ timeout: TimeSpan = .seconds(10)) throws -> RedisConnection {
+  private func connect(_ server: LoopbackServer, _ timeout: TimeSpan = .hangLimit) throws -> RedisConnection {
     try RedisConnection(
       host: "127.0.0.1", port: server.port, tls: nil, username: "admin", password: SecretBytes(copying: "a b".utf8),
       access: .unrestricted, timeout: timeout)
@@ -19,7 +20,7 @@ import Testing
       return Array("+OK\r\n".utf8)
     }
     let connection = try connect(server)
-    #expect(try connection.send(["PING"], timeout: .seconds(10)) == .text("OK"))
+    #expect(try connection.send(["PING"], timeout: .hangLimit) == .text("OK"))
     #expect(
       received.withLock { $0 } == [
         "*3\r\n$4\r\nAUTH\r\n$5\r\nadmin\r\n$3\r\na b\r\n", "*1\r\n$4\r\nPING\r\n",
@@ -32,7 +33,7 @@ import Testing
     }
     let connection = try connect(server)
     do {
-      try connection.send(["D"], timeout: .seconds(10))
+      try connection.send(["D"], timeout: .hangLimit)
       Issue.record("accepted")
     } catch { #expect(error.kind == .server && error.code == "NOPERM") }
     #expect(connection.isUsable)

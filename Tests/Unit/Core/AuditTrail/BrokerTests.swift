@@ -3,6 +3,7 @@ import AuditTrail
 import JSONText
 import Primitives
 import Testing
+import TimeFixture
 
 @Test func passesEverythingWithoutDevices() throws {
   let trail = Trail([:])
@@ -164,11 +165,11 @@ import Testing
   #expect(good.lines.count == 1)
   hung.state.update { $0.blocks = false }
   // The device writes the waiting entries later, and works again.
-  _ = hung.state.wait(atMost: .seconds(30)) { $0.bytes.isEmpty ? nil : true }
+  _ = hung.state.wait(atMost: .hangLimit) { $0.bytes.isEmpty ? nil : true }
   #expect(trail.broker.remove("good"))
   while (try? trail.broker.request(request(), by: nil)) == nil {}
   trail.broker.removeAll()
-  #expect(hung.state.wait(atMost: .seconds(30)) { $0.isClosed ? true : nil } == true)
+  #expect(hung.state.wait(atMost: .hangLimit) { $0.isClosed ? true : nil } == true)
 }
 
 @Test(arguments: [true, false])
@@ -191,7 +192,7 @@ func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
   #expect(entries.count == 8 * 200 * 2)
   #expect(StringSet(entries.compactMap { $0["request"]?["id"]?.stringValue }).count == 8 * 200)
   broker.removeAll()
-  #expect(tape.state.wait(atMost: .seconds(30)) { $0.isClosed ? true : nil } == true)
+  #expect(tape.state.wait(atMost: .hangLimit) { $0.isClosed ? true : nil } == true)
 }
 
 @Test func unavailableDeviceRefusesEntries() throws {

@@ -3,6 +3,7 @@ import FiberFixture
 import JSONText
 import Primitives
 import Testing
+import TimeFixture
 
 /// A clock that only advances when a thread waits.
 private final class VirtualClock: Sendable {
@@ -88,7 +89,7 @@ func waitingForAnotherThreadIsLimited(hungFor: TimeSpan, wait: TimeSpan, recorde
   hung.state.update { $0.blocks = true }
   let broker = trail.broker
   let first = BackgroundThread { _ = try? broker.request(request("update", "first"), by: nil) }
-  try #require(hung.state.wait(atMost: .seconds(30)) { $0.isBlocked ? true : nil } == true)
+  try #require(hung.state.wait(atMost: .hangLimit) { $0.isBlocked ? true : nil } == true)
   clock.advance(hungFor)
   let cost = clock.cost {
     #expect(throws: AuditFailure(devices: ["hung/"])) { try broker.request(request("update", "second"), by: nil) }
@@ -134,7 +135,7 @@ func waitingForAnotherThreadIsLimited(hungFor: TimeSpan, wait: TimeSpan, recorde
       }
     }
   }
-  #expect(done.wait(atMost: .seconds(20)) { $0.count == 8 ? true : nil } == true)
+  #expect(done.wait(atMost: .hangLimit) { $0.count == 8 ? true : nil } == true)
   #expect(done.withLock { $0 } == [Int](repeating: before + 1, count: 8))
   #expect(tape.lines.count == before + 8)
   carriers.stop()

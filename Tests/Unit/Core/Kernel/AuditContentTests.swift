@@ -23,7 +23,8 @@ struct AuditContentTests {
     for (path, body) in [("old/a", secret), ("cubbyhole/a", secret), ("kv/data/a", #"{"data":\#(secret)}"#)] {
       server.send(.update, path, body)
       let wrapping = server.send(.read, path, wrap: .seconds(60)).json["wrap_info"]?["token"]?.stringValue
-      #expect(server.send(.update, "sys/wrapping/unwrap", token: try #require(wrapping)).text.contains("481516234299"))
+      let token = try #require(wrapping)
+      #expect(server.send(.update, "sys/wrapping/unwrap", token: token).text.contains("481516234299"))
       #expect(server.send(.read, path).text.contains("481516234299"))
     }
     #expect(!log.contains("481516234299"))

@@ -5,6 +5,7 @@ import SecretMemory
 import ServerMetrics
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -38,7 +39,7 @@ private final class CopiedData: MigrationSource {
   func cancel() {}
 
   func convert(with shares: [SecretBytes]) throws {
-    _ = isSlow.wait(atMost: .seconds(30)) { $0 ? nil : true }
+    _ = isSlow.wait(atMost: .hangLimit) { $0 ? nil : true }
     if let failure = state.withLock({ $0.failure }) { throw failure }
     try contents()
     state.withLock { $0.conversions += 1 }
@@ -119,7 +120,7 @@ private final class CopiedData: MigrationSource {
     node.migration.requestTimeout.withLock { $0 = .zero }
     for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
     source.isSlow.update { $0 = false }
-    let deadline = Deadline(after: .seconds(30))
+    let deadline = Deadline(after: .hangLimit)
     while try !node.sealStatus().warnings.contains(where: { $0.contains("key again") }), deadline.remaining > .zero {
       _ = source.isSlow.wait(atMost: .milliseconds(1)) { $0 ? true : nil }
     }

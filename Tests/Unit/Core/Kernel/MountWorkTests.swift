@@ -1,6 +1,7 @@
 import EngineAPI
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -89,9 +90,9 @@ import Testing
       done.update { $0 += 1 }
       return nil
     }
-    #expect(done.wait(atMost: .seconds(10)) { $0 == 1 ? true : nil } == true)
+    #expect(done.wait(atMost: .hangLimit) { $0 == 1 ? true : nil } == true)
     work.request("b", in: .root, at: WallClock.system.now())
-    #expect(done.wait(atMost: .seconds(10)) { $0 == 2 ? true : nil } == true)
+    #expect(done.wait(atMost: .hangLimit) { $0 == 2 ? true : nil } == true)
     work.stop()
     work.request("c", in: .root, at: WallClock.system.now())
     #expect(done.withLock { $0 } == 2)

@@ -2,6 +2,7 @@ import EngineAPI
 import FiberFixture
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -51,7 +52,7 @@ import Testing
         statuses.update { $0.append(status) }
       }
     }
-    #expect(Caller.asked.wait(atMost: .seconds(20)) { $0 == 4 ? true : nil } == true)
+    #expect(Caller.asked.wait(atMost: .hangLimit) { $0 == 4 ? true : nil } == true)
 
     let refused = try #require(carriers.value(response(.read, "caller/ask")))
     #expect(refused.status == 503)
@@ -62,7 +63,7 @@ import Testing
     #expect(carriers.value(response(.read, "secret/a"))?.status == 200)
 
     Caller.response.open()
-    #expect(statuses.wait(atMost: .seconds(20)) { $0.count == 4 ? $0 : nil } == [200, 200, 200, 200])
+    #expect(statuses.wait(atMost: .hangLimit) { $0.count == 4 ? $0 : nil } == [200, 200, 200, 200])
     #expect(carriers.value(response(.read, "caller/ask"))?.status == 200)
     carriers.stop()
   }

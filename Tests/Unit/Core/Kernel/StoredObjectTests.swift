@@ -3,6 +3,7 @@ import MemoryStore
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -35,7 +36,7 @@ private struct InterruptedStore: LogicalStore {
           let value = object.value
           seen.update { $0 = value }
         }?.detach()
-        let value = seen.wait(atMost: .seconds(10)) { $0 }
+        let value = seen.wait(atMost: .hangLimit) { $0 }
         sawInTime.withLock { $0 = value?["a"] == 1 }
       }
     }

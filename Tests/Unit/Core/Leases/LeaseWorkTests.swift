@@ -4,6 +4,7 @@ import JSONText
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 import Tokens
 
 @testable import Leases
@@ -105,9 +106,9 @@ import Tokens
   f.leases.start()
   let leases = try (0..<100).map { _ in try f.secret(token: token.entry) }
   try f.tokens.revoke(token.entry)
-  let deadline = WallClock.monotonicNanoseconds() + 20_000_000_000
-  while f.system.state.withLock({ !$0.secrets.isEmpty }), WallClock.monotonicNanoseconds() < deadline {}
-  while try !f.store.keys("sys/lease/").isEmpty, WallClock.monotonicNanoseconds() < deadline {}
+  let deadline = Deadline(after: .hangLimit)
+  while f.system.state.withLock({ !$0.secrets.isEmpty }), !deadline.hasPassed {}
+  while try !f.store.keys("sys/lease/").isEmpty, !deadline.hasPassed {}
   #expect(try leases.allSatisfy { try !f.exists($0) })
   f.leases.stop()
   #expect(f.leases.work.withLock { $0.threads } == 0)

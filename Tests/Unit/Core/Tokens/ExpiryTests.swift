@@ -3,6 +3,7 @@ import JSONText
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import Tokens
 
@@ -91,8 +92,8 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
   f.tokens.startExpiry()
   #expect(try f.tokens.spendUse(made.entry) == true)
   f.tokens.revokeLater(made.entry)
-  let deadline = WallClock.monotonicNanoseconds() + 10_000_000_000
-  while try f.tokens.current(made.entry) != nil, WallClock.monotonicNanoseconds() < deadline {}
+  let deadline = Deadline(after: .hangLimit)
+  while try f.tokens.current(made.entry) != nil, !deadline.hasPassed {}
   #expect(try f.tokens.current(made.entry) == nil)
   f.tokens.stopExpiry()
   // Without the thread, the token is revoked immediately.

@@ -1,5 +1,6 @@
 import GnuPGFixture
 import Primitives
+import ProgramFixture
 import SecretMemory
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
 private let secret = SecretBytes(copying: Array("a secret".utf8))
 
 @Suite struct PGPPublicKeyTests {
-  @Test(arguments: ["default", "future-default"])
+  @Test(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"), arguments: ["default", "future-default"])
   func gnuPGDecryptsTheMessage(algorithm: String) throws {
     let gnuPG = GnuPG()
     let key = try PGPPublicKey(base64: try gnuPG.makeKey("ann@example.com", algorithm: algorithm))
@@ -19,7 +20,8 @@ private let secret = SecretBytes(copying: Array("a secret".utf8))
     #expect(listing.contains("fpr:::::::::\(key.fingerprint.uppercased()):"))
   }
 
-  @Test func keysThatCannotEncryptAreRefused() throws {
+  @Test(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"))
+  func keysThatCannotEncryptAreRefused() throws {
     let gnuPG = GnuPG()
     try gnuPG.run("gpg --batch --passphrase '' --quick-generate-key signer@example.com ed25519 sign never")
     let signer = try gnuPG.export("signer@example.com")
@@ -58,7 +60,8 @@ private let secret = SecretBytes(copying: Array("a secret".utf8))
     #expect(throws: PGPError(message)) { try PGPPublicKey(base64: text) }
   }
 
-  @Test func damagedKeysNeverCrash() throws {
+  @Test(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"))
+  func damagedKeysNeverCrash() throws {
     let key = try Base64.decode(try GnuPG().makeKey("ann@example.com"))
     let random = RandomSource.seeded(28)
     func number(below limit: Int) -> Int {

@@ -1,6 +1,7 @@
 import Glibc
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import DNSClient
 
@@ -66,7 +67,7 @@ private final class LoopbackServer: Sendable {
   @Test func asksNameServersOnTheNetwork() throws {
     let server = try LoopbackServer()
     let thread = try #require(server.respond())
-    let resolver = DNSResolver(servers: [server.address], attemptLimit: .seconds(20), attempts: 1)
+    let resolver = DNSResolver(servers: [server.address], attemptLimit: .hangLimit, attempts: 1)
     #expect(try resolver.texts(of: "example.com") == [Array("hi".utf8)])
     thread.join()
   }

@@ -5,8 +5,9 @@ import HTTPServerFixture
 import Primitives
 import SecretMemory
 import Testing
+import TimeFixture
 
-@Suite(.timeLimit(.minutes(1))) struct ClientTLSTests {
+@Suite struct ClientTLSTests {
   private let client = CurlHTTPClient(variables: [:])
 
   private func request(_ live: LiveServer, trusting identity: Identity) -> OutboundRequest {
@@ -121,7 +122,7 @@ import Testing
         status: 200,
         body: .stream { writer in
           begun.update { $0 += 1 }
-          _ = begun.wait(atMost: .seconds(20)) { $0 == 50 ? true : nil }
+          _ = begun.wait(atMost: .hangLimit) { $0 == 50 ? true : nil }
           try writer.write(Array(request.protocolName.utf8))
         })
     }

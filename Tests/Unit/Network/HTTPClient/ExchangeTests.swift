@@ -5,6 +5,7 @@ import HTTPServer
 import HTTPServerFixture
 import Primitives
 import Testing
+import TimeFixture
 
 func kind(_ body: () throws(HTTPClientError) -> OutboundResponse) -> HTTPClientError.Kind? {
   do throws(HTTPClientError) {
@@ -24,7 +25,7 @@ func failure(_ body: () throws(HTTPClientError) -> OutboundResponse) -> HTTPClie
   }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct ExchangeTests {
+@Suite struct ExchangeTests {
   private let client = CurlHTTPClient(variables: [:])
 
   @Test func requestsArriveAsWritten() throws {
@@ -146,6 +147,6 @@ func failure(_ body: () throws(HTTPClientError) -> OutboundResponse) -> HTTPClie
       status.update { $0 = response?.status ?? 0 }
     }
     carriers.run { mayAnswer.open() }
-    #expect(status.wait(atMost: .seconds(20)) { $0 } == 200)
+    #expect(status.wait(atMost: .hangLimit) { $0 } == 200)
   }
 }

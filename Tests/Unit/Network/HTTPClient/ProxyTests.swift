@@ -4,8 +4,9 @@ import HTTPServer
 import HTTPServerFixture
 import Primitives
 import Testing
+import TimeFixture
 
-@Suite(.timeLimit(.minutes(1))) struct ProxyTests {
+@Suite struct ProxyTests {
   /// The proxy responds itself. The host does not exist, so nobody else could.
   @Test func plainRequestsGoToTheProxy() throws {
     let proxy = try LiveServer { .text("\($0.headers["host"] ?? "") \($0.path)") }
@@ -46,13 +47,15 @@ import Testing
   }
 
   @Test func aTunnelWithoutAHandshakeHasCarriedNoRequest() throws {
+    let time = Stopwatch()
     let proxy = try SocketServer { peer in
       guard peer.head() != nil else { return }
       peer.send("HTTP/1.1 200 OK\r\n\r\n")
+      time.start()
       while peer.head() != nil {}
     }
     defer { proxy.stop() }
-    let client = CurlHTTPClient(variables: ["HTTPS_PROXY": "http://127.0.0.1:\(proxy.port)"])
+    let client = CurlHTTPClient(variables: ["HTTPS_PROXY": "http://127.0.0.1:\(proxy.port)"], clock: time.clock)
     var request = OutboundRequest("POST", "https://a.invalid/")
     request.limits.connect = .milliseconds(500)
     let error = failure { () throws(HTTPClientError) in try client.send(request) }

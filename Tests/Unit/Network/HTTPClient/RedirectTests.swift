@@ -7,7 +7,7 @@ import Testing
 
 @testable import HTTPClient
 
-@Suite(.timeLimit(.minutes(1))) struct RedirectTests {
+@Suite struct RedirectTests {
   @Test func onlyAsManyAsAllowed() throws {
     let live = try LiveServer { request in
       let number = Int(request.path.dropFirst()) ?? 0

@@ -40,7 +40,7 @@ final class SocketServer: Sendable {
       }
       var buffer = [UInt8](repeating: 0, count: 64 << 10)
       var sides = [descriptor, other].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
-      while code == 0, poll(&sides, 2, 10_000) > 0 {
+      while code == 0, poll(&sides, 2, 120_000) > 0 {
         for (place, side) in sides.enumerated() where side.revents != 0 {
           let count = read(side.fd, &buffer, buffer.count)
           if count <= 0 { return }

@@ -4,8 +4,9 @@ import HTTPServer
 import HTTPServerFixture
 import Primitives
 import Testing
+import TimeFixture
 
-@Suite(.timeLimit(.minutes(1))) struct StreamTests {
+@Suite struct StreamTests {
   private let client = CurlHTTPClient(variables: [:])
 
   @Test func piecesArriveBeforeTheEnd() throws {
@@ -16,7 +17,7 @@ import Testing
         status: 200,
         body: .stream { writer in
           for number in 0..<3 {
-            _ = next.wait(atMost: .seconds(20)) { $0 >= number ? true : nil }
+            _ = next.wait(atMost: .hangLimit) { $0 >= number ? true : nil }
             try writer.write(Array("\(number)".utf8))
           }
         })

@@ -4,28 +4,48 @@ import HTTPServer
 import HTTPServerFixture
 import Primitives
 import Testing
+import TimeFixture
 
-@Suite(.timeLimit(.minutes(1))) struct TimeoutTests {
-  private let client = CurlHTTPClient(variables: [:])
+@Suite struct TimeoutTests {
+  private let time = Stopwatch()
+  private let client: CurlHTTPClient
 
-  /// A server that takes connections and never says anything, in the middle of a handshake or after the request.
-  @Test func aSilentServer() throws {
+  init() { client = CurlHTTPClient(variables: [:], clock: time.clock) }
+
+  /// The time begins to pass when the server has the request.
+  private func failureWithSilentServer(_ limit: (inout OutboundLimits) -> Void) throws -> HTTPClientError? {
+    let silent = try SocketServer { [time] peer in
+      _ = peer.head()
+      time.start()
+      peer.waitForEnd()
+    }
+    defer { silent.stop() }
+    var request = OutboundRequest("GET", "http://127.0.0.1:\(silent.port)/")
+    request.limits.total = nil
+    limit(&request.limits)
+    return failure { () throws(HTTPClientError) in try client.send(request) }
+  }
+
+  @Test func aServerThatIsSilentInTheHandshake() throws {
     let silent = try SocketServer(nil)
     var request = OutboundRequest("GET", "https://127.0.0.1:\(silent.port)/")
     request.limits.connect = .milliseconds(50)
+    time.start()
     let connecting = failure { () throws(HTTPClientError) in try client.send(request) }
     #expect(
       connecting == HTTPClientError(.timeout, "dial tcp 127.0.0.1:\(silent.port): i/o timeout", mayHaveArrived: false))
-    request = OutboundRequest("GET", "http://127.0.0.1:\(silent.port)/")
-    request.limits.total = .milliseconds(50)
-    let waiting = failure { () throws(HTTPClientError) in try client.send(request) }
+  }
+
+  @Test func aSilentServerExceedsTheTotalTime() throws {
+    let waiting = try failureWithSilentServer { $0.total = .milliseconds(50) }
     #expect(
       waiting
         == HTTPClientError(
           .timeout, "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"))
-    request.limits.total = nil
-    request.limits.idle = .milliseconds(50)
-    let idle = failure { () throws(HTTPClientError) in try client.send(request) }
+  }
+
+  @Test func aSilentServerExceedsTheIdleTime() throws {
+    let idle = try failureWithSilentServer { $0.idle = .milliseconds(50) }
     #expect(idle == HTTPClientError(.timeout, "no data for 50ms"))
   }
 
@@ -36,6 +56,7 @@ import Testing
     }
     var request = OutboundRequest("GET", "http://127.0.0.1:\(server.port)/")
     request.limits.total = nil
+    time.start()
     let calls = Locked(0)
     request.isObsolete = {
       calls.withLock { calls in
@@ -60,6 +81,7 @@ import Testing
     let end = failure { () throws(HTTPClientError) in
       try client.stream(request) { piece in
         received += String(decoding: piece, as: UTF8.self)
+        time.start()
         return true
       }
     }
@@ -79,10 +101,9 @@ import Testing
         waiting.update { $0 -= 1 }
       }
     }
-    #expect(waiting.wait(atMost: .seconds(20)) { $0 == 200 ? true : nil } == true)
+    #expect(waiting.wait(atMost: .hangLimit) { $0 == 200 ? true : nil } == true)
     for _ in 0..<50 {
-      var request = OutboundRequest("GET", "http://127.0.0.1:\(live.port)/")
-      request.limits.total = .seconds(5)
+      let request = OutboundRequest("GET", "http://127.0.0.1:\(live.port)/")
       #expect(try client.send(request).status == 200)
     }
     #expect(waiting.withLock { $0 } == 200)

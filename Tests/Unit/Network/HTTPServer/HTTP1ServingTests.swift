@@ -2,10 +2,11 @@ import FolderFixture
 import Glibc
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
-@Suite(.timeLimit(.minutes(1))) struct HTTP1ServingTests {
+@Suite struct HTTP1ServingTests {
   @Test func manyRequestsOverOneConnection() throws {
     let live = try ObservedServer()
     let client = live.connect()
@@ -183,7 +184,7 @@ import Testing
         status: 200,
         body: .stream { writer in
           try writer.write([65])
-          _ = gate.wait(atMost: .seconds(10)) { $0 ? true : nil }
+          _ = gate.wait(atMost: .hangLimit) { $0 ? true : nil }
         })
     }
     let first = live.connect()

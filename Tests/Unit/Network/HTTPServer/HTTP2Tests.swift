@@ -1,7 +1,9 @@
 import FolderFixture
 import Glibc
 import Primitives
+import ProgramFixture
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
@@ -133,7 +135,7 @@ final class FrameClient {
   }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct HTTP2Tests {
+@Suite struct HTTP2Tests {
   private static let ok: UInt8 = 0x88
 
   @Test func expectContinue() throws {
@@ -174,12 +176,13 @@ final class FrameClient {
     #expect(live.server.statistics.bufferedBytes == 0)
   }
 
-  @Test func curlAgrees() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func curlAgrees() throws {
     let live = try ObservedServer()
     let folder = TemporaryFolder()
     _ = run(["openssl", "rand", "-out", folder.path + "/body", "5000000"])
     let echo = run([
-      "curl", "-s", "--max-time", "20", "--http2-prior-knowledge", "--data-binary", "@\(folder.path)/body",
+      "curl", "-s", "--max-time", "120", "--http2-prior-knowledge", "--data-binary", "@\(folder.path)/body",
       "http://127.0.0.1:\(live.port)/echo",
     ])
     #expect(echo.output == run(["cat", folder.path + "/body"]).output && echo.output.count == 5_000_000)
@@ -194,7 +197,7 @@ final class FrameClient {
     let live = try ObservedServer { request in
       if request.path == "/free" { return respondPlainly(request) }
       inside.update { $0 += 1 }
-      let all = inside.wait(atMost: .seconds(10)) { $0 >= 12 ? true : nil } ?? false
+      let all = inside.wait(atMost: .hangLimit) { $0 >= 12 ? true : nil } ?? false
       return HTTPResponse(status: all ? 200 : 500)
     }
     let client = FrameClient(live)
@@ -233,9 +236,8 @@ final class FrameClient {
   @Test func refusalsEndAStreamAndNotTheConnection() throws {
     var listener = ListenerSettings(address: .tcp(host: "127.0.0.1", port: 0))
     listener.maxRequestBytes = 1000
-    var limits = ServerLimits()
+    var limits = ServerLimits(onlyTimeout: \.request)
     limits.headerBytes = 2000
-    limits.timeouts.request = .milliseconds(150)
     let live = try ObservedServer(listener, limits: limits)
     let client = FrameClient(live)
     client.request(1, "/echo", method: "PUT", ends: false)
@@ -249,7 +251,7 @@ final class FrameClient {
     let odd = client.responses(1)[7]
     #expect(odd?.text == "refused" || odd?.resetCode != nil)
     client.request(9, "/echo", method: "PUT", ends: false)
-    #expect(client.responses(1)[9]?.text == "refused")
+    #expect(live.time.running { client.responses(1)[9]?.text } == "refused")
     client.request(11, "/after")
     #expect(client.responses(1)[11]?.text == "GET /after")
     #expect(eventually { live.server.statistics.requests == 1 })
@@ -263,7 +265,7 @@ final class FrameClient {
     limits.maxConcurrentHTTP2Streams = 4
     let live = try ObservedServer(limits: limits) { _ in
       gate.update { $0.entered += 1 }
-      _ = gate.wait(atMost: .seconds(10)) { $0.open ? true : nil }
+      _ = gate.wait(atMost: .hangLimit) { $0.open ? true : nil }
       return HTTPResponse(status: 200)
     }
     let client = FrameClient(live)
@@ -274,6 +276,8 @@ final class FrameClient {
     // ENHANCE_YOUR_CALM
     #expect(client.goAwayCode() == 11)
     gate.update { $0.open = true }
+    // A closed connection lingers for a while.
+    live.time.start()
     #expect(eventually { live.server.statistics.openConnections == 0 && live.server.statistics.busyWorkers == 0 })
     #expect(gate.withLock { $0.entered } <= 4)
   }
@@ -294,12 +298,11 @@ final class FrameClient {
   }
 
   @Test func disconnectsClientsThatDoNotRead() throws {
-    var limits = ServerLimits()
-    limits.timeouts.write = .milliseconds(150)
-    let live = try ObservedServer(limits: limits)
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.write))
     let client = FrameClient(live)
     // Without a larger window, the server can only send the first 64 KiB.
     client.request(1, "/big")
+    live.time.start()
     #expect(client.goAwayCode() == 0)
     #expect(eventually { live.server.statistics.openConnections == 0 })
   }
@@ -311,6 +314,8 @@ final class FrameClient {
     let client = FrameClient(live)
     for i in 0..<3 { client.request(1 + 2 * i, "/big") }
     while client.frame() != nil {}
+    // A closed connection lingers for a while.
+    live.time.start()
     #expect(eventually { live.server.statistics.openConnections == 0 && live.server.statistics.bufferedBytes == 0 })
   }
 
@@ -318,16 +323,16 @@ final class FrameClient {
     let gate = ConditionLocked((entered: false, open: false))
     let live = try ObservedServer { _ in
       gate.update { $0.entered = true }
-      _ = gate.wait(atMost: .seconds(10)) { $0.open ? true : nil }
+      _ = gate.wait(atMost: .hangLimit) { $0.open ? true : nil }
       return HTTPResponse(status: 200, body: .bytes(Array("whole".utf8)))
     }
     let client = FrameClient(live)
     client.request(1, "/")
-    _ = gate.wait(atMost: .seconds(10)) { $0.entered ? true : nil }
+    _ = gate.wait(atMost: .hangLimit) { $0.entered ? true : nil }
     let server = live.server
     let stopped = ConditionLocked(false)
     _ = ServingThread.start("stopping") {
-      server.stop(grace: .seconds(10))
+      server.stop(grace: .hours(1))
       stopped.update { $0 = true }
     }
     var frame = client.frame()
@@ -336,6 +341,8 @@ final class FrameClient {
     gate.update { $0.open = true }
     #expect(client.responses(1)[1]?.text == "whole")
     #expect(client.frame() == nil)
-    #expect(stopped.wait(atMost: .seconds(10)) { $0 ? true : nil } == true)
+    // A closed connection lingers for a while.
+    live.time.start()
+    #expect(stopped.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
   }
 }

@@ -1,18 +1,21 @@
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
-@Suite(.timeLimit(.minutes(1))) struct HandlerTimeoutTests {
+@Suite struct HandlerTimeoutTests {
   private let release = Latch()
+  private let isWaiting = Locked(false)
   private let finished = Locked(0)
 
   /// The handler of `/wait` returns only after `release` is open.
   private func server() throws -> ObservedServer {
     var listener = ListenerSettings(address: .tcp(host: "127.0.0.1", port: 0))
-    listener.handlerTimeout = .seconds(2)
-    return try ObservedServer(listener) { [release, finished] request in
+    listener.handlerTimeout = .milliseconds(100)
+    return try ObservedServer(listener) { [release, isWaiting, finished] request in
       if request.path == "/wait" {
+        isWaiting.withLock { $0 = true }
         release.wait()
         finished.withLock { $0 += 1 }
       }
@@ -24,8 +27,11 @@ import Testing
     let live = try server()
     let client = live.connect()
     client.send(["/a", "/wait", "/b"].map { "GET \($0) HTTP/1.1\r\nHost: h\r\n\r\n" }.joined())
-    #expect(client.response()?.status == 200)
-    #expect(client.response()?.status == 503)
+    #expect(eventually { isWaiting.withLock { $0 } })
+    live.time.running {
+      #expect(client.response()?.status == 200)
+      #expect(client.response()?.status == 503)
+    }
     release.open()
     #expect(eventually { finished.withLock { $0 } == 1 })
     client.finishSending()
@@ -39,7 +45,8 @@ import Testing
     let live = try server()
     let client = FrameClient(live)
     client.request(1, "/wait")
-    #expect(client.responses(1)[1]?.text == "refused")
+    #expect(eventually { isWaiting.withLock { $0 } })
+    #expect(live.time.running { client.responses(1)[1]?.text } == "refused")
     release.open()
     #expect(eventually { finished.withLock { $0 } == 1 })
     client.request(3, "/a")

@@ -1,17 +1,18 @@
 import Glibc
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
 /// Limits for clients that are slow, greedy or malicious.
-@Suite(.timeLimit(.minutes(1))) struct LimitTests {
+@Suite struct LimitTests {
   @Test func slowHeadersAreCutOff() throws {
-    var limits = ServerLimits()
-    limits.timeouts.header = .milliseconds(100)
-    let live = try ObservedServer(limits: limits)
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.header))
     let client = live.connect()
     client.send("GET / HTTP/1.1\r\nHost:")
+    #expect(eventually { live.server.statistics.bufferedBytes > 0 })
+    live.time.start()
     #expect(client.response()?.status == 408)
     client.finishSending()
     #expect(client.rest() == "")
@@ -21,41 +22,36 @@ import Testing
   }
 
   @Test func slowBodiesAreCutOff() throws {
-    var limits = ServerLimits()
-    limits.timeouts.request = .milliseconds(100)
-    let live = try ObservedServer(limits: limits)
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.request))
     let client = live.connect()
     #expect(client.get("/a")?.status == 200)
     client.send("PUT /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\na")
+    live.time.start()
     #expect(client.response()?.status == 408)
   }
 
   @Test func idleConnectionsAreClosed() throws {
-    var limits = ServerLimits()
-    limits.timeouts.idle = .milliseconds(100)
-    let live = try ObservedServer(limits: limits)
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.idle))
     let client = live.connect()
     #expect(client.get("/a")?.status == 200)
+    live.time.start()
     #expect(client.rest() == "")
   }
 
   @Test func slowReadersAreCutOff() throws {
-    var limits = ServerLimits()
-    limits.timeouts.write = .milliseconds(200)
-    let live = try ObservedServer(limits: limits)
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.write))
     let client = live.connect()
     client.send(String(repeating: "GET /big HTTP/1.1\r\nHost: h\r\n\r\n", count: 64))
     #expect(eventually { live.server.statistics.requests > 0 })
+    live.time.start()
     #expect(eventually { live.server.statistics.openConnections == 0 })
     #expect(live.server.statistics.requests < 64, "the server does not process requests of a client that does not read")
     #expect(live.server.statistics.bufferedBytes == 0)
   }
 
   @Test func slowReadersOfStreamsAreCutOff() throws {
-    var limits = ServerLimits()
-    limits.timeouts.write = .milliseconds(100)
     let failed = ConditionLocked(false)
-    let live = try ObservedServer(limits: limits) { _ in
+    let live = try ObservedServer(limits: ServerLimits(onlyTimeout: \.write)) { _ in
       HTTPResponse(
         status: 200,
         body: .stream { writer in
@@ -69,7 +65,8 @@ import Testing
     }
     let client = live.connect()
     client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-    #expect(failed.wait(atMost: .seconds(10)) { $0 ? true : nil } == true)
+    live.time.start()
+    #expect(failed.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
     #expect(eventually { live.server.statistics.openConnections == 0 })
   }
 
@@ -81,7 +78,7 @@ import Testing
     let inside = ConditionLocked(0)
     let live = try ObservedServer(limits: limits) { _ in
       inside.update { $0 += 1 }
-      let all = inside.wait(atMost: .seconds(10)) { $0 >= 20 ? true : nil } ?? false
+      let all = inside.wait(atMost: .hangLimit) { $0 >= 20 ? true : nil } ?? false
       return HTTPResponse(status: all ? 200 : 500)
     }
     let clients = (0..<20).map { _ in live.connect() }
@@ -123,18 +120,18 @@ import Testing
     let gate = ConditionLocked((entered: false, open: false))
     let live = try ObservedServer { _ in
       gate.update { $0.entered = true }
-      _ = gate.wait(atMost: .seconds(10)) { $0.open ? true : nil }
+      _ = gate.wait(atMost: .hangLimit) { $0.open ? true : nil }
       return HTTPResponse(status: 200, body: .bytes(Array("whole".utf8)))
     }
     let idle = live.connect()
     let client = live.connect()
     client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-    _ = gate.wait(atMost: .seconds(10)) { $0.entered ? true : nil }
+    _ = gate.wait(atMost: .hangLimit) { $0.entered ? true : nil }
     let stopped = ConditionLocked(false)
     let server = live.server
     #expect(
       ServingThread.start("stopping") {
-        server.stop(grace: .seconds(10))
+        server.stop(grace: .hours(1))
         stopped.update { $0 = true }
       })
     #expect(idle.rest() == "")
@@ -143,7 +140,9 @@ import Testing
     let response = client.response()
     #expect(response?.text == "whole")
     #expect(response?.headers["connection"] == "close")
-    #expect(stopped.wait(atMost: .seconds(10)) { $0 ? true : nil } == true)
+    // A closed connection lingers for a while.
+    live.time.start()
+    #expect(stopped.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
     #expect(live.connect().get("/") == nil)
     #expect(server.statistics.workers == 0)
   }
@@ -191,8 +190,11 @@ import Testing
         running.update { $0 -= 1 }
       }
     }
-    #expect(running.wait(atMost: .seconds(50)) { $0 == 0 ? true : nil } == true)
-    #expect(eventually { live.server.statistics.openConnections == 0 && live.server.statistics.streams == 0 })
+    live.time.running {
+      #expect(running.wait(atMost: .hangLimit) { $0 == 0 ? true : nil } == true)
+      #expect(eventually { live.server.statistics.acceptedConnections == 240 })
+      #expect(eventually { live.server.statistics.openConnections == 0 && live.server.statistics.streams == 0 })
+    }
     let statistics = live.server.statistics
     #expect(statistics.bufferedBytes == 0)
     #expect(statistics.acceptedConnections == 240)

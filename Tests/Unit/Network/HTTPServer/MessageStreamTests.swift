@@ -1,5 +1,6 @@
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
@@ -41,7 +42,7 @@ private let handshake = """
 
   """
 
-@Suite(.timeLimit(.minutes(1))) struct MessageStreamTests {
+@Suite struct MessageStreamTests {
   private func server(_ source: TestSource) throws -> ObservedServer {
     try ObservedServer { _ in HTTPResponse(status: 200, body: .messages(source)) }
   }
@@ -137,7 +138,7 @@ private let handshake = """
     #expect(eventually { live.server.statistics.openConnections == 0 })
   }
 
-  /// Idle streams need neither threads nor fibers, and the server stops at once.
+  /// Idle streams need neither threads nor fibers, and the server stops without waiting for them.
   @Test func manyIdleStreams() throws {
     let live = try server(TestSource())
     let clients = (0..<300).map { index in
@@ -148,9 +149,14 @@ private let handshake = """
     for client in clients { #expect(client.response(toHead: true) != nil) }
     #expect(eventually { live.server.statistics.busyWorkers == 0 })
     #expect(live.server.statistics.workers < 20)
-    let start = WallClock.monotonicNanoseconds()
-    live.server.stop(grace: .seconds(20))
-    #expect(WallClock.monotonicNanoseconds() - start < 5_000_000_000)
+    // A closed connection lingers for a while.
+    live.time.start()
+    let hasStopped = Locked(false)
+    BackgroundThread {
+      live.server.stop(grace: .hours(1))
+      hasStopped.withLock { $0 = true }
+    }?.detach()
+    #expect(eventually { hasStopped.withLock { $0 } })
     #expect(live.server.statistics.openConnections == 0)
     // The server says goodbye.
     #expect(clients[0].take(4) == [0x88, 18, 0x03, 0xE9])

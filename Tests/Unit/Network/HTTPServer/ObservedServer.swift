@@ -1,6 +1,7 @@
 import Glibc
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
@@ -37,12 +38,15 @@ struct ClosureHandler: HTTPHandler {
 final class ObservedServer: Sendable {
   let server: HTTPServer
   let port: Int
+  /// Nothing times out until the test starts it.
+  let time = Stopwatch()
 
   init(
     _ listener: ListenerSettings = ListenerSettings(address: .tcp(host: "127.0.0.1", port: 0)),
     limits: ServerLimits = ServerLimits(), response: @escaping @Sendable (HTTPRequest) -> HTTPResponse = respondPlainly
   ) throws {
-    server = try HTTPServer(listeners: [listener], limits: limits, handler: ClosureHandler(response: response))
+    server = try HTTPServer(
+      listeners: [listener], limits: limits, handler: ClosureHandler(response: response), timeoutClock: time.clock)
     try server.start()
     port = server.boundPorts.first.flatMap { $0 } ?? 0
   }
@@ -52,13 +56,13 @@ final class ObservedServer: Sendable {
   func connect() -> RawClient { RawClient(port: port) }
 }
 
-/// Polls until the condition is true. False after ten seconds.
-func eventually(_ condition: () -> Bool) -> Bool {
-  for _ in 0..<5000 {
-    if condition() { return true }
-    poll(nil, 0, 2)
+extension ServerLimits {
+  /// With this timeout and no other, so that a test knows which one has ended a connection.
+  init(onlyTimeout timeout: WritableKeyPath<ClientTimeouts, TimeSpan>) {
+    self.init()
+    for other in [\ClientTimeouts.header, \.request, \.write, \.idle] { timeouts[keyPath: other] = .hours(1) }
+    timeouts[keyPath: timeout] = .milliseconds(100)
   }
-  return false
 }
 
 /// A client that sends unmodified bytes.
@@ -97,7 +101,7 @@ final class RawClient {
   deinit { close(descriptor) }
 
   private func setReceiveTimeout() {
-    var timeout = timeval(tv_sec: 10, tv_usec: 0)
+    var timeout = timeval(tv_sec: Int(TimeSpan.hangLimit.nanoseconds / 1_000_000_000), tv_usec: 0)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
   }
 

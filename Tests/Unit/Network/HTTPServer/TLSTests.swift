@@ -1,7 +1,9 @@
 import FolderFixture
 import Glibc
 import Primitives
+import ProgramFixture
 import Testing
+import TimeFixture
 
 @testable import HTTPServer
 
@@ -39,13 +41,14 @@ struct TLSIdentity {
   }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct TLSTests {
+@Suite struct TLSTests {
   private func curl(_ live: ObservedServer, _ path: String, _ more: String...) -> (status: Int32, text: String) {
-    let result = run(["curl", "-s", "--max-time", "20"] + more + ["https://127.0.0.1:\(live.port)\(path)"])
+    let result = run(["curl", "-s", "--max-time", "120"] + more + ["https://127.0.0.1:\(live.port)\(path)"])
     return (result.status, String(decoding: result.output, as: UTF8.self))
   }
 
-  @Test func bothProtocolsAndBodies() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func bothProtocolsAndBodies() throws {
     let folder = TemporaryFolder()
     let server = TLSIdentity(folder, "server")
     let live = try ObservedServer(server.settings()) { request in
@@ -61,21 +64,22 @@ struct TLSIdentity {
         curl(live, "/", version, "--cacert", server.certificate).text
           == (version == "--http2" ? "HTTP/2.0 true" : "HTTP/1.1 true"))
       let echo = run([
-        "curl", "-s", "--max-time", "20", version, "-k", "--data-binary", "@\(body)",
+        "curl", "-s", "--max-time", "120", version, "-k", "--data-binary", "@\(body)",
         "https://127.0.0.1:\(live.port)/echo",
       ])
       #expect(echo.output == sent && sent.count == 1 << 20)
       #expect(curl(live, "/stream", version, "-k").text == "onetwothree")
     }
     let twice = run([
-      "curl", "-sk", "--max-time", "20", "--http1.1", "https://127.0.0.1:\(live.port)/",
+      "curl", "-sk", "--max-time", "120", "--http1.1", "https://127.0.0.1:\(live.port)/",
       "https://127.0.0.1:\(live.port)/",
     ])
     #expect(String(decoding: twice.output, as: UTF8.self) == "HTTP/1.1 trueHTTP/1.1 true")
     #expect(eventually { live.server.statistics.openConnections == 0 })
   }
 
-  @Test func disabledVersionsAndProtocols() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func disabledVersionsAndProtocols() throws {
     let folder = TemporaryFolder()
     let server = TLSIdentity(folder, "server")
     let newest = try ObservedServer(server.settings { $0.minVersion = .tls13 })
@@ -101,7 +105,8 @@ struct TLSIdentity {
     #expect(curl(oldest, "/", "-k", "--ciphers", "DEFAULT:@SECLEVEL=0", "--tlsv1.0").status == 0)
   }
 
-  @Test func clientCertificates() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func clientCertificates() throws {
     let folder = TemporaryFolder()
     let server = TLSIdentity(folder, "server")
     let client = TLSIdentity(folder, "client")
@@ -111,12 +116,13 @@ struct TLSIdentity {
     }
     func get(_ live: ObservedServer, _ identity: TLSIdentity?) -> (status: Int32, output: [UInt8]) {
       let arguments = identity.map { ["--cert", $0.certificate, "--key", $0.key] } ?? []
-      return run(["curl", "-sk", "--max-time", "20"] + arguments + ["https://127.0.0.1:\(live.port)/"])
+      return run(["curl", "-sk", "--max-time", "120"] + arguments + ["https://127.0.0.1:\(live.port)/"])
     }
     let requesting = try ObservedServer(server.settings(), response: size)
     #expect(get(requesting, client).output == client.der)
     #expect(get(requesting, other).output == other.der)
-    #expect(get(requesting, nil) == (0, []))
+    let anonymous = get(requesting, nil)
+    #expect(anonymous.status == 0 && anonymous.output == [])
     let requiring = try ObservedServer(
       server.settings {
         $0.requireClientCertificate = true
@@ -126,12 +132,14 @@ struct TLSIdentity {
     #expect(get(requiring, other).status != 0)
     #expect(get(requiring, nil).status != 0)
     let silent = try ObservedServer(server.settings { $0.disableClientCertificates = true }, response: size)
-    #expect(get(silent, client) == (0, []))
+    let unasked = get(silent, client)
+    #expect(unasked.status == 0 && unasked.output == [])
     #expect(eventually { requiring.server.statistics.requests == 1 })
   }
 
   /// A CA that another one has signed, as PKI engines issue them.
-  @Test func anIssuingAuthorityIsTrustedWithoutItsRoot() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func anIssuingAuthorityIsTrustedWithoutItsRoot() throws {
     let folder = TemporaryFolder()
     let root = TLSIdentity(folder, "root")
     let issuer = TLSIdentity(folder, "issuer", signedBy: root, isAuthority: true)
@@ -161,16 +169,16 @@ struct TLSIdentity {
 
   @Test func slowHandshakesAreCutOff() throws {
     let folder = TemporaryFolder()
-    var limits = ServerLimits()
-    limits.timeouts.header = .milliseconds(100)
-    let live = try ObservedServer(TLSIdentity(folder, "server").settings(), limits: limits)
+    let live = try ObservedServer(TLSIdentity(folder, "server").settings(), limits: ServerLimits(onlyTimeout: \.header))
     let client = live.connect()
     client.send([0x16, 3, 1])
+    live.time.start()
     #expect(client.rest() == "")
     #expect(eventually { live.server.statistics.openConnections == 0 })
   }
 
-  @Test func newConnectionsUseReloadedCertificates() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func newConnectionsUseReloadedCertificates() throws {
     let folder = TemporaryFolder()
     let server = TLSIdentity(folder, "server")
     let next = TLSIdentity(folder, "next")
@@ -190,7 +198,8 @@ struct TLSIdentity {
   }
 
   /// Some programs replace the certificate before its key.
-  @Test func loadsChangedFilesOnceTheyFit() throws {
+  @Test(.enabled(if: isInstalled("curl"), "curl is missing"))
+  func loadsChangedFilesOnceTheyFit() throws {
     let folder = TemporaryFolder()
     let server = TLSIdentity(folder, "server")
     let next = TLSIdentity(folder, "next")

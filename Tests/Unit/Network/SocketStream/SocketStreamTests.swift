@@ -1,10 +1,11 @@
 import Primitives
 import SocketFixture
 import Testing
+import TimeFixture
 
 @testable import SocketStream
 
-private func end(_ milliseconds: Int64) -> Deadline { Deadline(after: .milliseconds(milliseconds)) }
+private func end(_ limit: TimeSpan = .hangLimit) -> Deadline { Deadline(after: limit) }
 
 /// The kind of the error that `body` throws.
 private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
@@ -17,40 +18,40 @@ private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
 @Suite struct SocketStreamTests {
   @Test func bytesGoBothWays() throws {
     let server = try LoopbackServer(greeting: [1]) { $0 + [9] }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
-    #expect(try stream.read(atMost: 10, until: end(10_000)) == [1])
-    try stream.write([2, 3], until: end(10_000))
-    #expect(try stream.read(atMost: 10, until: end(10_000)) == [2, 3, 9])
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end())
+    #expect(try stream.read(atMost: 10, until: end()) == [1])
+    try stream.write([2, 3], until: end())
+    #expect(try stream.read(atMost: 10, until: end()) == [2, 3, 9])
     #expect(!stream.isClosedByServer)
   }
 
   @Test func aSilentServerIsLeftAfterTheLimit() throws {
     let server = try LoopbackServer()
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
-    #expect(errorKind { _ = try stream.read(atMost: 1, until: end(30)) } == .timeout)
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end())
+    #expect(errorKind { _ = try stream.read(atMost: 1, until: end(.milliseconds(30))) } == .timeout)
     let tls = try TLSClientContext(TLSClientSettings())
-    #expect(errorKind { try stream.startTLS(tls, until: end(30)) } == .timeout)
+    #expect(errorKind { try stream.startTLS(tls, until: end(.milliseconds(30))) } == .timeout)
   }
 
   @Test func anEndedConnectionIsNoticed() throws {
     let server = try LoopbackServer { _ in [] }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
-    try stream.write([1], until: end(10_000))
-    #expect(errorKind { _ = try stream.read(atMost: 1, until: end(10_000)) } == .closed)
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end())
+    try stream.write([1], until: end())
+    #expect(errorKind { _ = try stream.read(atMost: 1, until: end()) } == .closed)
     #expect(stream.isClosedByServer)
   }
 
   @Test func aServerWithoutTLSIsRefused() throws {
     let server = try LoopbackServer { _ in Array("-ERR unknown command\r\n".utf8) }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end())
     let tls = try TLSClientContext(TLSClientSettings())
-    #expect(errorKind { try stream.startTLS(tls, until: end(10_000)) } == .tls)
+    #expect(errorKind { try stream.startTLS(tls, until: end()) } == .tls)
   }
 
   @Test func aClosedPortIsUnreachable() throws {
     let port = try LoopbackServer().port
     #expect(
-      errorKind { _ = try SocketStream(host: "127.0.0.1", port: port, access: .unrestricted, until: end(10_000)) }
+      errorKind { _ = try SocketStream(host: "127.0.0.1", port: port, access: .unrestricted, until: end()) }
         == .unreachable)
   }
 

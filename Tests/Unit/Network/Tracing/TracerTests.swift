@@ -13,7 +13,7 @@ import Testing
 private let trace = "4bf92f3577b34da6a3ce929d0e0e4736"
 private let caller = "00f067aa0ba902b7"
 
-@Suite(.timeLimit(.minutes(1))) struct TracerTests {
+@Suite struct TracerTests {
   private let metrics = MetricsRegistry()
 
   private func tracer(_ port: UInt16, _ variables: StringMap<String> = [:]) throws -> Tracer {

@@ -81,7 +81,7 @@ struct TokenParametersTests {
     ),
   ]
 
-  @Test(arguments: refusals) func refusals(fields: JSONObject, text: String) {
+  @Test(arguments: refusals) func invalidValuesAreRefused(fields: JSONObject, text: String) {
     #expect(throws: EngineError.invalid(text)) { try parameters(fields) }
   }
 

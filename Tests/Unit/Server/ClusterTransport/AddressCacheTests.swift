@@ -1,6 +1,7 @@
 import Primitives
 import SocketStream
 import Testing
+import TimeFixture
 
 @testable import ClusterTransport
 
@@ -8,7 +9,7 @@ import Testing
   @Test func aSilentNameServerDelaysNobodyAndAMovedNodeIsFound() throws {
     let responses = ConditionLocked<[String]>(["127.0.0.1"])
     let cache = AddressCache { (_) throws(SocketError) in
-      let respond: String = responses.wait(atMost: .seconds(60)) { $0.isEmpty ? nil : $0.removeFirst() } ?? ""
+      let respond: String = responses.wait(atMost: .hangLimit) { $0.isEmpty ? nil : $0.removeFirst() } ?? ""
       if respond.isEmpty { throw SocketError(.timeout, "no answer") }
       return try NameLookup.addresses(of: respond)
     }
@@ -17,7 +18,7 @@ import Testing
     cache.refresh("node")
     #expect(try host() == "127.0.0.1")
     responses.update { $0 = ["", "127.0.0.2"] }
-    let end = Deadline(after: .seconds(60))
+    let end = Deadline(after: .hangLimit)
     while try host() == "127.0.0.1", !end.hasPassed {
       cache.refresh("node")
       WallClock.sleep(.milliseconds(5))

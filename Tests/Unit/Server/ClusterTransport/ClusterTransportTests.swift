@@ -6,6 +6,7 @@ import HTTPServer
 import Primitives
 import SecretMemory
 import Testing
+import TimeFixture
 
 @testable import ClusterTransport
 
@@ -22,7 +23,7 @@ private final class TestNode {
   private(set) var server: HTTPServer?
   private(set) var member: Member
 
-  init(_ name: String, usesFrames: Bool = true, timeout: TimeSpan = .seconds(20)) throws {
+  init(_ name: String, usesFrames: Bool = true, timeout: TimeSpan = .hours(1)) throws {
     signal(SIGPIPE, SIG_IGN)
     folder = temporary.path
     identity = try NodeIdentity(folder: folder, random: .system)
@@ -68,12 +69,12 @@ private final class TestNode {
 
   /// A connection on which this node neither reads nor writes by itself.
   func dial(_ other: TestNode) throws -> UpgradedConnection {
-    let dialer = try PeerDialer(identity, http: CurlHTTPClient(variables: [:]), timeout: .seconds(20))
+    let dialer = try PeerDialer(identity, http: CurlHTTPClient(variables: [:]), timeout: .hangLimit)
     return try #require(try dialer.dial(other.member))
   }
 
   func take(_ count: Int) -> [Envelope]? {
-    received.wait(atMost: .seconds(60)) { received in
+    received.wait(atMost: .hangLimit) { received in
       guard received.count >= count else { return nil }
       defer { received = [] }
       return received
@@ -93,21 +94,12 @@ private func envelope(_ sender: NodeID, _ number: UInt64) -> Envelope {
   Envelope(sender: sender, message: .confirm(ConfirmationRound(term: 1, number: number)))
 }
 
-private func eventually(_ condition: () -> Bool) -> Bool {
-  let end = Deadline(after: .seconds(15))
-  while !end.hasPassed {
-    if condition() { return true }
-    usleep(5000)
-  }
-  return false
-}
-
 @Suite struct ClusterTransportTests {
   @Test(arguments: [true, false], [true, false]) func membersReachEachOther(first: Bool, second: Bool) throws {
     let (a, b) = (try TestNode("a", usesFrames: first), try TestNode("b", usesFrames: second))
     a.meet(b)
     for number in 0..<50 { a.send(envelope(a.identity.id, UInt64(number)), to: b.member) }
-    #expect(b.received.wait(atMost: .seconds(20)) { $0.count == 50 ? true : nil } == true)
+    #expect(b.received.wait(atMost: .hangLimit) { $0.count == 50 ? true : nil } == true)
     #expect(b.received.withLock { $0 } == (0..<50).map { envelope(a.identity.id, UInt64($0)) })
     var state: [UInt8] = []
     a.network.fetchState(from: b.member) { part in
@@ -119,7 +111,7 @@ private func eventually(_ condition: () -> Bool) -> Bool {
     b.stop()
     #expect(eventually { a.connection(to: b) == nil })
     a.send(envelope(a.identity.id, 1), to: b.member)
-    #expect(a.lost.wait(atMost: .seconds(20)) { $0.contains(b.identity.id) ? true : nil } == true)
+    #expect(a.lost.wait(atMost: .hangLimit) { $0.contains(b.identity.id) ? true : nil } == true)
   }
 
   /// A node that is not or no longer a member gets nothing, and nobody speaks for another node.
@@ -135,7 +127,7 @@ private func eventually(_ condition: () -> Bool) -> Bool {
     #expect(state.isEmpty)
     a.send(envelope(stranger.identity.id, 2), to: b.member)
     a.send(envelope(a.identity.id, 3), to: b.member)
-    #expect(b.received.wait(atMost: .seconds(20)) { $0.isEmpty ? nil : $0 } == [envelope(a.identity.id, 3)])
+    #expect(b.received.wait(atMost: .hangLimit) { $0.isEmpty ? nil : $0 } == [envelope(a.identity.id, 3)])
     // A server with another certificate is not the member.
     var impostor = b.member
     impostor.certificate = stranger.identity.certificate
@@ -153,7 +145,7 @@ private func eventually(_ condition: () -> Bool) -> Bool {
     var moved = b.member
     moved.address = other.member.address
     a.send(envelope(a.identity.id, 1), to: moved)
-    #expect(a.failures.wait(atMost: .seconds(20)) { $0.first }?.hasSuffix("than the pinned one") == true)
+    #expect(a.failures.wait(atMost: .hangLimit) { $0.first }?.hasSuffix("than the pinned one") == true)
     #expect(other.server?.statistics.requests == 0)
   }
 
@@ -194,7 +186,7 @@ private func eventually(_ condition: () -> Bool) -> Bool {
     #expect(removed.network.call(node.identity.id, [1]) == nil)
     #expect(eventually { removed.connection(to: node) == nil && node.connection(to: removed) == nil })
     removed.send(envelope(removed.identity.id, 2), to: node.member)
-    #expect(removed.failures.wait(atMost: .seconds(20)) { $0.first } == PeerNetwork.refusal(403))
+    #expect(removed.failures.wait(atMost: .hangLimit) { $0.first } == PeerNetwork.refusal(403))
     #expect(node.received.withLock { $0 } == [])
   }
 

@@ -65,7 +65,8 @@ private let mistakes: [(String, String)] = [
       node: "coffer-0", folder: "/files", permission: .kubernetes(configMap: "initialized"))
     #expect(try read(configuration()).initialization == expected)
     (expected.peers, expected.variables) = (["http://coffer-1:8200"], ["Team": "shop"])
-    expected.generatedKey = try #require(KeyInSecret("kubernetes://seal-key/key"))
+    let key = try #require(KeyInSecret("kubernetes://seal-key/key"))
+    expected.generatedKey = key
     expected.recoveryPGPKeys = ["a.asc", "b.asc", "c.asc"]
     (expected.recoveryThreshold, expected.recoveryUnseals) = (2, true)
     let result = try read(configuration(more))

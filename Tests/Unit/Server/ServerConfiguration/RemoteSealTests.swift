@@ -83,7 +83,8 @@ private func transit(_ text: String, _ environment: StringMap<String> = [:]) thr
       "VAULT_TRANSIT_SEAL_DISABLE_RENEWAL": "true",
     ]
     let stanza = try transit(text, variables)
-    #expect((stanza.address, stanza.token, stanza.keyName, stanza.mountPath) == ("https://a", "t", "l", "m/"))
+    #expect(stanza.address == "https://a" && stanza.token == "t")
+    #expect(stanza.keyName == "l" && stanza.mountPath == "m/")
     #expect(stanza.caFile == "/ca" && stanza.disableRenewal)
   }
 

@@ -30,7 +30,9 @@ import Testing
     #expect(folder.read("real") == "new")
   }
 
-  @Test(.enabled(if: geteuid() == 0), arguments: [(0o755, 1234), (0o1777, 0)] as [(mode_t, uid_t)])
+  @Test(
+    .enabled(if: geteuid() == 0, "changing the owner of a file needs root"),
+    arguments: [(0o755, 1234), (0o1777, 0)] as [(mode_t, uid_t)])
   func theOwnerStaysUnlessAnybodyCouldHaveMadeTheFile(folderMode: mode_t, owner: uid_t) throws {
     chmod(folder.path, folderMode)
     folder.write("key", "old")
@@ -76,7 +78,9 @@ import Testing
   }
 
   /// Only root can give a link away.
-  @Test(.enabled(if: geteuid() == 0)) func linksOfOthersAreNotFollowed() throws {
+  @Test(.enabled(if: geteuid() == 0, "changing the owner of a file needs root")) func linksOfOthersAreNotFollowed()
+    throws
+  {
     folder.write("private", "secret")
     chmod(folder["private"], 0o666)
     for (name, target) in [("log", "private"), ("main", "private"), ("folder", ".")] {

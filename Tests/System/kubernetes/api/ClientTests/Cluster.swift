@@ -4,6 +4,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Testing
+import TimeFixture
 
 /// The API server for these tests; `test_client.py` starts one. Without it, they are skipped.
 enum Cluster {
@@ -41,7 +42,7 @@ final class Reports: Sendable {
 
   /// All lines as soon as this one is among them, or what there is after half a minute.
   func wait(for line: String) -> [String] {
-    lines.wait(atMost: .seconds(30)) { $0.contains(line) ? $0 : nil } ?? lines.withLock { $0 }
+    lines.wait(atMost: .hangLimit) { $0.contains(line) ? $0 : nil } ?? lines.withLock { $0 }
   }
 }
 

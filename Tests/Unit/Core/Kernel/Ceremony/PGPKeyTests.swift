@@ -2,13 +2,15 @@ import EngineAPI
 import GnuPGFixture
 import JSONText
 import Primitives
+import ProgramFixture
 import SecretMemory
 import Testing
 
 @testable import Kernel
 
 /// Keys and tokens that only a real `gpg` can read.
-@Suite struct PGPKeyTests {
+@Suite(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"))
+struct PGPKeyTests {
   private let gnuPG: GnuPG
   private let ann: String
   private let ben: String

@@ -1,5 +1,6 @@
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -33,7 +34,7 @@ import Testing
           counts.deleted("a")
           isDone.update { $0 = true }
         }?.detach()
-        #expect(isDone.wait(atMost: .seconds(10)) { $0 ? true : nil } == true)
+        #expect(isDone.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
       }
     }
     try counts.set(rule("all", 3))

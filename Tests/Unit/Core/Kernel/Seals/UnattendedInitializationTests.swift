@@ -2,6 +2,7 @@ import EngineAPI
 import GnuPGFixture
 import JSONText
 import Primitives
+import ProgramFixture
 import SecretMemory
 import StaticSeal
 import Testing
@@ -95,7 +96,8 @@ extension TestServer {
     Issue.record("never finished")
   }
 
-  @Test func recoveryKeysAreKeptForTheirPGPKeys() throws {
+  @Test(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"))
+  func recoveryKeysAreKeptForTheirPGPKeys() throws {
     let (gnuPG, server) = (GnuPG(), try TestServer.withStaticSeal())
     try server.initializeItself(pgpKeys: [gnuPG.makeKey("ann@example.com"), gnuPG.makeKey("ben@example.com")])
     let state = try #require(server.node.state)
@@ -150,7 +152,8 @@ extension TestServer {
     #expect(try server.node.sealStatus().shares == .empty)
   }
 
-  @Test func keysCanBeEncrypted() throws {
+  @Test(.enabled(if: isInstalled("gpg-agent"), "gpg-agent is missing"))
+  func keysCanBeEncrypted() throws {
     let gnuPG = GnuPG()
     let body = #"{"secret_shares":1,"secret_threshold":1,"pgp_keys":["\#(try gnuPG.makeKey("ann@example.com"))"]}"#
     let message = try #require(server.send(.update, "sys/recovery-keys", body).data["keys"]?.arrayValue?.first)

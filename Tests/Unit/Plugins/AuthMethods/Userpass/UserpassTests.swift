@@ -1,6 +1,7 @@
 import Cryptography
 import EngineAPI
 import EngineFixture
+import Glibc
 import JSONText
 import Primitives
 import SecretMemory
@@ -49,17 +50,24 @@ struct UserpassTests {
   @Test func aLoginOfAnUnknownUserTakesAsLongAsAHash() throws {
     let mount = MountedUserpass()
     try mount.call(.update, "users/mona", ["password": "pw"])
-    func shortest(_ name: String) throws -> UInt64 {
+    // Unlike the time that passes, this does not depend on what else the machine does.
+    func processorTime() -> Int {
+      var time = timespec()
+      clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+      return time.tv_sec * 1_000_000_000 + time.tv_nsec
+    }
+    func shortest(_ name: String) throws -> Int {
       try (0..<3).map { _ in
-        let start = WallClock.monotonicNanoseconds()
+        let start = processorTime()
         try mount.call(.update, "login/" + name, ["password": "wp"])
-        return WallClock.monotonicNanoseconds() - start
+        return processorTime() - start
       }.min() ?? 0
     }
     let known = try shortest("mona")
     let unknown = try shortest("nobody")
     // A lookup without a hash takes less than a hundredth of that.
     #expect(unknown * 3 > known)
+    #expect(known > 1_000_000, "this thread computes the hash")
   }
 
   @Test func theLockoutIgnoresTheCaseOfUsernames() throws {

@@ -7,6 +7,7 @@ import JSONText
 import Primitives
 import SecretMemory
 import Testing
+import TimeFixture
 
 @testable import AWSEngine
 
@@ -327,7 +328,7 @@ struct AWSSecretsTests {
       }
     }
     _ = try mount.engine.work(mount.now.withLock { $0 })
-    #expect(isDeleted.wait(atMost: .seconds(20)) { $0 ? true : nil } == true)
+    #expect(isDeleted.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
     #expect(try mount.call(.read, "static-roles/deploy").status == 404)
   }
 

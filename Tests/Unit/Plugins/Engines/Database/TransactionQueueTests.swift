@@ -1,6 +1,7 @@
 import PostgreSQL
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import DatabaseEngine
 
@@ -52,8 +53,8 @@ import Testing
             }
           }))
       // Wait until this thread is in the queue before starting the next one.
-      let deadline = WallClock.monotonicNanoseconds() + 20_000_000_000
-      while queue.count <= number, WallClock.monotonicNanoseconds() < deadline {}
+      let deadline = Deadline(after: .hangLimit)
+      while queue.count <= number, !deadline.hasPassed {}
     }
     #expect(queue.count == 5)
     mayEnd.update { $0 = true }

@@ -8,6 +8,7 @@ import JSONText
 import Primitives
 import SecretMemory
 import Testing
+import TimeFixture
 import X509
 
 @testable import PKIEngine
@@ -110,7 +111,7 @@ private final class ACMEMount {
 
   /// Waits until no check runs.
   func waitForValidations() {
-    let isIdle: Void? = pki.method.validations.wait(atMost: .seconds(30)) { $0.isIdle ? () : nil }
+    let isIdle: Void? = pki.method.validations.wait(atMost: .hangLimit) { $0.isIdle ? () : nil }
     #expect(isIdle != nil)
   }
 
@@ -310,7 +311,7 @@ private final class ACMEMount {
     let pki = mount.pki
     func tidy() throws -> JSONObject {
       _ = try pki.write("tidy", ["tidy_acme": true, "safety_buffer": "1h", "acme_account_safety_buffer": "24h"])
-      _ = pki.method.tidy.wait(atMost: .seconds(30)) { $0.isRunning ? nil : $0.state }
+      _ = pki.method.tidy.wait(atMost: .hangLimit) { $0.isRunning ? nil : $0.state }
       return try pki.read("tidy-status").data?.objectValue ?? [:]
     }
     #expect(try tidy()["acme_orders_deleted_count"] == 0)

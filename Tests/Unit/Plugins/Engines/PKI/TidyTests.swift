@@ -2,6 +2,7 @@ import EngineAPI
 import JSONText
 import Primitives
 import Testing
+import TimeFixture
 import X509
 
 @testable import PKIEngine
@@ -10,7 +11,7 @@ import X509
   let pki = MountedPKI()
 
   private func waitForEnd() -> TidyStatus.State? {
-    pki.method.tidy.wait(atMost: .seconds(30)) { $0.isRunning ? nil : $0.state }
+    pki.method.tidy.wait(atMost: .hangLimit) { $0.isRunning ? nil : $0.state }
   }
 
   @Test func removesWhatHasExpired() throws {

@@ -1,4 +1,5 @@
 import Primitives
+import ProgramFixture
 import SealAPI
 import SecretMemory
 import Testing
@@ -11,7 +12,8 @@ private func seal(_ configuration: PKCS11Seal.Configuration) -> PKCS11Seal {
   PKCS11Seal(configuration, random: .system)
 }
 
-@Suite(.serialized) struct PKCS11SealTests {
+@Suite(.serialized, .enabled(if: isInstalled("softhsm2-util"), "softhsm2-util is missing"))
+struct PKCS11SealTests {
   @Test(arguments: [nil, HSMMechanism.aesGCM, .aesCBC])
   func generatedKeyWrapsAndUnwraps(mechanism: HSMMechanism?) throws {
     var configuration = SoftHSM.configuration(key: "generated-\(mechanism?.rawValue ?? 0)")

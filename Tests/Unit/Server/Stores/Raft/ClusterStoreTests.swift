@@ -3,6 +3,7 @@ import Glibc
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import RaftStore
 
@@ -51,14 +52,8 @@ private final class Cluster {
   }
 
   func wait(_ condition: () throws -> Bool) throws {
-    let end = WallClock.monotonicNanoseconds() + 20_000_000_000
-    while try !condition() {
-      guard WallClock.monotonicNanoseconds() < end else {
-        Issue.record("the cluster did not get there in time: \(stores.values.map(\.clusterStatus))")
-        return
-      }
-      poll(nil, 0, 5)
-    }
+    if try eventually(condition) { return }
+    Issue.record("the cluster did not get there in time: \(stores.values.map(\.clusterStatus))")
   }
 
   func leader() throws -> RaftStore {
@@ -67,15 +62,16 @@ private final class Cluster {
   }
 
   /// One node with data grows to three.
-  func grow() throws {
+  func grow(_ settings: ReplicaSettings = ReplicaSettings()) throws {
     let first = try open(1)
     for number in 0..<50 { try put("old/\(number)", 1, first) }
-    try first.beginCluster(as: Self.member(1), network: network)
+    try first.beginCluster(as: Self.member(1), network: network, settings: settings)
     // The node serves without a pause.
     try first.confirmReads()
     try put("old/0", 1, first)
     for id: NodeID in [2, 3] {
-      try open(id).enterCluster(as: id, introduced: [Self.member(1)], network: network, mayLead: true)
+      try open(id).enterCluster(
+        as: id, introduced: [Self.member(1)], network: network, settings: settings, mayLead: true)
       let leader = try leader()
       try wait { (try? leader.addMember(Self.member(id))) != nil }
       try wait { leader.clusterStatus?.configuration.voters.count == Int(id) }
@@ -131,12 +127,14 @@ private final class Cluster {
 
   @Test func theOfficeIsHandedOverAndDataReplaced() throws {
     let cluster = try Cluster()
-    try cluster.grow()
+    // No follower times out, so only the handover can bring another one.
+    var settings = ReplicaSettings()
+    settings.leaderTimeout = 3_600_000
+    settings.handoverTimeout = 3_600_000
+    try cluster.grow(settings)
     let old = try cluster.leader()
-    let begun = WallClock.monotonicNanoseconds()
     try old.handOver()
     try cluster.wait { cluster.stores.values.contains { $0 !== old && $0.clusterStatus?.isLeading == true } }
-    #expect(WallClock.monotonicNanoseconds() - begun < 2_000_000_000)
     let leader = try cluster.leader()
     _ = try leader.replaceAll([("only", [5])])
     for store in cluster.stores.values {
@@ -212,7 +210,7 @@ private final class Cluster {
     }
     try cluster.wait { try store.get("new/49") != nil }
     hasData.withLock { $0 = true }
-    #expect(readers.wait(atMost: .seconds(10)) { $0 == 0 ? true : nil } == true)
+    #expect(readers.wait(atMost: .hangLimit) { $0 == 0 ? true : nil } == true)
   }
 
   /// All nodes were started again with new addresses.

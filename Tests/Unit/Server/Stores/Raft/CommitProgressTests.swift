@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftStore
 
-@Suite(.timeLimit(.minutes(1))) struct CommitProgressTests {
+@Suite struct CommitProgressTests {
   private func observations(_ progress: inout CommitProgress, at times: UInt64...) -> [CommitStall?] {
     times.map { progress.observe(at: $0, clusterObstacle: nil) }
   }

@@ -2,6 +2,7 @@ import FiberFixture
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import RaftStore
 
@@ -128,7 +129,7 @@ private func queue(_ recorder: Recorder, begun: Latch? = nil, mayEnd: Latch? = n
         }
       }
     }
-    #expect(right.wait(atMost: .seconds(20)) { $0 == 8 ? true : nil } == true)
+    #expect(right.wait(atMost: .hangLimit) { $0 == 8 ? true : nil } == true)
     #expect(recorder.groups == [Array(1...8)])
     carriers.stop()
   }
@@ -150,7 +151,7 @@ private func queue(_ recorder: Recorder, begun: Latch? = nil, mayEnd: Latch? = n
             let outcome = queue.commit([batch(number)])
             outcomes.withLock { $0[number] = outcome }
           }))
-      #expect(waiting.wait(atMost: .seconds(20)) { $0.count == number ? true : nil } == true)
+      #expect(waiting.wait(atMost: .hangLimit) { $0.count == number ? true : nil } == true)
     }
     for (number, complete) in waiting.withLock({ $0 }).reversed() { complete([.success(CommitIndex(number))]) }
     for thread in threads { thread.join() }

@@ -3,6 +3,7 @@ import Glibc
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import RaftStore
 
@@ -27,10 +28,10 @@ import Testing
     worker.add(.append([LogEntry(index: 1, term: 1, kind: .batch, payload: payload)]))
     worker.add(.save(ElectionRecord(term: 2)))
     worker.add(.append([LogEntry(index: 1, term: 2, kind: .batch, payload: payload)]))
-    #expect(events.wait(atMost: .seconds(10)) { $0.count == 2 ? $0 : nil } == ["full true", "saved"])
+    #expect(events.wait(atMost: .hangLimit) { $0.count == 2 ? $0 : nil } == ["full true", "saved"])
     #expect(worker.exclusively { $0.last } == .start)
     disk.state.withLock { $0.room = nil }
-    _ = events.wait(atMost: .seconds(10)) { $0.count == 4 ? true : nil }
+    _ = events.wait(atMost: .hangLimit) { $0.count == 4 ? true : nil }
     #expect(events.withLock { Array($0.dropFirst(2)) } == ["stored 2", "full false"])
   }
 
@@ -58,7 +59,7 @@ import Testing
     }?.detach()
     while worker.waitingCount < 2 { sched_yield() }
     mayEnd.open()
-    #expect(isDone.wait(atMost: .seconds(10)) { $0 ? true : nil } == true)
+    #expect(isDone.wait(atMost: .hangLimit) { $0 ? true : nil } == true)
     worker.stop()
   }
 }

@@ -3,6 +3,7 @@ import FiberFixture
 import Primitives
 import StorageAPI
 import Testing
+import TimeFixture
 
 @testable import RaftStore
 
@@ -61,11 +62,11 @@ private final class BlockedState: StateStorage {
       let names = try? store.list("on/", after: nil, limit: 10)
       found.update { $0.append("list \(names ?? [])") }
     }
-    #expect(state.waiting.wait(atMost: .seconds(20)) { $0 == 2 ? true : nil } == true)
+    #expect(state.waiting.wait(atMost: .hangLimit) { $0 == 2 ? true : nil } == true)
     #expect(carriers.value { (try? store.get("in/memory"))??.bytes } == [2])
     #expect(found.withLock { $0 } == [])
     state.isFrozen.update { $0 = false }
-    #expect(found.wait(atMost: .seconds(20)) { $0.count == 2 ? $0.sorted() : nil } == ["get [1]", "list [\"disk\"]"])
+    #expect(found.wait(atMost: .hangLimit) { $0.count == 2 ? $0.sorted() : nil } == ["get [1]", "list [\"disk\"]"])
     #expect(store.status.committedIndex == 2 && store.statistics.gets == 2)
     carriers.stop()
     store.close()

@@ -6,6 +6,7 @@ import KubernetesClient
 import Primitives
 import SecretMemory
 import Testing
+import TimeFixture
 import WorkloadAccess
 
 @testable import KubernetesOperator
@@ -159,7 +160,7 @@ import WorkloadAccess
     }
     streams.update([SubscriptionRequest(login: login, id: login.id, paths: ["secret/data/shop"])])
     streams.openDue()
-    let paths = subscribed.wait(atMost: .seconds(10)) { $0.isEmpty ? nil : $0 }
+    let paths = subscribed.wait(atMost: .hangLimit) { $0.isEmpty ? nil : $0 }
     #expect(paths == ["secret/data/shop"])
     #expect(http.requests.last?.headers.contains { $0.name == "X-Vault-Token" && $0.value == "new" } == true)
   }
@@ -181,9 +182,9 @@ import WorkloadAccess
       streams.update([SubscriptionRequest(login: login, id: login.id, paths: (0..<count).map { "secret/data/\($0)" })])
       streams.openDue()
       // A stream that is replaced before it has begun sends no request.
-      _ = asked.wait(atMost: .seconds(60)) { $0.count >= count - 147 ? true : nil }
+      _ = asked.wait(atMost: .hangLimit) { $0.count >= count - 147 ? true : nil }
     }
-    let sizes = asked.wait(atMost: .seconds(60)) { $0.count >= 7 ? $0.sorted() : nil }
+    let sizes = asked.wait(atMost: .hangLimit) { $0.count >= 7 ? $0.sorted() : nil }
     #expect(sizes == [1, 1, 1, 4, 50, 50, 50])
   }
 

@@ -9,6 +9,7 @@ import Reconciliation
 import ServerLogging
 import ServerMetrics
 import Testing
+import TimeFixture
 
 private let widget = ResourceType(group: "example.com", version: "v1", kind: "Widget", plural: "widgets")
 
@@ -94,19 +95,19 @@ private final class Watches: WatchSource, RunningWatch, EventSink {
       skipped.withLock { $0 = .hours(1) }
       thread.join()
     }
-    func logs(_ text: String) -> Bool { lines.wait(atMost: .seconds(30)) { $0.contains(text) ? true : nil } ?? false }
+    func logs(_ text: String) -> Bool { lines.wait(atMost: .hangLimit) { $0.contains(text) ? true : nil } ?? false }
     func report(_ event: WatchEvent) {
-      let receivers = watches.receiver.wait(atMost: .seconds(30)) { $0.isEmpty ? nil : $0 }
+      let receivers = watches.receiver.wait(atMost: .hangLimit) { $0.isEmpty ? nil : $0 }
       for receive in receivers ?? [] { receive(event) }
     }
 
     report(.replaced((0..<4).map { object("silent", $0) }))
-    _ = asked.wait(atMost: .seconds(30)) { $0 >= 2 ? true : nil }
+    _ = asked.wait(atMost: .hangLimit) { $0 >= 2 ? true : nil }
     report(.changed(object("shop", 0)))
     #expect(logs("Widget shop/w0: in sync"))
     report(.replaced([object("silent", 9)]))
     #expect(logs("was deleted, so its work is cancelled"))
-    let hasMoved = asked.wait(atMost: .seconds(30)) { $0 >= 3 ? true : nil }
+    let hasMoved = asked.wait(atMost: .hangLimit) { $0 >= 3 ? true : nil }
     #expect(hasMoved == true)
     skipped.withLock { $0 = .minutes(2) }
     #expect(logs("Widget silent/w9: the work on the object took more than 2m"))

@@ -13,7 +13,8 @@ package struct MetricsNaming: Sendable, Equatable {
   package init() {}
 
   package static func == (a: MetricsNaming, b: MetricsNaming) -> Bool {
-    a.prefix == b.prefix && a.showsUnnamed == b.showsUnnamed && a.rules.elementsEqual(b.rules, by: ==)
+    a.prefix == b.prefix && a.showsUnnamed == b.showsUnnamed
+      && a.rules.elementsEqual(b.rules) { $0.prefix == $1.prefix && $0.shows == $1.shows }
   }
 
   /// The published name. Nil if the metric is not published.

@@ -51,7 +51,8 @@ package struct TarReader {
         let filled = min(rest.count, size == content.count ? padding : 0)
         rest = rest.dropFirst(filled)
         let left = (size: size - content.count, padding: padding - filled)
-        state = left == (0, 0) ? .header([]) : .content(left.size, padding: left.padding, isFile: isFile)
+        let isComplete = left.size == 0 && left.padding == 0
+        state = isComplete ? .header([]) : .content(left.size, padding: left.padding, isFile: isFile)
       }
     }
     return true

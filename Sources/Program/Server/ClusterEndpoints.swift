@@ -17,9 +17,9 @@ enum ClusterEndpoints {
     let authority = clusterAddress.split(separator: "/").dropFirst().first.map(String.init) ?? ""
     guard let announced = ListenerConfiguration.endpoint(authority) else { return [first] }
     let candidates = listeners.filter { $0.port == announced.port }
-    guard candidates.contains(where: { $0 != first }), !(first.port == announced.port && isWildcard(first.host)) else {
-      return [first]
-    }
+    guard candidates.contains(where: { !areSame($0, first) }),
+      !(first.port == announced.port && isWildcard(first.host))
+    else { return [first] }
     // A wildcard includes the first listener's address, and the two could not be bound together.
     if let wildcard = candidates.first(where: { isWildcard($0.host) }) {
       return first.port == wildcard.port ? [wildcard] : [first, wildcard]
@@ -27,11 +27,13 @@ enum ClusterEndpoints {
     // A name that does not resolve yet may lead to any of the listeners.
     let targets = StringSet(lookUp(announced.host))
     var chosen = [first]
-    for candidate in candidates where !chosen.contains(where: { $0 == candidate }) {
+    for candidate in candidates where !chosen.contains(where: { areSame($0, candidate) }) {
       if targets.isEmpty || lookUp(candidate.host).contains(where: targets.contains) { chosen.append(candidate) }
     }
     return chosen
   }
+
+  private static func areSame(_ a: Endpoint, _ b: Endpoint) -> Bool { a.host == b.host && a.port == b.port }
 
   private static func isWildcard(_ host: String) -> Bool {
     host.isEmpty || IPAddress.bytes(host)?.allSatisfy { $0 == 0 } == true

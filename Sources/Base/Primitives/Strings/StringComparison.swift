@@ -3,8 +3,9 @@ public import Glibc
 // Swift treats canonically equivalent strings as equal: "é" as one code point and as two, "K" and the Kelvin sign. For
 // names, paths and tokens, this would confuse two policies or two secrets. The operators here take precedence over
 // Swift's in every module that imports `Primitives`, also in `switch` and in synthesized conformances. Generic code,
-// such as the keys of a dictionary, would still use Swift's comparison. There, ForbiddenCollections.swift makes the
-// build fail.
+// such as the keys of a dictionary, would still use Swift's comparison. There, ForbiddenCollections.swift and
+// ForbiddenTuples.swift make the build fail. Later compilers than Swift 6.0.3 prefer Swift's operators in some
+// expressions, so only that one may build the program.
 //
 // Public, like `Locked`, so that the compiler specialises them for other targets.
 
@@ -48,7 +49,9 @@ extension String {
   @inlinable
   public func hasSameBytes(as other: String) -> Bool {
     // A string is two words. They contain a short text, and copies of a longer one refer to the same storage.
-    if unsafeBitCast(self, to: (UInt64, UInt64).self) == unsafeBitCast(other, to: (UInt64, UInt64).self) { return true }
+    let words = unsafeBitCast(self, to: (UInt64, UInt64).self)
+    let otherWords = unsafeBitCast(other, to: (UInt64, UInt64).self)
+    if words.0 == otherWords.0 && words.1 == otherWords.1 { return true }
     return utf8.count == other.utf8.count
       && Self.withBytes(self, other) { Self.areSame($0.baseAddress, $1.baseAddress, $0.count) }
   }
@@ -85,6 +88,10 @@ extension StringProtocol {
   public static func != <Other: StringProtocol>(a: Self, b: Other) -> Bool { !a.utf8.elementsEqual(b.utf8) }
   @inlinable
   public func hasPrefix<Prefix: StringProtocol>(_ prefix: Prefix) -> Bool { utf8.starts(with: prefix.utf8) }
+  @inlinable
+  public func starts<Prefix: StringProtocol>(with prefix: Prefix) -> Bool { utf8.starts(with: prefix.utf8) }
+  @inlinable
+  public func elementsEqual<Other: StringProtocol>(_ other: Other) -> Bool { utf8.elementsEqual(other.utf8) }
   @inlinable
   public func hasSuffix<Suffix: StringProtocol>(_ suffix: Suffix) -> Bool {
     utf8.reversed().starts(with: suffix.utf8.reversed())
@@ -164,6 +171,26 @@ extension Array where Element == String {
 }
 
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
+extension ArraySlice where Element: StringProtocol {
+  @inlinable
+  public static func == (a: Self, b: Self) -> Bool { a.elementsEqual(b) }
+  @inlinable
+  public static func != (a: Self, b: Self) -> Bool { !a.elementsEqual(b) }
+}
+
+// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
+extension Sequence where Element: StringProtocol {
+  @inlinable
+  public func elementsEqual<Other: Sequence>(_ other: Other) -> Bool where Other.Element == Element {
+    elementsEqual(other) { $0.utf8.elementsEqual($1.utf8) }
+  }
+  @inlinable
+  public func starts<Prefix: Sequence>(with prefix: Prefix) -> Bool where Prefix.Element == Element {
+    starts(with: prefix) { $0.utf8.elementsEqual($1.utf8) }
+  }
+}
+
+// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 extension Sequence where Element == String {
   @inlinable
   public func contains(_ element: String) -> Bool { contains { $0.hasSameBytes(as: element) } }
@@ -182,9 +209,15 @@ extension Sequence where Element == Substring {
 }
 
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
-extension Collection where Element == String {
+extension Collection where Element: StringProtocol {
   @inlinable
-  public func firstIndex(of element: String) -> Index? { firstIndex { $0.hasSameBytes(as: element) } }
+  public func firstIndex(of element: Element) -> Index? { firstIndex { $0.utf8.elementsEqual(element.utf8) } }
+}
+
+// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
+extension BidirectionalCollection where Element: StringProtocol {
+  @inlinable
+  public func lastIndex(of element: Element) -> Index? { lastIndex { $0.utf8.elementsEqual(element.utf8) } }
 }
 
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation

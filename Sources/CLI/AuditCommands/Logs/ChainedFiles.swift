@@ -27,11 +27,7 @@ enum ChainedFiles {
     func key(_ file: File) -> (Int64, String, Int64) {
       (file.chain.isEmpty ? .min : chainStarts[file.chain]?.nanoseconds ?? 0, file.chain, file.sequence)
     }
-    return files.enumerated().sorted { a, b in
-      let first = key(a.element)
-      let second = key(b.element)
-      return first == second ? a.offset < b.offset : first < second
-    }.map(\.element.path)
+    return files.sorted { key($0) < key($1) }.map(\.path)
   }
 
   private static func firstLink(of path: String, _ environment: CommandEnvironment) throws(CommandFailure) -> File {

@@ -107,7 +107,8 @@ extension PolicySet {
     }.sorted { $0.order < $1.order }
     guard let winner else { return rules }
     var order = rules.firstIndex { $0.pattern == winner }.map { rules.remove(at: $0).order } ?? RuleOrder(.otherPath)
-    if let next = rules.first?.order, !(order < next), (next.attempt, order.attempt) != (.patternWithoutSlash, .pattern)
+    if let next = rules.first?.order, !(order < next),
+      next.attempt != .patternWithoutSlash || order.attempt != .pattern
     {
       order = RuleOrder(.otherSpelling)
     }

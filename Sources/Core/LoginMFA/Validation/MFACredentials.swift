@@ -14,7 +14,7 @@ package struct MFACredentials: Sendable, Equatable {
   private var entries: [(method: String, passcode: String)] = []
 
   package static func == (a: MFACredentials, b: MFACredentials) -> Bool {
-    a.entries.elementsEqual(b.entries) { $0 == $1 }
+    a.entries.elementsEqual(b.entries) { $0.method == $1.method && $0.passcode == $1.passcode }
   }
 
   /// Parses the values of the header `X-Vault-MFA`: `METHOD[:PASSCODE]` or `METHOD[:passcode=PASSCODE]`.

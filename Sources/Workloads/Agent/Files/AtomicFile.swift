@@ -82,7 +82,7 @@ struct AtomicFile {
     let newMode = mode ?? old.st_mode & 0o777
     // Permissions are removed before the content changes, and added afterwards.
     if oldMode != newMode, fchmod(descriptor, oldMode & newMode) != 0 { throw LocalFileError("chmod", path) }
-    if (user, group) != (old.st_uid, old.st_gid), fchown(descriptor, user, group) != 0 {
+    if user != old.st_uid || group != old.st_gid, fchown(descriptor, user, group) != 0 {
       throw LocalFileError("chown", path)
     }
     try put(bytes, into: descriptor)

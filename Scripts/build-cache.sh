@@ -1,9 +1,35 @@
 # shellcheck shell=bash
-# The build that all checkouts share. Scripts/quick-build reads this file with `source`, in the checkout's folder.
+# The builds that all checkouts share. Scripts/quick-build and Scripts/optimised-build read this file with `source`, in
+# the checkout's folder.
 #
 # The package manager compiles a file again if its path or its time has changed, and every clone has other ones. So the
 # cache has one copy of the sources, in which only files with another content are replaced. A new machine has neither
 # Python nor rsync.
+
+# build_in_cache FOLDER DESTINATION PRODUCTS COMMAND...: PRODUCTS names the programs to copy, with blanks between them.
+build_in_cache() {
+  local products inputs
+  read -ra products <<< "$3"
+  [[ $1 == /* ]] || { echo 'COFFER_BUILD_CACHE must be "off" or an absolute path.' >&2 && exit 1; }
+  open_cache "$1"
+  # The package manager needs several seconds to find that there is nothing to do.
+  inputs="$(Scripts/commit) ${*:5}"
+  inputs=${inputs/--build-tests/--product coffer}
+  if [ "$3" != coffer ] || [ "$(cat "$1/program" 2> /dev/null)" != "$(program_state . "$inputs")" ]; then
+    copy_sources Package.swift Benchmarks Sources Tests Web
+    in_copy "${@:4}"
+    if forget_removed_modules; then in_copy "${@:4}"; fi
+    [ "${products[0]}" != coffer ] || program_state "$copy" "$inputs" > "$1/program"
+  fi
+  copy_products "$2" "${products[@]}"
+}
+
+# program_state FOLDER INPUTS: changes with the program in the cache, its sources in FOLDER, and its other inputs.
+program_state() {
+  echo "$2"
+  stat -c '%s %y' "$copy/.build/release/coffer" 2>&1
+  checksums "$1" Package.swift Sources Web | sha256sum
+}
 
 # open_cache FOLDER: locks it until this process and its children have ended.
 open_cache() {
@@ -66,11 +92,12 @@ in_copy() {
 }
 
 # The package manager keeps the interface of a module that is gone, so importing it would still work. Succeeds if there
-# was one. Then the build must run again.
+# was one. Then the build must run again. Test targets stay, because COFFER_TEST_TARGET only hides them.
 forget_removed_modules() {
   local removed name
   removed=$(LC_ALL=C comm -23 \
-    <(find "$copy/.build/release/Modules" -name '*.swiftmodule' -printf '%f\n' | LC_ALL=C sort) \
+    <(find "$copy/.build/release/Modules" -name '*.swiftmodule' ! -name '*Tests.swiftmodule' -printf '%f\n' |
+      LC_ALL=C sort) \
     <(grep -oE '\w+\.swiftmodule' "$copy/.build/release.yaml" | LC_ALL=C sort -u))
   for name in $removed; do
     grep -rlZE --include '*.swift' --exclude-dir .build "import (\w+ )?${name%.*}\b" "$copy" | xargs -0 -r touch

@@ -11,6 +11,8 @@ from harness.paths import ROOT
 
 from ..commands import output_of
 
+pytestmark = pytest.mark.long
+
 MANIFEST = """// swift-tools-version:6.0
 import PackageDescription
 let package = Package(name: "coffer", targets: [
@@ -74,7 +76,7 @@ def clone(cache, tmp_path):
 
 def test_another_clone_compiles_only_what_differs(clone):
     assert clone.result() == FIRST
-    assert "Compiling" not in clone.log
+    assert clone.log == "", "the package manager has run"
     clone.write(WORD, FILES[WORD].replace("one", "two"))
     assert clone.result() == "two coffer/Word.swift 1\n"
     assert "Compiling coffer" in clone.log and "Compiling Other" not in clone.log
@@ -126,6 +128,19 @@ def test_another_compiler_gets_no_old_objects(clone, cache):
     (cache / "coffer/.build/old").touch()
     assert clone.result() == FIRST
     assert not (cache / "coffer/.build/old").exists()
+
+
+def test_the_optimised_build_is_shared_unless_that_is_turned_off(cache, tmp_path):
+    def build(clone, setting):
+        log = output_of("env", f"COFFER_BUILD_CACHE={setting}", clone.folder / "Scripts/optimised-build")
+        return "Compiling Other" in log, output_of(clone.folder / ".build/release/coffer").split()[0]
+
+    first, second = (Clone(tmp_path / name, cache) for name in ("first", "second"))
+    second.write(WORD, 'let word = "two"\n')
+    assert build(first, cache) == (True, "one")
+    assert build(second, cache) == (False, "two")
+    second.write(WORD, 'let word = "three"\n')
+    assert build(second, "off") == (True, "three")
 
 
 def test_a_mistyped_off_is_not_taken_for_a_folder(tmp_path):

@@ -40,10 +40,6 @@ class Subject:
         return re.findall(r"^## (.*)", self.text[routes.end() :], re.M)
 
 
-def handwritten(text: str) -> str:
-    return PART.sub("", text)
-
-
 def filled(text: str, write: Callable[[Blocks, str, str], None]) -> str:
     """`write` gets the kind of each part, and its argument."""
 

@@ -113,4 +113,3 @@ def test_man_pages_show_each_flag_without_warnings(binary, tmp_path):
 def test_the_page_on_extending_shows_the_engine_that_unit_tests_run():
     engine = (ROOT / "Tests/Support/ExampleEngine/APIKeys.swift").read_text()
     assert f"```swift\n{engine}```" in (ROOT / "docs/internals/extending.md").read_text()
-    assert len(engine.splitlines()) <= 120

@@ -13,7 +13,7 @@ RUN Scripts/sysroot
 # For contributors without Debian: the servers and tools of the tests. Mount the checkout at /coffer.
 FROM toolchain AS dev
 COPY Scripts/test-programs Scripts/
-RUN Scripts/test-programs tests && git config --system safe.directory /coffer
+RUN Scripts/test-programs extended && git config --system safe.directory /coffer
 # The tests start servers, whose orphans need a first process that reaps them: run this with --init.
 CMD ["make", "check"]
 

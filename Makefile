@@ -9,10 +9,12 @@ ARCH ?=
 IMAGE :=
 CHECKSUMS :=
 PART :=
-export PYTHONDONTWRITEBYTECODE := 1
+# Without bytecode, pytest takes three times as long to start.
+unexport PYTHONDONTWRITEBYTECODE
+export PYTHONPYCACHEPREFIX := $(CURDIR)/.build/bytecode
 
 .PHONY: help run build check test test-optimised test-static test-long simulate lint format bench fuzz release static dynamic package image docs
-.PHONY: editor reference image-index publish
+.PHONY: test-extended editor reference image-index publish
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -34,29 +36,33 @@ editor: ## the build from which sourcekit-lsp knows all modules
 	@Scripts/toolchain swift build
 
 check: ## lint, and the unit tests that your changes concern
-	@Scripts/test-programs lint unit
+	@Scripts/test-programs lint
 	@exec Scripts/test check
 
 # With a filter, Scripts/test installs the servers only if it comes to system tests.
-test: ## everything that a change must pass
-	@Scripts/test-programs $(if $(FILTER),unit,lint tests)
+test: ## lint, unit tests and the core system tests
+	$(if $(FILTER),,@Scripts/test-programs lint core)
 	@exec Scripts/test test --only='$(FILTER)'
 
+test-extended: ## the other system tests: Kubernetes, web UI, further databases, migrations and the manual
+	$(if $(FILTER),,@Scripts/test-programs extended)
+	@exec Scripts/test extended --only='$(FILTER)'
+
 test-optimised: ## transcripts, crashes and three nodes with the optimised program
-	@Scripts/test-programs tests
+	@Scripts/test-programs extended
 	@exec Scripts/test long --part=optimised --only='$(FILTER)'
 
 # The static file must have the Swift runtime of the compiler that made its objects.
 test-static test-long bench: export COFFER_TOOLCHAIN := cache
 
 test-static: ## transcripts, databases, LDAP and three nodes with the static file
-	@Scripts/test-programs tests
+	@Scripts/test-programs extended
 	@exec Scripts/test long --part=static --only='$(FILTER)'
 
 # A wrong PART is refused before anything is installed.
 test-long: ## long loads, upgrades, packages, arm64 and sanitizers, for some hours. PART=NAME: one of its parts
 	$(if $(PART),@! command -v python3 > /dev/null || Scripts/test long --part='$(PART)' --help > /dev/null)
-	@Scripts/test-programs tests long
+	@Scripts/test-programs extended long
 	@exec Scripts/test long $(if $(PART),--part='$(PART)') --only='$(FILTER)'
 
 simulate: ## HISTORIES (100000) clusters in virtual time, with crashes, partitions and broken disks
@@ -73,8 +79,10 @@ format: ## lay out the code as lint wants it
 	@Scripts/test-programs lint
 	@exec Scripts/test format
 
+# The static file is linked from a build in the checkout, so one in the cache would be a second.
+bench: export COFFER_BUILD_CACHE := off
 bench: build ## throughput beside nginx, latency and memory of a server. VAULT=BINARY: also beside Vault
-	@Scripts/test-programs tests bench
+	@Scripts/test-programs extended bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run
 	@Benchmarks/Operator/run && Benchmarks/Operator/run --namespaces 1000
 	@$(if $(VAULT),Benchmarks/Vault/run .build/release/coffer "$(VAULT)" --chart docs/pictures/beside-vault.svg)
@@ -84,7 +92,7 @@ bench: build ## throughput beside nginx, latency and memory of a server. VAULT=B
 	@/usr/bin/python3 -m pytest Tests/System -m bench -q -s --bin=.build/release/coffer
 
 fuzz: ## hostile input for SECONDS (300)
-	@Scripts/test-programs tests
+	@Scripts/test-programs extended
 	@COFFER_FUZZ_SECONDS=$(SECONDS) exec Scripts/test long --part=fuzz
 
 docs: ## the manual as a site with search, at .build/site/index.html

@@ -33,6 +33,7 @@ jobs:
           - raft
           - packages
           - arm64
+          - build-cache
           - fresh-machine
           - editor
           - container

@@ -1,6 +1,7 @@
 """The programs that the gates test."""
 
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 
 from gate import ROOT
@@ -18,8 +19,15 @@ def unit_tests(summary: Summary, *options: str) -> bool:
     return summary.command("build the program and the unit tests", ["Scripts/quick-build", "--build-tests", *options])
 
 
-def optimised(summary: Summary) -> bool:
-    return summary.command("build the optimised program", ["Scripts/optimised-build"])
+def test_targets(summary: Summary, names: Sequence[str]) -> bool:
+    """Without the program and the other test targets."""
+    build = ["Scripts/quick-build", "--product", "cofferPackageTests"]
+    return summary.command("build the selected unit tests", ["env", f"COFFER_TEST_TARGET={','.join(names)}", *build])
+
+
+def optimised(summary: Summary, in_checkout: bool = False) -> bool:
+    settings = ["COFFER_BUILD_CACHE=off"] if in_checkout else []
+    return summary.command("build the optimised program", ["env", *settings, "Scripts/optimised-build"])
 
 
 def static() -> Path:

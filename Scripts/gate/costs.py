@@ -7,8 +7,8 @@ from pathlib import Path
 
 from gate import ROOT
 
-LAST_RUN: Path = ROOT / ".build/test-costs.txt"
-# A copy of an earlier run, by which the longest files start first.
+LAST_RUNS: Path = ROOT / ".build/costs"
+# A copy of an earlier run of both suites, by which the longest files start first.
 RECORDED: Path = ROOT / "Tests/costs.txt"
 HEADING: str = "processor    wall  tests  step or file (times in seconds)"
 
@@ -38,5 +38,8 @@ def table(costs: Mapping[str, Cost]) -> list[str]:
 
 
 def read(path: Path) -> dict[str, Cost]:
-    rows = (line.split(maxsplit=3) for line in path.read_text().splitlines()[1:])
-    return {name: Cost(float(processor), float(wall), int(tests)) for processor, wall, tests, name in rows}
+    rows = (line.split(maxsplit=3) for line in path.read_text().splitlines() if line != HEADING)
+    found: dict[str, Cost] = {}
+    for processor, wall, tests, name in rows:
+        found.setdefault(name, Cost()).add(float(processor), float(wall), int(tests))
+    return found

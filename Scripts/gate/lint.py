@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from gate import ROOT, changes, idioms, layers, mounts, vocabulary, web_imports
+from gate import ROOT, cache, changes, idioms, layers, mounts, vocabulary, web_imports
 from gate.summary import Summary
 from gate.swift_code import code_only
 
@@ -99,9 +99,8 @@ def scripts(language: str) -> list[str]:
 
 
 def linter(summary: Summary, program: str, arguments: Sequence[str]) -> None:
-    cache = subprocess.check_output([ROOT / "Scripts/cache-folder"], text=True).strip()
     # actionlint runs ShellCheck for the steps of a workflow.
-    path = f"{cache}/programs/linters/bin:{cache}/programs/workflows/bin:{os.environ['PATH']}"
+    path = f"{cache()}/programs/linters/bin:{cache()}/programs/workflows/bin:{os.environ['PATH']}"
     found = shutil.which(program, path=path)
     name = f"lint: {program}"
     if found is None:

@@ -5,9 +5,8 @@ import os
 import re
 from collections.abc import Callable
 
-from gate import ROOT, builds, system_tests, unit_tests
+from gate import ROOT, builds, suites, system_tests, unit_tests
 from gate.summary import Summary
-from gate.system_tests import USUAL
 
 # The suites that use the C libraries, which the static file links in another way.
 STATIC_SUITES: tuple[str, ...] = ("transcripts", "engines/database", "engines/accounts", "data/raft")
@@ -29,33 +28,44 @@ PATHS: dict[str, tuple[str, ...]] = {
     "raft": ("data/raft",),
     "packages": ("release",),
     "arm64": ("release/image/test_arm64.py", "release/static/test_machines.py"),
-    "fresh-machine": ("release/build/test_fresh_machine.py",),
+    "build-cache": ("release/build/test_cache.py",),
+    "fresh-machine": ("release/build/test_fresh_machine.py", "release/build/test_own_toolchain.py"),
     "editor": ("release/build/test_editor.py", "release/build/test_swift_test.py"),
     "container": ("release/build/test_container.py",),
     "rebuild": ("release/build/test_rebuild.py",),
 }
 # Their tests make the builds that they need.
-SELF_BUILDING: frozenset[str] = frozenset({"fresh-machine", "editor", "container", "rebuild"})
+SELF_BUILDING: frozenset[str] = frozenset({"build-cache", "fresh-machine", "editor", "container", "rebuild"})
+# They measure time or memory, or do as much as they can in a given time. Other parts use the quick program.
+MEASURING: frozenset[str] = frozenset({"data", "fuzz", "recovery", "server"})
+# They pack the files of a release, which come from an optimised build in the checkout.
+PACKING: frozenset[str] = frozenset({"arm64", "packages"})
 
 
 def run_optimised(summary: Summary, only: str) -> None:
     if builds.optimised(summary):
-        markers = f"optimised and {USUAL}"
+        markers = f"optimised and {suites.BOTH}"
         system_tests.run(summary, "system tests of the optimised program", builds.OPTIMISED, markers, only)
 
 
 def run_static(summary: Summary, only: str) -> None:
-    system_tests.run(summary, "system tests of the static file", builds.static(), USUAL, only, folders=STATIC_SUITES)
+    system_tests.run(
+        summary, "system tests of the static file", builds.static(), suites.BOTH, only, folders=STATIC_SUITES
+    )
 
 
 def run_paths(part: str, summary: Summary, only: str) -> None:
-    if part not in SELF_BUILDING and not builds.optimised(summary):
+    if part in MEASURING | PACKING:
+        binary, is_built = builds.OPTIMISED, builds.optimised(summary, in_checkout=part in PACKING)
+    else:
+        binary, is_built = builds.QUICK / "coffer", part in SELF_BUILDING or builds.program(summary)
+    if not is_built:
         return
     own = PATHS[part]
     inside = tuple(f"{path}/" for path in own)
     others = [path for paths in PATHS.values() for path in paths if path.startswith(inside)]
-    for markers, in_parallel in (("long and independent", True), ("long and not independent", False)):
-        system_tests.run(summary, f"long tests: {part}", builds.OPTIMISED, markers, only, in_parallel, own, others)
+    for markers, workers in (("long and independent", system_tests.MAX_WORKERS), ("long and not independent", 1)):
+        system_tests.run(summary, f"long tests: {part}", binary, markers, only, workers, own, others)
 
 
 def run_all_rounds(summary: Summary, only: str) -> None:
@@ -72,7 +82,7 @@ def run_sanitizers(summary: Summary, only: str) -> None:
         "ASAN_OPTIONS": "detect_leaks=0",
         "TSAN_OPTIONS": f"halt_on_error=1 suppressions='{ROOT}/Tests/thread-sanitizer.txt'",
     }
-    markers = f"{USUAL} and not limits_memory"
+    markers = f"{suites.BOTH} and not limits_memory"
     for sanitizer in ("thread", "address"):
         name, folder = f"{sanitizer}-sanitizer", ROOT / ".build" / sanitizer
         os.environ.update(settings, COFFER_SANITIZER=sanitizer)

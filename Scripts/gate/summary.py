@@ -5,10 +5,9 @@ import contextlib
 import os
 import subprocess
 import time
-from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Iterator, Sequence
 
-from gate import ROOT, costs
+from gate import ROOT, costs, remedies
 from gate.costs import Cost
 from gate.processor_time import ProcessorClock
 
@@ -31,7 +30,9 @@ class Summary:
         self.allowed = allowed
         self.passed = 0
         self.failures: list[str] = []
-        self.skips: list[str] = []
+        # The names of the tests, by the reason.
+        self.skips: dict[str, list[str]] = {}
+        self.closing_note: str = ""
         self.costs: dict[str, Cost] = collections.defaultdict(Cost)
         self.began: float = time.monotonic()
         self.clock: ProcessorClock = ProcessorClock()
@@ -42,15 +43,14 @@ class Summary:
 
     def skip(self, name: str, reason: str) -> None:
         if self.allowed is None or name.startswith(tuple(self.allowed)):
-            self.skips.append(f"{name}: {reason}")
+            self.skips.setdefault(reason, []).append(name)
         else:
             self.fail(name, f"skipped ({reason}), and {ALLOWED_SKIPS} does not list it")
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
         """Its own row in the table of costs has what it has not given to other rows."""
-        # In one piece, because another thread may print, too.
-        print(f"== {name}\n", end="", flush=True)
+        print(f"== {name}", flush=True)
         began, passed, before = time.monotonic(), self.figures[name], self.counted()
         with contextlib.closing(ProcessorClock()) as clock:
             yield
@@ -72,40 +72,29 @@ class Summary:
             self.fail(name, f"ended with status {status}")
         return status == 0
 
-    @contextlib.contextmanager
-    def beside(self, steps: Callable[["Summary"], None]) -> Iterator[None]:
-        """Runs these steps in another thread, and waits for them at the end."""
-        other = Summary(self.allowed)
-        with contextlib.closing(other.clock), ThreadPoolExecutor(1) as pool:
-            running = pool.submit(steps, other)
-            yield
-            running.result()
-        self.passed += other.passed
-        self.failures += other.failures
-        self.skips += other.skips
-        self.figures += other.figures
-        self.costs.update(other.costs)
-
-    def report_costs(self) -> None:
+    def report_costs(self, gate: str) -> None:
         total = Cost(self.clock.lap(), time.monotonic() - self.began, self.passed + len(self.failures))
         table = costs.table({"in all": total, **self.costs})
-        costs.LAST_RUN.parent.mkdir(exist_ok=True)
-        costs.LAST_RUN.write_text("".join(f"{line}\n" for line in table))
+        file = costs.LAST_RUNS / f"{gate}.txt"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text("".join(f"{line}\n" for line in table))
         print("", *table[: 2 + DEAREST], sep="\n")
         count = len(os.sched_getaffinity(0))
         print(f"That used {total.processor / total.wall / count:.0%} of {count} processors.")
         if not self.clock.is_complete:
             print("The kernel refuses its counter to this user, so the time of daemons and browsers is missing.")
-        print(f"The whole table is in {costs.LAST_RUN.relative_to(ROOT)}.\n")
+        print(f"The whole table is in {file.relative_to(ROOT)}.\n")
 
-    def finish(self) -> int:
+    def finish(self, gate: str) -> int:
         """Prints the summary, and returns the exit status."""
-        self.report_costs()
+        self.report_costs(gate)
         for name, count in self.figures.items():
             print(f"{name}: {count}")
-        for skip in self.skips:
-            print(f"SKIPPED {skip}")
+        for reason, names in self.skips.items():
+            print(f"SKIPPED {len(names)}: {remedies.with_remedy(reason)}. The first is {names[0]}")
         for failure in self.failures:
             print(f"FAILED {failure}")
-        print(f"{self.passed} passed, {len(self.failures)} failed, {len(self.skips)} skipped")
+        if self.closing_note:
+            print(self.closing_note)
+        print(f"{self.passed} passed, {len(self.failures)} failed, {sum(map(len, self.skips.values()))} skipped")
         return 1 if self.failures else 0

@@ -8,13 +8,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
-from gate import ROOT, costs
+from gate import ROOT, cache, costs
 from gate.summary import Summary
 
 # The Python that finds pytest and the other modules from Debian.
 PYTHON: str = "/usr/bin/python3"
 NO_TESTS_SELECTED: int = 5
-USUAL: str = "not long and not bench"
+MODULES: tuple[str, ...] = ("cryptography", "pytest", "pytest_timeout", "xdist", "yaml")
+MAX_WORKERS: int = 16
 
 
 def run(
@@ -23,25 +24,39 @@ def run(
     binary: Path,
     markers: str,
     only: str = "",
-    in_parallel: bool = True,
+    max_workers: int = MAX_WORKERS,
     folders: Sequence[str] = ("",),
     without: Sequence[str] = (),
 ) -> None:
+    if missing := missing_modules():
+        return summary.skip(name, f"Python's {missing[0]} is missing")
     arguments = [*(f"Tests/System/{folder}" for folder in folders), f"--bin={binary}", f"--only={only}", "-m", markers]
     arguments += [f"--ignore=Tests/System/{path}" for path in without]
-    if in_parallel:
+    if max_workers > 1:
         # Tests wait for much of their time, so there are more of them than processors.
-        workers = min(3 * len(os.sched_getaffinity(0)), 16)
+        workers = min(3 * len(os.sched_getaffinity(0)), max_workers, MAX_WORKERS)
         arguments += ["--numprocesses", str(workers), "--dist", "loadgroup"]
     failures = len(summary.failures)
     with summary.step(name), tempfile.TemporaryDirectory() as folder:
         results = Path(folder, "results.xml")
         command = [PYTHON, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
-        status = subprocess.run(command, cwd=ROOT).returncode
+        status = subprocess.run(command, cwd=ROOT, env=environment()).returncode
         if results.exists():
             count(summary, name, ElementTree.parse(results).getroot())
     if status not in (0, NO_TESTS_SELECTED) and len(summary.failures) == failures:
         summary.fail(name, f"pytest ended with status {status}")
+
+
+def environment() -> dict[str, str]:
+    """Without root, Scripts/test-programs unpacks Debian's modules into the cache."""
+    return os.environ | {"PYTHONPATH": f"{cache()}/programs/python/usr/lib/python3/dist-packages"}
+
+
+def missing_modules() -> list[str]:
+    if not os.access(PYTHON, os.X_OK):
+        return list(MODULES)
+    script = f"import importlib.util as util; print(*(name for name in {MODULES} if not util.find_spec(name)))"
+    return subprocess.check_output([PYTHON, "-c", script], env=environment(), text=True).split()
 
 
 def count(summary: Summary, name: str, results: ElementTree.Element) -> None:

@@ -9,18 +9,22 @@ from pathlib import Path
 from gate import ROOT, package
 from gate.summary import Summary
 
-# The system tests run these, with an API server.
+# A target that needs an API server, and the system test that runs it.
 WITH_API_SERVER: str = "KubernetesClusterTests"
+API_SERVER_TEST: str = "kubernetes/api/test_client.py"
+PROGRESS_STEP: int = 250
 RESULT: re.Pattern[str] = re.compile(r"\S+ Test (?!run with)(.*?) (passed after|failed after|skipped)(.*)")
 PROBLEM: re.Pattern[str] = re.compile(r"✘ |↳ (?!Testing Library)")
 
 
+def targets() -> list[package.Target]:
+    return [target for target in package.targets().values() if target.is_test and target.name != WITH_API_SERVER]
+
+
 def affected_by(changed: Sequence[Path]) -> list[str]:
     """The test targets that use one of these files."""
-    targets = package.targets().values()
-    touched = {t.name for t in targets if any(path.is_relative_to(t.path) for path in changed)}
-    tests = [t.name for t in targets if t.is_test and t.name != WITH_API_SERVER]
-    return [name for name in tests if Path("Package.swift") in changed or package.reachable(name) & touched]
+    touched = {t.name for t in package.targets().values() if any(path.is_relative_to(t.path) for path in changed)}
+    return [t.name for t in targets() if Path("Package.swift") in changed or package.reachable(t.name) & touched]
 
 
 def run(
@@ -58,8 +62,10 @@ def count(summary: Summary, name: str, lines: Iterable[str]) -> bool:
         if outcome == "passed after":
             summary.passed += 1
             summary.figures[name] += 1
+            if summary.figures[name] % PROGRESS_STEP == 0:
+                print(f"{summary.figures[name]} passed", flush=True)
         elif outcome == "skipped":
-            summary.skip(test, rest.strip(":. ") or "its condition is not met")
+            summary.skip(test, rest.strip(':." ') or "its condition is not met")
         else:
             summary.fail(test)
     if not is_complete:

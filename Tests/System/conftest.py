@@ -6,6 +6,7 @@ import pytest
 
 pytest.register_assert_rewrite("harness")
 
+from gate import suites  # noqa: E402
 from harness import paths, programs, server_logs  # noqa: E402
 
 pytest_plugins = ["harness.costs", "harness.fixtures"]
@@ -14,6 +15,7 @@ pytest_plugins = ["harness.costs", "harness.fixtures"]
 def pytest_addoption(parser):
     parser.addoption("--bin", default=str(paths.QUICK_BUILD / "coffer"), help="the program under test")
     parser.addoption("--only", default="", metavar="TEXT", help="only tests with this text in their name or path")
+    parser.addoption("--delay", type=float, default=0, metavar="SECONDS", help="pause after each step of a transcript")
     parser.addoption("--disk", action="store_true", help="take the web interface from the folder Web")
     parser.addoption("--pictures", metavar="FOLDER", default="", help="take pictures of each page of the web interface")
 
@@ -37,8 +39,10 @@ def pytest_configure():
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     items[:] = [item for item in items if config.getoption("only") in f"Tests/System/{item.nodeid}"]
-    # The tests of a file run in one process and in their order, so they can share servers.
     for item in items:
+        if suites.is_extended(item.nodeid):
+            item.add_marker(pytest.mark.extended)
+        # The tests of a file run in one process and in their order, so they can share servers.
         if not item.get_closest_marker("independent") and not item.get_closest_marker("xdist_group"):
             item.add_marker(pytest.mark.xdist_group(item.module.__name__))
 

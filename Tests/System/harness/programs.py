@@ -17,10 +17,12 @@ def search_path():
     Scripts get the Python that runs the tests. The machine's own kubectl may not fit the API server. The servers of
     conda-forge come last, because they bring their own Python, and Valkey under the names of Redis.
     """
-    kubernetes, clients, servers = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "servers"))
+    first = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "go"))
     own = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin"]
-    others = (f"{cache()}/programs/{name}/bin" for name in ("buckets", "docs", "forges", "proxies"))
-    folders = [kubernetes, clients, *own, servers, *others]
+    others = (
+        f"{cache()}/programs/{name}/bin" for name in ("servers", "buckets", "databases", "docs", "forges", "proxies")
+    )
+    folders = [*first, *own, *others]
     return ":".join(dict.fromkeys(folders))
 
 

@@ -4,9 +4,11 @@ import collections
 import contextlib
 import functools
 import random
+import time
 
 import pytest
 
+from gate import selection, suites
 from harness import network
 from harness.paths import TRANSCRIPTS
 from harness.programs import Missing
@@ -18,11 +20,17 @@ pytestmark = [pytest.mark.independent, pytest.mark.optimised]
 
 # These start first, so that no process is left with a slow transcript when the others are done.
 SLOW_FOLDERS = ("eso/", "vso/", "rabbitmq/", "kubernetes-secrets/", "cluster/", "agent/", "seals/", "injector/")
+SMOKE = ("eso/users-manifests.wire", "injector/rendered-file.wire", "vso/standard-pattern.wire")
 
 
 def transcripts():
-    paths = [*TRANSCRIPTS.rglob("*.wire"), *TRANSCRIPTS.rglob("*.cli")]
-    return sorted((str(path.relative_to(TRANSCRIPTS)) for path in paths), key=slow_ones_first)
+    return sorted(selection.transcripts(), key=slow_ones_first)
+
+
+def suite_marks(name):
+    if name in SMOKE:
+        return [pytest.mark.smoke]
+    return [pytest.mark.extended] if suites.is_extended(f"transcripts/{name}") else []
 
 
 def slow_ones_first(name):
@@ -51,37 +59,48 @@ def grouped(names):
         kinds = runner.owner_kinds(TRANSCRIPTS / name)
         group = f"control-plane-{(kinds or 'plain').split()[0]}-{counts[kinds] // 11}"
         counts[kinds] += 1
-        yield pytest.param(name, marks=[] if kinds is None else [pytest.mark.xdist_group(group)])
+        yield pytest.param(name, marks=suite_marks(name) + ([] if kinds is None else [pytest.mark.xdist_group(group)]))
 
 
 @pytest.mark.parametrize("name", list(grouped(transcripts())))
-def test_transcript(name, binary, control_plane, record_property):
+def test_transcript(name, binary, control_plane, record_property, pytestconfig):
     reasons = known_differences.read().get(name, {})
-    replay(name, binary, control_plane, runner.Transcript, reasons, record_property)
+    replay(name, binary, control_plane, runner.Transcript, reasons, record_property, pytestconfig.option.delay)
 
 
 def nested_runs():
-    """One run of each folder is in `make test`. A seed for each folder keeps the choice when others get new files."""
+    """One run of each folder is not long. A seed for each folder keeps the choice when others get new files."""
     everything = transcripts()
     for folder in nesting.FOLDERS:
         names = [name for name in everything if name.startswith(folder) and name not in nesting.EXCLUDED]
         runs = [(name, way) for name in names for way in ("header", "path")]
         sample = None if folder in SLOW_FOLDERS else random.Random(folder).choice(runs)
-        yield from (pytest.param(*run, marks=[] if run == sample else [pytest.mark.long]) for run in runs)
+        yield from (
+            pytest.param(*run, marks=suite_marks(run[0]) if run == sample else [pytest.mark.long]) for run in runs
+        )
 
 
 @pytest.mark.parametrize(("name", "way"), list(nested_runs()))
-def test_nested(name, way, binary, control_plane, record_property):
+def test_nested(name, way, binary, control_plane, record_property, pytestconfig):
     reasons = known_differences.read().get(name, {}) | known_differences.read(known_differences.NESTED_FILE).get(
         name, {}
     )
-    replay(name, binary, control_plane, functools.partial(nesting.Transcript, way=way), reasons, record_property)
+    replay(
+        name,
+        binary,
+        control_plane,
+        functools.partial(nesting.Transcript, way=way),
+        reasons,
+        record_property,
+        pytestconfig.option.delay,
+    )
 
 
-def replay(name, binary, control_plane, start, reasons, record_property):
+def replay(name, binary, control_plane, start, reasons, record_property, delay):
     passing, differing, failures = [], [], []
     try:
         for exchange, problems in runner.differences(TRANSCRIPTS / name, binary, start, control_plane):
+            time.sleep(delay)
             place = f"{name}:{exchange.line} {exchange.head[:110]}"
             description = "\n    ".join([place, *problems[:6]])
             if exchange.line not in reasons:

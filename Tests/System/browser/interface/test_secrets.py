@@ -15,6 +15,7 @@ def prepared(site):
     contents.add_secrets(site)
 
 
+@pytest.mark.smoke
 def test_finds_a_secret_in_the_tree_and_shows_and_copies_its_values(site, person):
     person.log_in(to="/ui/secrets/")
     person.press("secret")

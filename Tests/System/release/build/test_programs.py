@@ -1,5 +1,7 @@
-"""Small tasks need no root, no package manager and no server."""
+"""What is installed for each task, and what happens on a machine where that is not possible."""
 
+import os
+import re
 import shutil
 import subprocess
 
@@ -13,7 +15,7 @@ from ..commands import output_of
 @pytest.fixture
 def other_system(tmp_path):
     """The environment of a machine without apt, dpkg, sudo and micromamba."""
-    for program in ("bash", "cat", "dirname", "realpath"):
+    for program in ("awk", "bash", "cat", "dirname", "env", "grep", "mkdir", "realpath", "rm", "xargs"):
         (tmp_path / program).symlink_to(shutil.which(program))
     return {"PATH": str(tmp_path), "HOME": str(tmp_path)}
 
@@ -22,10 +24,59 @@ def install(environment, *groups):
     return subprocess.run([ROOT / "Scripts/test-programs", *groups], env=environment, capture_output=True, text=True)
 
 
-def test_lint_and_unit_tests_need_no_package_manager(other_system):
-    done = install(other_system, "lint", "unit")
+def add_program(folder, name, script):
+    (folder / name).write_text(f"#!/bin/bash\n{script}\n")
+    (folder / name).chmod(0o755)
+
+
+def lacking(done):
     assert done.returncode == 0, done.stderr
-    assert "gpg is not on PATH" in done.stderr
+    return set(re.search("these Debian packages: (.*)", done.stderr)[1].split())
+
+
+def test_tests_need_no_package_manager(other_system):
+    assert "gpg" in lacking(install(other_system, "lint", "core"))
+
+
+def test_each_suite_asks_only_for_its_own_packages(other_system):
+    core, extended = (lacking(install(other_system, group)) for group in ("core", "extended"))
+    assert core < extended
+    assert {"containerd", "mariadb-server", "npm", "rabbitmq-server"} <= extended - core
+
+
+def test_a_user_without_root_is_told_what_is_missing(other_system, tmp_path):
+    add_program(tmp_path, "id", "echo 1000")
+    add_program(tmp_path, "sudo", "exit 1")
+    add_program(tmp_path, "apt-get", "exit 100")
+    done = install(other_system, "core")
+    assert "postgresql" in lacking(done) and "needs root or sudo" in done.stderr
+
+
+def test_an_unknown_package_does_not_keep_the_others_out(other_system, tmp_path):
+    add_program(tmp_path, "id", "echo 0")
+    add_program(tmp_path, "systemctl", "")
+    add_program(tmp_path, "apt-cache", "echo promtool")
+    add_program(tmp_path, "apt-get", '[[ $* != *chromium-headless-shell* ]] || exit 100; echo "$@" > ~/last')
+    assert lacking(install(other_system, "core")) == {"chromium-headless-shell"}
+    last = (tmp_path / "last").read_text().split()
+    assert {"install", "postgresql", "softhsm2"} <= set(last) and "--simulate" not in last
+
+
+@pytest.mark.parametrize(("version", "is_replaced"), [("go1.19.8", True), ("go1.25.0", False)])
+def test_a_go_that_cannot_build_the_verifier_is_replaced(other_system, tmp_path, version, is_replaced):
+    add_program(tmp_path, "go", f"echo {version}")
+    assert ("install go-nocgo" in install(other_system, "core").stderr) == is_replaced
+
+
+def test_an_installed_swift_is_used_only_on_request(tmp_path):
+    add_program(tmp_path, "swift", "echo Swift version 6.3.1")
+
+    def version(choice):
+        settings = [f"PATH={tmp_path}:{os.environ['PATH']}", f"COFFER_TOOLCHAIN={choice}"]
+        return output_of("env", *settings, ROOT / "Scripts/toolchain", "swift", "--version")
+
+    assert "version 6.0.3" in version("")
+    assert "version 6.3.1" in version("own")
 
 
 def test_a_program_on_the_path_is_not_installed(other_system, tmp_path):
@@ -39,5 +90,4 @@ def test_a_program_on_the_path_is_not_installed(other_system, tmp_path):
 def test_a_small_target_asks_for_no_server(words):
     commands = output_of("make", "--dry-run", "--no-print-directory", *words, cwd=ROOT).splitlines()
     groups = {group for line in commands if line.startswith("Scripts/test-programs") for group in line.split()[1:]}
-    assert groups
-    assert groups <= {"lint", "unit"}
+    assert groups == (set() if "test" in words else {"lint"})

@@ -4,6 +4,8 @@ import json
 import os
 import subprocess
 
+from harness.waiting import HANG_LIMIT
+
 
 class CommandLine:
     def __init__(self, server):
@@ -23,7 +25,7 @@ class CommandLine:
             env={**self.environment, **environment},
             capture_output=True,
             encoding="utf-8",
-            timeout=120,
+            timeout=HANG_LIMIT,
         )
 
     def output(self, *words, **options):

@@ -11,7 +11,7 @@ import tempfile
 
 from harness.ports import free_port
 from harness.programs import find, search_path
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 PROGRAMS = ["etcd", "kube-apiserver", "kubectl"]
 ISSUER = "https://kubernetes.default.svc.cluster.local"
@@ -127,7 +127,7 @@ current-context: test
         context = ssl.create_default_context(cafile=self.path("ca.crt"))
 
         def has(path):
-            with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=30)) as connection:
+            with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=HANG_LIMIT)) as connection:
                 connection.request("GET", path, headers={"Authorization": "Bearer admin-token"})
                 return connection.getresponse().status == 200
 

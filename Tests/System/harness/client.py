@@ -1,12 +1,14 @@
 """Somebody who uses a server with a token."""
 
+from harness.waiting import HANG_LIMIT
+
 
 class Client:
     def __init__(self, server, token=None):
         self.server, self.token = server, token
 
     def answer(self, method, path, fields=None, headers=()):
-        connection = self.server.connection(token=self.token, timeout=30.0)
+        connection = self.server.connection(token=self.token, timeout=HANG_LIMIT)
         try:
             return connection.request(method, "/v1/" + path, fields, headers)
         finally:

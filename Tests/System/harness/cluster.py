@@ -14,7 +14,7 @@ from harness import network, server_logs
 from harness.api_server import Kubernetes
 from harness.paths import ROOT
 from harness.programs import require_root
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 PROGRAMS = ["busybox", "containerd", "coredns", "ctr", "etcd", "ip", "kubectl", "kubelet", "nft", "runc"]
 PROGRAMS += [f"kube-{part}" for part in ("apiserver", "controller-manager", "proxy", "scheduler")]
@@ -60,7 +60,7 @@ class Cluster(Kubernetes):
         finally:
             process.stdin.close()
             try:
-                process.wait(60)
+                process.wait(HANG_LIMIT)
             finally:
                 process.kill()
 
@@ -124,7 +124,7 @@ class Cluster(Kubernetes):
             assert done.returncode == 0 or "failed calling webhook" in done.stderr, done.stderr
             return done.stdout == "Always"
 
-        eventually(gets_native_sidecar, "the API server reaches the injector", within=120, every=0.5)
+        eventually(gets_native_sidecar, "the API server reaches the injector", every=0.5)
 
     def describe(self, *namespaces):
         """Pods, warnings, and the ends of the logs in these namespaces, for the report of a failure."""

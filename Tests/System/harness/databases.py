@@ -42,7 +42,7 @@ class DatabaseServer:
             assert self.process.poll() is None, f"{self.program} ended with {self.process.returncode}"
             return self.users() is not None
 
-        eventually(serves, f"{self.program} serves", within=120, every=0.25, tolerate=subprocess.CalledProcessError)
+        eventually(serves, f"{self.program} serves", every=0.25, tolerate=subprocess.CalledProcessError)
 
     def kill(self):
         self.process.kill()

@@ -10,7 +10,7 @@ import tempfile
 from harness.paths import TRANSCRIPTS
 from harness.ports import free_port
 from harness.programs import find, search_path
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 START = TRANSCRIPTS / "ldap-secrets/start-directory"
 ROOT = "dc=example,dc=com"
@@ -44,7 +44,7 @@ class Directory:
         """The names of the accounts that were created on demand."""
         found = subprocess.run(
             ["ldapsearch", "-x", "-LLL", "-o", "ldif-wrap=no", "-H", self.url, "-D", f"cn=admin,{ROOT}", "-w", "admin-pw", "-b", ROOT,
-             "(cn=v_*)", "cn"], capture_output=True, text=True, check=True, timeout=30)
+             "(cn=v_*)", "cn"], capture_output=True, text=True, check=True, timeout=HANG_LIMIT)
         return {line[4:] for line in found.stdout.splitlines() if line.startswith("cn: ")}
 
     def remove(self):

@@ -19,7 +19,7 @@ class Engine:
         self.path = f"{name}/creds/app"
 
     def enable(self, program):
-        connection = program.connection(timeout=60.0)
+        connection = program.connection()
         for path, body in self.settings.items():
             answer = connection.request("POST", "/v1/" + path, body)
             assert answer.status in (200, 204), f"{path}: {answer}"

@@ -6,20 +6,15 @@ import struct
 import subprocess
 from pathlib import Path
 
+from harness.preloading import preload
 from harness.program import Program
-
-
-def preload(server: Program, name: str) -> None:
-    library = Path(server.folder, f"{name}.so")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name(f"{name}.c")], check=True)
-    server.environment["LD_PRELOAD"] = f"{server.environment.get('LD_PRELOAD', '')} {library}".strip()
 
 
 class Clock:
     """The wall clock of one server. Make it before the server starts; it can be moved at any time."""
 
     def __init__(self, server: Program) -> None:
-        preload(server, "shifted_clock")
+        preload(server.environment, "shifted_clock")
         self.file = Path(server.folder, "clock-shift")
         self.file.write_bytes(struct.pack("q", 0))
         server.environment["CLOCK_SHIFT_FILE"] = str(self.file)
@@ -34,7 +29,7 @@ class WriteProtection:
     """Make it before the server starts."""
 
     def __init__(self, server: Program) -> None:
-        preload(server, "read_only")
+        preload(server.environment, "read_only")
         self.flag = Path(server.folder, "read-only")
         server.environment["READ_ONLY_FLAG"] = str(self.flag)
 
@@ -75,7 +70,7 @@ class HangingDisk:
     """Make it before the server starts."""
 
     def __init__(self, server: Program) -> None:
-        preload(server, "hanging_disk")
+        preload(server.environment, "hanging_disk")
         self.flag = Path(server.folder, "hanging-disk")
         server.environment["HANGING_DISK_FLAG"] = str(self.flag)
 

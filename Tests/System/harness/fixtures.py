@@ -10,6 +10,7 @@ from harness.api_server import APIServer
 from harness.cluster import running_cluster
 from harness.databases import PostgreSQL
 from harness.program import Program
+from harness.slow_clock import SlowClock
 from harness.waiting import eventually
 from harness.webdriver import Browser
 
@@ -71,6 +72,15 @@ def module_servers(binary):
 def server(servers):
     """A development server with the root token `root`."""
     return servers.start(dev=True)
+
+
+@pytest.fixture
+def slow_server(servers):
+    """A development server whose time passes only in `clock.sleep`."""
+    server = servers.prepare(dev=True)
+    server.clock = SlowClock(server.folder, server.environment)
+    server.start()
+    return server
 
 
 @pytest.fixture

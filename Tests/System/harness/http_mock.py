@@ -5,6 +5,8 @@ import http.client
 import http.server
 import threading
 
+from harness.waiting import HANG_LIMIT
+
 
 class MockHandler(http.server.BaseHTTPRequestHandler):
     def read_body(self):
@@ -22,7 +24,9 @@ class MockHandler(http.server.BaseHTTPRequestHandler):
 
     def relay(self, url):
         """Replies with the status and body that the server at `url` has for this request."""
-        with contextlib.closing(http.client.HTTPConnection(url.removeprefix("http://"), timeout=10)) as connection:
+        with contextlib.closing(
+            http.client.HTTPConnection(url.removeprefix("http://"), timeout=HANG_LIMIT)
+        ) as connection:
             connection.request(self.command, self.path, self.read_body() or None, dict(self.headers))
             response = connection.getresponse()
             self.reply(response.status, response.read())

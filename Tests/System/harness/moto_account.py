@@ -16,7 +16,7 @@ from harness.network import require_isolation
 from harness.ports import free_port
 from harness.paths import cache
 from harness.programs import find
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 ARN = "arn:aws:iam::123456789012"
 VERSIONS = {"iam": "2010-05-08", "sts": "2011-06-15"}
@@ -62,11 +62,11 @@ class MotoAccount:
             assert self.process.poll() is None, f"moto ended with {self.process.returncode}"
             return self.call("CreateUser", UserName="backup") is not None
 
-        eventually(creates_user, "moto serves", within=120, every=0.1, tolerate=urllib.error.URLError)
+        eventually(creates_user, "moto serves", every=0.1, tolerate=urllib.error.URLError)
         self.call("CreatePolicy", PolicyName="read", PolicyDocument=allowing("iam:ListUsers"))
         self.admin, self.engine_key = self.administrator("admin"), self.administrator("engine")
         # From now on, moto checks each request.
-        self.opener.open(urllib.request.Request(self.url + "/moto-api/reset-auth", b"0", {"Content-Type": "text/plain"}), timeout=60).close()
+        self.opener.open(urllib.request.Request(self.url + "/moto-api/reset-auth", b"0", {"Content-Type": "text/plain"}), timeout=HANG_LIMIT).close()
 
     def administrator(self, name):
         self.call("CreateUser", UserName=name)
@@ -89,7 +89,7 @@ class MotoAccount:
             signature = hmac.digest(signature, part.encode(), "sha256")
         headers["authorization"] = f"AWS4-HMAC-SHA256 Credential={key['access_key']}/{scope}, SignedHeaders={names}, Signature={signature.hex()}"
         try:
-            with self.opener.open(urllib.request.Request(self.url + "/", body, headers), timeout=120) as answer:
+            with self.opener.open(urllib.request.Request(self.url + "/", body, headers), timeout=HANG_LIMIT) as answer:
                 return ElementTree.fromstring(answer.read())
         except urllib.error.HTTPError as error:
             if error.code >= 500:

@@ -15,9 +15,11 @@ import time
 from harness import server_logs
 from harness.ports import free_port
 from harness.server_process import launch
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 ROOT_TOKEN = "root"
+# With this environment, a server that waits for a client when it stops outlasts `Program.stop`.
+NO_SHUTDOWN_TIMEOUT = {"COFFER_SHUTDOWN_TIMEOUT": "1h"}
 
 
 class Silence(Exception):
@@ -39,7 +41,7 @@ class Answer:
 class Connection:
     """One keep-alive HTTP/1.1 connection that sends what it is told, well-formed or not."""
 
-    def __init__(self, port, token=None, timeout=10.0, tls=None, host="127.0.0.1"):
+    def __init__(self, port, token=None, timeout=HANG_LIMIT, tls=None, host="127.0.0.1"):
         """`tls` is a ServerCertificate, which must be valid for 127.0.0.1 whatever the host is."""
         self.host = host
         self.port, self.token, self.timeout, self.tls = port, token, timeout, tls
@@ -149,7 +151,7 @@ class Program:
     """A server of its own in a folder of its own, in memory (`dev`) or durable."""
 
     def __init__(self, binary, dev=False, audit=False, folder=None, extra="", listener="", key_id="trial", node="one", joins=None,
-                 tls=None, seal=None, storage=""):
+                 tls=None, seal=None, storage="", environment=()):
         """`tls` is a ServerCertificate, and `seal` a stanza in place of the static seal. Both are for durable servers."""
         self.tls, self.seal, self.storage_settings = tls, seal, storage
         self.binary = os.path.abspath(binary)
@@ -157,7 +159,7 @@ class Program:
         self.port = free_port()
         self.process = None
         # For the process: variables in addition to ours, and a command that starts it.
-        self.environment, self.prefix = {}, []
+        self.environment, self.prefix = dict(environment), []
         self.root = ROOT_TOKEN if dev else joins.root if joins else None
         self.joins = joins
         self.folder = folder or tempfile.mkdtemp(prefix="coffer-trial-")
@@ -203,7 +205,7 @@ disable_mlock = true
 {extra}
 ''')
 
-    def start(self, wait=True, bound=60.0, flags=()):
+    def start(self, wait=True, bound=HANG_LIMIT, flags=()):
         """Starts the process; returns the seconds until it answered health as an active node."""
         arguments = [*self.prefix, self.binary, "server", *flags]
         if self.dev:
@@ -240,7 +242,7 @@ disable_mlock = true
                    tolerate=(OSError, Silence))
         return time.monotonic() - began
 
-    def connection(self, token=..., timeout=10.0):
+    def connection(self, token=..., timeout=HANG_LIMIT):
         return Connection(self.port, self.root if token is ... else token, timeout, self.tls)
 
     @property
@@ -252,7 +254,7 @@ disable_mlock = true
             self.process.kill()
             self.process.wait()
 
-    def stop(self, bound=40.0):
+    def stop(self, bound=HANG_LIMIT):
         """Asks the server to end; returns its exit status."""
         if not self.process:
             return None

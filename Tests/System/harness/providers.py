@@ -14,7 +14,7 @@ from harness.paths import cache
 from harness.ports import free_port
 from harness.programs import find
 from harness.server_certificate import ServerCertificate
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 class Provider:
@@ -64,7 +64,7 @@ class Keycloak(Provider):
 
     def ask(self, path, body=None, headers=None):
         request = urllib.request.Request(f"https://127.0.0.1:{self.port}/{path}", body and body.encode(), headers or {})
-        with urllib.request.urlopen(request, context=self.tls.context, timeout=120) as answer:
+        with urllib.request.urlopen(request, context=self.tls.context, timeout=HANG_LIMIT) as answer:
             return json.loads(answer.read() or "null")
 
     def token(self, realm, **form):
@@ -99,7 +99,7 @@ class Gitea(Provider):
         headers = {"Authorization": login, "Content-Type": "application/json"}
         url, content = f"https://127.0.0.1:{self.port}/api/v1/{path}", body and json.dumps(body).encode()
         request = urllib.request.Request(url, content, headers, method=method)
-        with urllib.request.urlopen(request, context=self.tls.context, timeout=120) as answer:
+        with urllib.request.urlopen(request, context=self.tls.context, timeout=HANG_LIMIT) as answer:
             return json.loads(answer.read() or "null")
 
 
@@ -131,7 +131,7 @@ class Samba(Provider):
     def run(self, program, *words, user="Administrator", password=PASSWORD, **settings):
         command = [program, "-x", "-H", self.URL, "-D", f"{user}@corp.test", "-w", password, *words]
         variables = os.environ | {"LDAPTLS_CACERT": self.tls.authority}
-        return subprocess.run(command, env=variables, capture_output=True, text=True, timeout=60, **settings)
+        return subprocess.run(command, env=variables, capture_output=True, text=True, timeout=HANG_LIMIT, **settings)
 
     def accepts(self, user, password):
         return self.run("ldapsearch", "-s", "base", "-b", "", user=user, password=password).returncode == 0

@@ -14,7 +14,7 @@ import urllib.request
 from harness.paths import TRANSCRIPTS
 from harness.ports import free_port
 from harness.programs import find
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 START = TRANSCRIPTS / "rabbitmq/start-rabbitmq"
 
@@ -54,7 +54,7 @@ class Broker:
 
         def listed():
             try:
-                with urllib.request.urlopen(request, timeout=30) as answer:
+                with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
                     return {user["name"] for user in json.load(answer)}
             except urllib.error.HTTPError as error:
                 # RabbitMQ can fail to list its users while one of them is deleted.

@@ -3,9 +3,11 @@
 import time
 
 USUAL_PAUSE = 0.05
+# Seconds after which a wait counts as a hang. It says nothing about speed, so it is long enough for a busy machine.
+HANG_LIMIT = 120
 
 
-def eventually(condition, what, *, within=60.0, every=USUAL_PAUSE, tolerate=()):
+def eventually(condition, what, *, within=HANG_LIMIT, every=USUAL_PAUSE, tolerate=()):
     """Calls `condition` until it returns something true, and returns that.
 
     `what` describes the condition, or is a function that does so after the time is up. Exceptions of the types in

@@ -10,7 +10,7 @@ import tempfile
 
 from harness.ports import free_port
 from harness.programs import find
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 # Nothing but this machine can be reached, whatever the browser would like to look up or update.
 ARGUMENTS = [
@@ -76,7 +76,7 @@ class Browser:
             return False
 
     def call(self, method, path, fields=None):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=HANG_LIMIT)
         body = json.dumps(fields or {}) if method == "POST" else None
         connection.request(method, (f"/session/{self.session}" if self.session else "") + path, body)
         response = connection.getresponse()
@@ -88,7 +88,7 @@ class Browser:
         return value
 
     @staticmethod
-    def wait(what, condition, bound=60.0):
+    def wait(what, condition, bound=HANG_LIMIT):
         """`eventually`, for conditions that ask a page. `what` says what is wrong if the condition stays false."""
         __tracebackhide__ = True
         return eventually(condition, what, within=bound, tolerate=Navigating)

@@ -5,7 +5,7 @@ import tempfile
 from pathlib import Path
 
 from harness import server_logs
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 class Background:
@@ -32,10 +32,10 @@ class Background:
     def stop(self):
         """Asks it to end, and returns its exit status."""
         self.process.terminate()
-        return self.process.wait(60)
+        return self.process.wait(HANG_LIMIT)
 
 
 def await_operator(cluster, namespace):
     """It takes the lease when the API server serves all its definitions."""
     query = ["get", "lease", "coffer-operator", "-n", namespace, "--ignore-not-found"]
-    eventually(lambda: cluster.kubectl(*query), "the operator leads", within=120, every=0.5)
+    eventually(lambda: cluster.kubectl(*query), "the operator leads", every=0.5)

@@ -13,7 +13,7 @@ import urllib.request
 from pathlib import Path
 
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 START = Path(__file__).parent / "bin/control-plane"
 # What the control plane makes by itself after it is ready. The operator's definitions stay, too: the garbage collector
@@ -58,7 +58,7 @@ class ControlPlane:
 
     def etcd(self, action, **fields):
         request = urllib.request.Request(f"http://127.0.0.1:{self.port}/v3/kv/{action}", json.dumps(fields).encode())
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as answer:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=HANG_LIMIT) as answer:
             return json.load(answer)
 
     def keys(self):

@@ -9,12 +9,16 @@ import os
 import signal
 import time
 from pathlib import Path
+from unittest import mock
 
 from harness import postgresql, server_logs
 from harness.paths import TRANSCRIPTS, cache
 from harness.ports import free_port
 from harness.programs import find, require_root
-from harness.waiting import eventually
+from harness.slow_clock import SlowClock
+from harness.waiting import HANG_LIMIT, eventually
+
+from . import known_differences
 
 BIN = Path(__file__).parent / "bin"
 CONTROL_PLANE = "$CONTROL_PLANE_START"
@@ -33,6 +37,9 @@ OWNER_KINDS = {
     "$ESO_OPERATOR": "ExternalSecret ClusterExternalSecret ClusterPushSecret",
     "$VSO_OPERATOR": "VaultStaticSecret VaultDynamicSecret VaultPKISecret",
 }
+WITH_SLOW_CLOCK = frozenset(
+    TRANSCRIPTS / line for line in (TRANSCRIPTS / "slow-clock.txt").read_text().splitlines() if not line.startswith("#")
+)
 
 _specification = importlib.util.spec_from_file_location("conform", TRANSCRIPTS / "conform.py")
 conform = importlib.util.module_from_spec(_specification)
@@ -89,21 +96,39 @@ class Transcript(conform.Transcript):
     def __init__(self, path, binary):
         # The recorded output needs the OpenSSL of conda-forge. Debian 12's prints names and errors differently.
         openssl = find("openssl", first=cache() / "programs/servers/bin")
-        super().__init__(path, binary)
+        self.differing = known_differences.read().get(str(path.relative_to(TRANSCRIPTS)), {})
+        with mock.patch.object(Server, "has_slow_clock", path in WITH_SLOW_CLOCK):
+            super().__init__(path, binary)
         (self.server.dir / "bin/openssl").symlink_to(openssl)
+
+    def run(self):
+        """A `sleep` is on the server's clock."""
+        pauses = {}
+        for kind, item in self.items:
+            if kind == "exchange":
+                pauses[item.line], item.sleep = item.sleep, None
+        with contextlib.closing(super().run()) as answers:
+            for exchange, *answer in answers:
+                if pauses[exchange.line]:
+                    self.server.clock.sleep(pauses[exchange.line])
+                yield exchange, *answer
 
     def problems(self, exchange, status, headers, output):
         return conform.check_exchange(self.cli, exchange, status, headers, output, self.names)
 
     def until(self, seconds, exchange):
         """Compares with `problems`, so that the right answer of a namespace ends the wait, too."""
-        deadline, pause = time.monotonic() + float(seconds), 0.1
+        # With an operator, the limit tells a reaction from the next periodic refresh. A known difference uses it up.
+        limit = (
+            float(seconds) if self.control_plane or exchange.line in self.differing else max(float(seconds), HANG_LIMIT)
+        )
+        deadline, pause = time.monotonic() + limit, 0.1
         while True:
             status, headers, output = self.command(exchange)
             if not self.problems(exchange, str(status), headers, output) or time.monotonic() > deadline:
                 return status, headers, output
             pause = min(pause * 1.5, 2)
-            time.sleep(pause)
+            self.server.clock.sleep(pause)
 
     def environment(self):
         variables = {**super().environment(), "INJECTOR": f"{self.server.binary} kubernetes injector"}
@@ -128,7 +153,15 @@ class Transcript(conform.Transcript):
 
 
 class Server(conform.Server):
+    has_slow_clock = False
+    clock = time
+
     def start(self):
+        if self.has_slow_clock:
+            # Only for the server, and not for the commands, which share its environment.
+            variables = {}
+            self.clock = SlowClock(self.dir, variables)
+            self.command = ["env", *map("=".join, variables.items()), *self.command]
         server_logs.watch(self.dir / "log")
         try:
             super().start()

@@ -54,7 +54,7 @@ def add_rotation_intervals(site):
 
 def write_many(site, folder, count, batch=100):
     """Sends many requests before it reads their answers."""
-    connection = site.root.server.connection(timeout=60.0)
+    connection = site.root.server.connection()
     connection.open()
     for first in range(0, count, batch):
         connection.socket.sendall(

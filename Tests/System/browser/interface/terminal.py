@@ -5,6 +5,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from harness.waiting import HANG_LIMIT
+
 
 def run_pasted(client, command, **variables):
     """The output of a shell in which `coffer` is the program under test, with the client's token."""
@@ -17,7 +19,9 @@ def run_pasted(client, command, **variables):
             "VAULT_TOKEN": client.token,
             **variables,
         }
-        done = subprocess.run(["sh", "-ec", command], env=environment, capture_output=True, text=True, timeout=60)
+        done = subprocess.run(
+            ["sh", "-ec", command], env=environment, capture_output=True, text=True, timeout=HANG_LIMIT
+        )
     assert done.returncode == 0, done.stderr
     return done.stdout
 

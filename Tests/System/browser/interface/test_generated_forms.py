@@ -216,7 +216,7 @@ def declared(site, values):
 @pytest.fixture
 def trials(subject, site, values, declared):
     with (
-        closing(site.server.connection(timeout=60)) as connection,
+        closing(site.server.connection()) as connection,
         closing(Trials(connection, subject, values)) as made,
     ):
         for write in NEEDS.get(subject.name, ()):

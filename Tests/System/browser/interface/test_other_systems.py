@@ -7,6 +7,7 @@ import pytest
 from harness import databases
 from harness.programs import find
 from harness.rabbitmq import Broker
+from harness.waiting import HANG_LIMIT
 
 pytestmark = pytest.mark.long
 
@@ -56,7 +57,9 @@ def test_creates_a_login_for_rabbitmq(site, person):
 def test_creates_tokens_for_kubernetes(site, person, api_server):
     def may_list(token, namespace):
         command = ["kubectl", "--token", token, "get", "pods", "-n", namespace]
-        return subprocess.run(command, env=api_server.environment, capture_output=True, timeout=60).returncode == 0
+        return (
+            subprocess.run(command, env=api_server.environment, capture_output=True, timeout=HANG_LIMIT).returncode == 0
+        )
 
     api_server.kubectl("create", "namespace", "shop")
     api_server.kubectl("create", "serviceaccount", "deployer", "-n", "shop")

@@ -135,7 +135,7 @@ def test_time_to_open_a_large_folder(site, person, report):
 @pytest.mark.parametrize("kind", LARGE_VALUES)
 def test_time_that_a_large_value_blocks_the_page(site, person, report, kind):
     value = LARGE_VALUES[kind]
-    with contextlib.closing(site.server.connection(timeout=60.0)) as connection:
+    with contextlib.closing(site.server.connection()) as connection:
         for name, text in (("large", value[::-1]), ("large", value), ("other", value + "x")):
             body = json.dumps({"data": {"a": text}}, ensure_ascii=False).encode()
             assert connection.request("POST", "/v1/secret/data/" + name, body, token=site.root.token).status == 200

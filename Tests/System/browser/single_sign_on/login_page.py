@@ -6,6 +6,7 @@ import urllib.parse
 
 from harness.client import Client
 from harness.http_mock import MockHandler, MockServer
+from harness.waiting import HANG_LIMIT
 
 PAGE = """<!DOCTYPE html><title>Acme</title><h1>Acme login</h1><p>{problem}</p>
 <form method="post"><input name="username"><input name="password" type="password"><button>Log in</button></form>"""
@@ -44,7 +45,7 @@ class Handler(MockHandler):
 
     def forward(self):
         """Discovery, keys and the token endpoint are the server's own."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.server.provider.port, timeout=30)
+        connection = http.client.HTTPConnection("127.0.0.1", self.server.provider.port, timeout=HANG_LIMIT)
         headers = {name: self.headers[name] for name in ("Authorization", "Content-Type") if self.headers[name]}
         connection.request(self.command, self.path, self.read_body(), headers)
         response = connection.getresponse()

@@ -10,7 +10,7 @@ import pytest
 
 from harness.client import Client
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .login_page import LoginPage, type_login
 
@@ -78,7 +78,7 @@ class Company:
 
     def verify(self, command):
         """The command has printed a token of ada's."""
-        token, errors = command.communicate(timeout=60)
+        token, errors = command.communicate(timeout=HANG_LIMIT)
         assert command.returncode == 0, f"coffer login: {errors}"
         self.verify_token(token.strip())
 

@@ -14,7 +14,7 @@ class ShamirProgram(Program):
 
     def __init__(self, binary):
         super().__init__(binary, seal="# No automatic seal.", extra="raw_storage_endpoint = true")
-        self.open_connection = self.connection(timeout=60)
+        self.open_connection = self.connection()
 
     def start_sealed(self):
         self.open_connection.close()

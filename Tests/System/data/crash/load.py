@@ -70,7 +70,7 @@ class Load:
 
     def check(self, everything=False):
         """Asks for what was written since the last time, and for a sample of the rest."""
-        with contextlib.closing(self.server.connection(timeout=60)) as connection:
+        with contextlib.closing(self.server.connection()) as connection:
             for key, expected in self.expected.items():
                 if everything or expected.touched or self.random.random() < 0.1:
                     expected.touched = False

@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 from harness.client import Client
-from harness.program import Silence
+from harness.program import NO_SHUTDOWN_TIMEOUT, Silence
+from harness.speed import takes_at_most
 from harness.waiting import eventually
 
 from ..disks.folder import copy_of
@@ -21,8 +22,6 @@ from .load import Load, check
 
 pytestmark = [pytest.mark.optimised, pytest.mark.usefixtures("seed")]
 
-# Seconds to come back or to end, on a machine that does other things too.
-PROMPTLY = 5.0
 # How many acknowledged values of a key may be missing after each kind of damage.
 SLACK = {"all": 0, "missing": 1, "any": 1 << 30}
 
@@ -34,7 +33,7 @@ def rounds(request):
 
 @pytest.fixture(scope="module")
 def load(module_servers, session_seed, rounds):
-    return Load(module_servers.start(audit=True), session_seed)
+    return Load(module_servers.start(audit=True, environment=NO_SHUTDOWN_TIMEOUT), session_seed)
 
 
 def test_acknowledged_writes_and_tokens_survive_kills(load, rounds):
@@ -50,7 +49,17 @@ def test_acknowledged_writes_and_tokens_survive_kills(load, rounds):
         load.check(everything=number % 20 == 0)
     print(f"back after {statistics.median(comebacks):.3f} s (median), {max(comebacks):.3f} s (longest)")
     assert load.tokens and any(expected.acknowledged for expected in load.expected.values())
-    assert max(comebacks) <= PROMPTLY
+
+
+@pytest.mark.bench
+def test_the_server_comes_back_and_ends_within_five_seconds(servers, seed):
+    load = Load(servers.start(audit=True), seed)
+    for _ in range(20):
+        load.write_and_kill(0.3)
+        assert load.server.start() <= 5
+        load.check()
+    with contextlib.closing(follow_log(load.server)), takes_at_most(5):
+        assert load.server.stop() == 0
 
 
 @pytest.fixture
@@ -94,7 +103,7 @@ def test_a_damaged_log_is_served_or_clearly_refused(load, killed_copy, kind, pla
         return
 
     assert outcome != "refused", "served a log that is damaged in its middle"
-    with contextlib.closing(server.connection(timeout=60)) as connection:
+    with contextlib.closing(server.connection()) as connection:
         for key, expected in load.expected.items():
             check(connection, key, copy.copy(expected), SLACK[outcome])
     # It goes on from there, and what it takes now lasts.
@@ -107,7 +116,7 @@ def test_a_damaged_log_is_served_or_clearly_refused(load, killed_copy, kind, pla
 
 def follow_log(server):
     """A client that reads the server's log and does not leave by itself."""
-    connection = server.connection(timeout=60)
+    connection = server.connection()
     request = f"GET /v1/sys/monitor HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Vault-Token: {server.root}\r\n\r\n"
     assert connection.raw(request.encode(), head_only=True).status == 200
     return connection
@@ -116,8 +125,6 @@ def follow_log(server):
 def test_sigterm_ends_the_server_while_a_client_follows_its_log(load):
     load.check(everything=True)
     with contextlib.closing(follow_log(load.server)):
-        asked = time.monotonic()
         assert load.server.stop() == 0
-        assert time.monotonic() - asked <= PROMPTLY
     load.server.start()
     load.check(everything=True)

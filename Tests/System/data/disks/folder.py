@@ -5,6 +5,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from harness.waiting import HANG_LIMIT
+
 
 def database(server):
     return Path(server.store, "state/data.mdb")
@@ -18,7 +20,7 @@ def refusal(server):
     """What a server says that does not start."""
     before = len(log(server)) if os.path.exists(server.log_path) else 0
     server.start(wait=False)
-    assert server.process.wait(60) == 1, server.log_tail()
+    assert server.process.wait(HANG_LIMIT) == 1, server.log_tail()
     return log(server)[before:]
 
 

@@ -9,6 +9,7 @@ import urllib.parse
 
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
+from harness.waiting import HANG_LIMIT
 
 REQUEST_TOKEN = "request-token"
 
@@ -81,4 +82,4 @@ class Workflow:
         script = os.path.join(self.folder, "script.sh")
         with open(script, "w") as file:
             file.write(self.script)
-        return subprocess.run([*shell, script], env=environment, capture_output=True, text=True, timeout=60)
+        return subprocess.run([*shell, script], env=environment, capture_output=True, text=True, timeout=HANG_LIMIT)

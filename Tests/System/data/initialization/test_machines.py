@@ -15,7 +15,7 @@ from data.command_line import CommandLine
 from harness.client import Client
 from harness.programs import find
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .nodes import (
     PAGE,
@@ -156,7 +156,7 @@ def test_an_administrator_creates_recovery_keys_later(machines):
     assert "coffer operator recovery-keys create" in coffer.output("status")
     assert "all data is out of reach" in coffer.run("doctor").stdout
 
-    with contextlib.closing(Lines(node.port, ann.token, timeout=60).subscribe("recovery-keys/*")) as events:
+    with contextlib.closing(Lines(node.port, ann.token, timeout=HANG_LIMIT).subscribe("recovery-keys/*")) as events:
         printed = coffer.output("operator", "recovery-keys", "create", "-key-shares=3", "-key-threshold=2")
         assert json.loads(events.line())["data"]["event_type"] == "recovery-keys/create"
     keys = re.findall(r"Recovery Key \d: (\S+)", printed)
@@ -280,7 +280,7 @@ def test_a_permission_in_the_data_folder_is_refused(machines):
     node = machines.servers.prepare()
     node.configure(machines.stanza(permission=node.store + "/permission"))
     launch(node)
-    assert node.process.wait(60) == 1 and "outside the data folder" in log(node)
+    assert node.process.wait(HANG_LIMIT) == 1 and "outside the data folder" in log(node)
 
 
 def test_three_nodes_found_one_cluster_and_never_a_second(machines, broker):

@@ -8,7 +8,7 @@ import urllib.request
 
 from harness import server_logs
 from harness.server_process import launch
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 def migrate(binary, target, source, keys, *flags, prefix=()):
@@ -75,7 +75,7 @@ disable_mlock = true
         headers = {"X-Vault-Token": token} if token else {}
         request = urllib.request.Request(f"{self.address}/v1/{path}", data, headers, method=method)
         try:
-            with urllib.request.urlopen(request, timeout=120) as answer:
+            with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
                 return answer.status, json.loads(answer.read() or b"{}")
         except urllib.error.HTTPError as error:
             return error.code, json.loads(error.read() or b"{}")
@@ -89,7 +89,7 @@ disable_mlock = true
 
     def save_snapshot(self, path, token):
         request = urllib.request.Request(self.address + "/v1/sys/storage/raft/snapshot", headers={"X-Vault-Token": token})
-        with urllib.request.urlopen(request, timeout=60) as snapshot, open(path, "wb") as file:
+        with urllib.request.urlopen(request, timeout=HANG_LIMIT) as snapshot, open(path, "wb") as file:
             file.write(snapshot.read())
 
     def approves(self, keys, token):

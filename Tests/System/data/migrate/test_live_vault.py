@@ -27,7 +27,7 @@ def vault():
     program = os.environ.get("HASHICORP_VAULT") or shutil.which("vault")
     version = program and subprocess.run([program, "version"], capture_output=True, text=True).stdout
     if not version or "Coffer" in version:
-        raise Missing("HashiCorp's vault is missing")
+        raise Missing("this needs HashiCorp's vault on PATH")
     return os.path.abspath(program)
 
 

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .openbao_stores import AUDIT, STATIC_KEY, STATIC_SEAL, Store
 from .server import seal_stanza
@@ -31,7 +31,7 @@ def command(store, server, *words):
         "VAULT_ADDR": server.address,
         "VAULT_TOKEN": store.token,
     }
-    return subprocess.run([store.binary, *words], env=client, capture_output=True, text=True, timeout=60)
+    return subprocess.run([store.binary, *words], env=client, capture_output=True, text=True, timeout=HANG_LIMIT)
 
 
 def test_of_three_nodes_that_were_joined_by_hand_only_the_first_converts(store):

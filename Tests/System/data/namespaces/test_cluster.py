@@ -9,7 +9,7 @@ import pytest
 
 from harness.client import Client
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 from server.proxies.nodes import await_agreement
 
 from .tenants import await_deletion, create, holder, operator
@@ -115,7 +115,7 @@ def test_a_standby_forwards_the_header_and_streams(nodes):
     assert (answer.status, answer.headers["x-vault-namespace"]) == (204, "b")
     assert standby.read("b/kv/y") == {"v": "1"}
     await_agreement(nodes[2])
-    with contextlib.closing(Lines(nodes[2].port, nodes[2].root, timeout=60)) as events:
+    with contextlib.closing(Lines(nodes[2].port, nodes[2].root, timeout=HANG_LIMIT)) as events:
         events.subscribe("kv*", namespace="b/")
         standby.write("b/kv/y", v="2")
         assert json.loads(events.line())["data"]["namespace"] == "b/"

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from harness.postgresql import Cluster, Way
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .tenants import RAW, await_deletion, create, holder, operator, stored_keys
 
@@ -67,7 +67,7 @@ def test_a_kill_during_the_revocations(root, database, places, is_after):
             way.arm(place, is_after, root.server.kill)
             root.request("DELETE", "sys/namespaces/a")
             way.flowing.set()
-            assert way.happened.wait(60)
+            assert way.happened.wait(HANG_LIMIT)
             root.server.start()
             await_deletion(root, "a")
         assert not existing(database, users)
@@ -94,7 +94,7 @@ def test_requests_in_flight_leave_nothing(root):
         ("identity/entity", {}),
         ("sys/mounts/m{}", {"type": "kv-v2"}),
     ]
-    busy = threading.Barrier(len(writes) + 1, timeout=60)
+    busy = threading.Barrier(len(writes) + 1, timeout=HANG_LIMIT)
 
     def write(path, fields):
         for number in itertools.count():

@@ -18,7 +18,7 @@ LARGE = {"value": "x" * 900_000}
 
 
 def call(node, method, path, body=None):
-    with contextlib.closing(node.connection(timeout=30)) as connection:
+    with contextlib.closing(node.connection()) as connection:
         return connection.request(method, "/v1/" + path, body)
 
 
@@ -100,7 +100,7 @@ def replace_volume(node, copy=None, keeping=()):
 @pytest.fixture(scope="module")
 def three(module_servers):
     if os.geteuid() != 0:
-        raise Missing("root, for small volumes")
+        raise Missing("a small volume needs root")
     return Three(module_servers)
 
 

@@ -10,7 +10,7 @@ SNAPSHOT = "/v1/sys/storage/raft/snapshot"
 
 
 def ask(node, method, path, body=None, **options):
-    with contextlib.closing(node.connection(timeout=120)) as connection:
+    with contextlib.closing(node.connection()) as connection:
         return connection.request(method, path if path.startswith("/") else "/v1/" + path, body, **options)
 
 

@@ -15,7 +15,7 @@ import pytest
 from harness.bucket import Bucket
 from harness.client import Client
 from harness.http_mock import MockHandler, MockServer
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..command_line import CommandLine
 from .nodes import SNAPSHOT, ask, fill, value
@@ -81,7 +81,7 @@ def test_the_names_of_the_files_do_not_decide(servers, node, folder):
 def test_a_file_with_another_key_leaves_the_storage_empty(servers, node, folder):
     (folder / "other").write_bytes(fill(servers.start()))
     empty = successor(servers, node, folder / "other", wait=False)
-    assert empty.process.wait(60) == 1 and "the seal cannot open it" in empty.log_tail()
+    assert empty.process.wait(HANG_LIMIT) == 1 and "the seal cannot open it" in empty.log_tail()
     empty.start(flags=[f"-restore={folder}"])
     assert value(empty) == "newer"
 
@@ -172,13 +172,13 @@ def test_a_new_cluster_deletes_nothing_and_a_restore_does_not_guess(servers, nod
     assert before < set(folder.iterdir())
     assert "snapshots of other clusters" in CommandLine(other).run("doctor").stdout
     refusing = successor(servers, node, folder, wait=False)
-    assert refusing.process.wait(60) == 1
+    assert refusing.process.wait(HANG_LIMIT) == 1
     assert cluster_tag(node) in refusing.log_tail() and cluster_tag(other) in refusing.log_tail()
 
 
 def test_a_folder_is_not_restored_with_another_key(servers, folder):
     refusing = successor(servers, servers.prepare(), folder, wait=False)
-    assert refusing.process.wait(60) == 1 and "opens with this key" in refusing.log_tail()
+    assert refusing.process.wait(HANG_LIMIT) == 1 and "opens with this key" in refusing.log_tail()
 
 
 def test_an_endpoint_may_end_with_its_bucket(servers, node):
@@ -213,18 +213,18 @@ def test_a_slow_restore_tells_systemd_and_stops_at_a_signal(servers, tmp_path):
         def do_GET(self):
             self.send_response(200)
             self.end_headers()
-            ended.wait(60)
+            ended.wait(2 * HANG_LIMIT)
 
     with MockServer(Slow) as web, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
         systemd.bind(f"\0coffer-{os.getpid()}")
-        systemd.settimeout(60)
+        systemd.settimeout(HANG_LIMIT)
         variables = {"NOTIFY_SOCKET": f"@coffer-{os.getpid()}"}
         node = successor(servers, servers.prepare(), f"{web.url}/a.snap", wait=False, environment=variables)
         while b"STATUS=downloading" not in (message := systemd.recv(999)):
             assert b"READY" not in message
         assert message.startswith(b"EXTEND_TIMEOUT_USEC=")
         node.process.terminate()
-        assert node.process.wait(20) == -signal.SIGTERM
+        assert node.process.wait(HANG_LIMIT) == -signal.SIGTERM
         ended.set()
     node.root = None
     node.start()

@@ -153,7 +153,7 @@ def test_the_time_from_a_write_to_the_bucket(servers, minio, count):
     Client(node, node.root).write("sys/mounts/secret", type="kv-v2")
 
     def fill(numbers):
-        with contextlib.closing(node.connection(timeout=60)) as connection:
+        with contextlib.closing(node.connection()) as connection:
             for number in numbers:
                 data = {"data": {"password": os.urandom(24).hex()}}
                 assert connection.request("POST", f"/v1/secret/data/app{number}", data).status == 200

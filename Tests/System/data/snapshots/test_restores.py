@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from harness.bucket import Bucket
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .nodes import SNAPSHOT, ask, command, fill, value
 
@@ -93,7 +93,7 @@ def test_a_damaged_snapshot_changes_nothing(servers, origin, tmp_path, change, r
     assert value(origin) == "newer"
     new = successor(servers, origin)
     new.start(wait=False, flags=[f"-restore={file}"])
-    assert new.process.wait(60) == 1
+    assert new.process.wait(HANG_LIMIT) == 1
     assert reason in new.log_tail()
     if needs_keys:
         new.start(flags=[f"-restore={file}", "-restore-damaged"])
@@ -104,7 +104,7 @@ def test_a_snapshot_of_vault_is_not_called_damaged(servers, origin):
     file = Path(__file__).parents[1] / "migrate/vault-2.0.1.snap"
     new = successor(servers, origin)
     new.start(wait=False, flags=[f"-restore={file}"])
-    assert new.process.wait(60) == 1
+    assert new.process.wait(HANG_LIMIT) == 1
     texts = [command(origin, "operator", "raft", "snapshot", verb, file).stderr for verb in ("inspect", "restore")]
     for text in [*texts, new.log_tail()]:
         assert "coffer migrate vault" in text and "damaged" not in text, text
@@ -156,7 +156,7 @@ def test_a_stranger_gets_no_file_on_the_data_volume(servers, token):
 
     def begin_upload(token):
         """The server has read most of this when it returns, because sockets buffer less."""
-        client = socket.create_connection(("127.0.0.1", server.port), timeout=60)
+        client = socket.create_connection(("127.0.0.1", server.port), timeout=HANG_LIMIT)
         client.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
         head = f"POST /v1/sys/storage/raft/snapshot HTTP/1.1\r\nHost: h\r\nContent-Length: {30 << 20}\r\n"
         head += f"X-Vault-Token: {token}\r\n" if token else ""

@@ -9,11 +9,11 @@ import time
 import pytest
 
 from harness.engines import DATABASES
+from harness.speed import speed_limit, takes_at_most
 from harness.waiting import eventually
 
 from ..ledger import Ledger
 from ..threads import in_threads
-from .delays import LONGEST_DELAYS, seconds_of
 
 pytestmark = pytest.mark.independent
 
@@ -61,7 +61,7 @@ def crash_during_creation(ledger, count, at):
 
 
 # PostgreSQL has no single process to stop. Its test is in test_postgresql.py.
-@pytest.mark.parametrize("longest", LONGEST_DELAYS)
+@speed_limit(1)
 @pytest.mark.parametrize(
     "engine",
     [
@@ -70,12 +70,14 @@ def crash_during_creation(ledger, count, at):
     ],
     indirect=True,
 )
-def test_other_requests_do_not_wait_for_a_stopped_database(engine, longest, servers):
+def test_other_requests_do_not_wait_for_a_stopped_database(engine, limit, servers):
     ledger = Ledger(servers.start(), engine)
     engine.system.process.send_signal(signal.SIGSTOP)
-    with in_threads(CLIENTS, lambda: ledger.create_accounts(until=1)):
+    with in_threads(CLIENTS, lambda: ledger.create_accounts(until=1)) as waiting:
         for _ in range(50):
-            assert seconds_of(lambda: ledger.api.read(f"{engine.name}/roles/app")) <= longest
+            with takes_at_most(limit):
+                ledger.api.read(f"{engine.name}/roles/app")
             time.sleep(0.02)
+        assert not any(client.done() for client in waiting)
         engine.system.process.send_signal(signal.SIGCONT)
     ledger.await_agreement()

@@ -5,19 +5,20 @@ from pathlib import Path
 
 import pytest
 
+from harness.speed import speed_limit, takes_at_most
 from harness.waiting import eventually
 
 from ..threads import in_threads
-from .delays import LONGEST_DELAYS, seconds_of
 from .lab import CREATION, connection
 
 pytestmark = pytest.mark.independent
 
 
-@pytest.mark.parametrize("longest", LONGEST_DELAYS)
-def test_fifty_clients_get_logins_and_delay_nobody(lab, longest):
+@speed_limit(1)
+def test_fifty_clients_get_logins_and_delay_nobody(lab, limit):
     def others_are_served():
-        assert seconds_of(lambda: lab.ask("GET", "sys/health")) <= longest
+        with takes_at_most(limit):
+            lab.ask("GET", "sys/health")
         return all(client.done() for client in clients)
 
     with in_threads(50, lab.credentials) as clients:
@@ -26,10 +27,13 @@ def test_fifty_clients_get_logins_and_delay_nobody(lab, longest):
 
     # Not even when the database says nothing.
     lab.way.flowing.clear()
-    with in_threads(50, lab.credentials):
+    with in_threads(50, lab.credentials) as waiting:
         for _ in range(50):
-            assert seconds_of(lambda: (lab.ask("GET", "sys/health"), lab.read("db/roles/app"))) <= longest
+            with takes_at_most(limit):
+                lab.ask("GET", "sys/health")
+                lab.read("db/roles/app")
             time.sleep(0.04)
+        assert not any(client.done() for client in waiting)
         lab.way.flowing.set()
     lab.await_agreement()
     lab.revoke_all()
@@ -48,8 +52,7 @@ def test_logins_and_connections_go_with_their_mount(lab):
 
     lab.ask("DELETE", "sys/mounts/other")
     lab.await_agreement()
-    # Soon, because idle connections end later anyway.
-    eventually(lambda: not has_sessions(), "the mount's connections end", within=5, every=0.1)
+    eventually(lambda: not has_sessions(), "the mount's connections end", every=0.1)
 
 
 def test_with_scram_the_database_gets_a_verifier_instead_of_the_password(lab):

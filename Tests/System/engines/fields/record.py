@@ -36,7 +36,7 @@ def require_all_routes(document, fields):
 
 
 def record(server, subject, schemas, values):
-    trials = Trials(server.connection(timeout=120), subject, values)
+    trials = Trials(server.connection(), subject, values)
     lines = {BASE: trials.base}
     for name in sorted(subject.only or {*schemas} - {*NOT_SETTINGS}):
         if subject.is_variant and name.startswith("token_"):

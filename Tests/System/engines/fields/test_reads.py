@@ -78,7 +78,7 @@ def server(values, module_servers):
 
 @pytest.mark.parametrize("subject", SUBJECTS, ids=lambda subject: subject.name)
 def test_a_read_returns_what_vault_returns(server, values, subject):
-    with closing(server.connection(timeout=60)) as connection, closing(Trials(connection, subject, values)) as trials:
+    with closing(server.connection()) as connection, closing(Trials(connection, subject, values)) as trials:
         found = differences(trials, VAULT[subject.name])
     known = [pattern for subjects, pattern in known_differences() if fnmatchcase(subject.name, subjects)]
     problems = [f"{name}  {text}" for name, text in found.items() if not any(fnmatchcase(name, each) for each in known)]

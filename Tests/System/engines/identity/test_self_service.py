@@ -82,7 +82,7 @@ def test_the_detailed_list_of_tokens_tells_what_lookups_tell(server, root, ann):
     own = ann.read("auth/token/lookup-self")
     creator = {"creator_entity_id": own["entity_id"]}
     assert page(ann)["key_info"][own["accessor"]] | {"ttl": 0} == own | {"id": "", "ttl": 0} | creator
-    with contextlib.closing(server.connection(timeout=60)) as connection:
+    with contextlib.closing(server.connection()) as connection:
         for _ in range(1000):
             connection.request("POST", "/v1/auth/token/create", {})
     first = page(root)

@@ -4,6 +4,8 @@ import json
 import urllib.parse
 import urllib.request
 
+from harness.waiting import HANG_LIMIT
+
 from ..api import API
 
 ALGORITHMS = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "EdDSA"]
@@ -12,7 +14,7 @@ NAME = 'ada", "admin": true, "x": "{{time.now}}'
 
 
 def fetch(url, form=None):
-    with urllib.request.urlopen(url, form and urllib.parse.urlencode(form).encode(), timeout=60) as answer:
+    with urllib.request.urlopen(url, form and urllib.parse.urlencode(form).encode(), timeout=HANG_LIMIT) as answer:
         return answer.read().decode()
 
 

@@ -9,6 +9,7 @@ import urllib.parse
 import pytest
 
 from harness.ports import free_port
+from harness.waiting import HANG_LIMIT
 
 from ..api import API
 from .provider import ALGORITHMS, Provider, fetch
@@ -71,7 +72,7 @@ def test_the_login_command_gets_a_token_for_the_user_of_the_provider(servers, al
         if mode == "direct":
             fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="(\w+)">', page))
             fetch(redirect, {**fields, "user_code": next_shown(command)})
-        output, errors = command.communicate(timeout=60)
+        output, errors = command.communicate(timeout=HANG_LIMIT)
     assert command.returncode == 0, errors
     token = other.read("auth/token/lookup-self", token=output.strip())
     assert token["display_name"] == "oidc-" + provider.entity

@@ -8,7 +8,8 @@ import pytest
 
 from harness.people import controlled_rule
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.speed import speed_limit
+from harness.waiting import HANG_LIMIT, eventually
 
 from .test_declared import prepare
 from .vendor import Vendor
@@ -105,7 +106,7 @@ def test_refusals(owner):
     owner.run("kv rotate -field=key team/secret/own -- echo new", status=2, says=["have the old one"])
 
 
-@pytest.mark.parametrize("limit", [None, pytest.param(5, marks=pytest.mark.bench)])
+@speed_limit(5)
 def test_the_watch(owner, limit):
     def arrives(key):
         eventually(lambda: copies(owner) == {key}, f"the copies are {key}", tolerate=AssertionError)
@@ -114,7 +115,7 @@ def test_the_watch(owner, limit):
         return "source is deleted" in str(owner.read("sys/problems"))
 
     def is_in_sync():
-        with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as response:
+        with urllib.request.urlopen(f"http://{address}/metrics", timeout=HANG_LIMIT) as response:
             return b"\nvault_config_in_sync 1" in response.read()
 
     address = f"127.0.0.1:{free_port()}"

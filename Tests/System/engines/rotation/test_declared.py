@@ -11,7 +11,7 @@ import pytest
 
 from harness.faults import Clock
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .owner import Owner
 from .vendor import CHECKS, Vendor
@@ -58,7 +58,7 @@ def test_no_call_fails_while_the_watch_rotates(owner, vendor, rounds):
             read_at = time.monotonic()
             seen.append(owner.value("shop/openai")["key"])
         request = urllib.request.Request(vendor.url + "/v1/models", headers={"Authorization": f"Bearer {seen[-1]}"})
-        urllib.request.urlopen(request, context=vendor.certificate.context, timeout=30).close()
+        urllib.request.urlopen(request, context=vendor.certificate.context, timeout=HANG_LIMIT).close()
         assert len(vendor.keys) <= 2
         return len(set(seen)) > rounds
 
@@ -86,7 +86,7 @@ def test_the_next_run_finishes_after_a_kill_at_each_request(servers, tmp_path, v
         vendor.after = kill
         with owner.start(f"config rotate {name}") as run:
             runs.append(run)
-            assert run.process.wait(60) == -9
+            assert run.process.wait(HANG_LIMIT) == -9
         # Ends the lock.
         clock.shift(11 * step)
         # The last request of Authentik's example tries the old secret, after the rotation has ended.

@@ -6,7 +6,7 @@ import pytest
 
 from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..database.lab import connection
 from .owner import Owner
@@ -157,7 +157,7 @@ def test_a_password_rotation_outlasts_a_restart_of_the_server(servers, tmp_path)
         server.stop()
         owner.save("stopped", "")
         server.start()
-        assert run.process.wait(120) == 0
+        assert run.process.wait(HANG_LIMIT) == 0
     assert owner.value("app") == {"key": "new"}
 
 

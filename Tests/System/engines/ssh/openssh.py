@@ -8,7 +8,7 @@ import subprocess
 
 from harness.ports import free_port
 from harness.programs import find
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 USER = getpass.getuser()
 KEYS = {
@@ -93,7 +93,7 @@ class SSHD:
 
         def serves():
             assert process.poll() is None, "sshd ended"
-            socket.create_connection(("127.0.0.1", self.port), timeout=10).close()
+            socket.create_connection(("127.0.0.1", self.port), timeout=HANG_LIMIT).close()
             return True
 
         try:

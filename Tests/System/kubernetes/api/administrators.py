@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 from harness.client import Client
+from harness.waiting import HANG_LIMIT
 
 NAMESPACE = "coffer-login-lab"
 
@@ -115,7 +116,7 @@ class Terminal:
             text=True,
             input=input,
             capture_output=True,
-            timeout=120,
+            timeout=HANG_LIMIT,
         )
 
     def token(self, *words):

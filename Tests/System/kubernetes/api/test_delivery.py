@@ -13,6 +13,7 @@ import pytest
 
 from harness.client import Client
 from harness.program import Silence
+from harness.speed import speed_limit
 from harness.waiting import eventually
 
 from ..processes import Background, await_operator
@@ -239,7 +240,7 @@ def shop(binary, api_server, servers, postgresql, tmp_path):
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("limit", [None, pytest.param(5, marks=pytest.mark.bench)])
+@speed_limit(5)
 def test_the_invariants_hold(shop, limit):
     password, restarts = shop.secrets()["once"]["password"], dict.fromkeys(RESOURCES, 0)
     for fault in [*random.Random(1).sample(FAULTS, len(FAULTS)), *[Shop.replace_authority] * 2]:

@@ -6,7 +6,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 import urllib.parse
 
 import pytest
@@ -16,7 +15,8 @@ from harness.client import Client
 from harness.program import Program
 from harness.programs import Missing
 from harness.server_certificate import ServerCertificate
-from harness.waiting import eventually
+from harness.speed import speed_limit, takes_at_most
+from harness.waiting import HANG_LIMIT, eventually
 
 from .administrators import NAMESPACE, Terminal, admit_administrators, ask, has_ended, release
 
@@ -185,12 +185,11 @@ def test_a_server_outside_of_the_cluster(method, api_server):
     method.accepts(method.token())
 
 
-def test_a_login_ends_if_the_api_server_does_not_respond(method, api_server):
+@speed_limit(15)
+def test_a_login_ends_if_the_api_server_does_not_respond(method, api_server, limit):
     token = method.token()
-    with silence(api_server):
-        began = time.monotonic()
+    with silence(api_server), takes_at_most(limit):
         assert method.login(token) == (502, "the Kubernetes API server did not respond in time")
-        assert time.monotonic() - began < 15
     method.accepts(token)
 
 
@@ -386,13 +385,13 @@ def test_the_web_interface_opens_logged_in(terminal, browser):
 
 def test_the_link_works_once_and_only_for_this_user(terminal, server_in_pod):
     if os.geteuid() != 0:
-        raise Missing("root, to act as another user")
+        raise Missing("acting as another user needs root")
     with terminal.start("-ui") as shell:
         url = link(shell)
         address = urllib.parse.urlsplit(url)
 
         def get(path):
-            with contextlib.closing(http.client.HTTPConnection(address.netloc, timeout=30)) as connection:
+            with contextlib.closing(http.client.HTTPConnection(address.netloc, timeout=HANG_LIMIT)) as connection:
                 connection.request("GET", path)
                 return connection.getresponse()
 

@@ -204,7 +204,7 @@ def test_vault_static_secrets_take_the_secrets_over(migration, api_server, tmp_p
         secrets = migration.secrets("shop", "web")
         return {secrets[name]["data"]["password"] for name in ("shop/registry", "web/registry")}
 
-    eventually(lambda: passwords() == {"bmV3"}, "both copies follow the change", within=120, every=0.3)
+    eventually(lambda: passwords() == {"bmV3"}, "both copies follow the change", every=0.3)
     due = json.loads(migration.coffer("kv", "stale", "-format=json", "secret/", status=2))
     assert list(due) == ["secret/shop/stripe"]
     migration.coffer("kv", "put", "secret/shop/stripe", "key=new")

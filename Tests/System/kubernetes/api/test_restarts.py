@@ -3,10 +3,9 @@
 import json
 import time
 
-import pytest
-
 from engines.rotation.owner import Owner
 from engines.rotation.test_copies import DEFAULTS, app, change
+from harness.speed import speed_limit
 from harness.waiting import eventually
 
 from .test_causes import resource
@@ -36,7 +35,7 @@ def objects(server):
         yield secret
 
 
-@pytest.mark.parametrize("limit", [None, pytest.param(5, marks=pytest.mark.bench)])
+@speed_limit(5)
 def test_one_write_restarts_each_workload_once(binary, api_server, server, tmp_path, limit):
     owner, shop = Owner(server, tmp_path), Shop(binary, api_server, server, None, tmp_path)
 

@@ -30,7 +30,7 @@ def external_secret(server):
 
 
 def until(condition, what):
-    return eventually(condition, what, within=120, every=1, tolerate=KeyError)
+    return eventually(condition, what, every=1, tolerate=KeyError)
 
 
 def await_key(shop):
@@ -86,7 +86,7 @@ def test_the_origin_of_a_secret_still_protects_it_after_a_restore(shop, binary):
     change_and_count_restarts(shop)
     shop.operator.close()
     replace_program(shop.server, binary)
-    with contextlib.closing(shop.server.connection(timeout=60)) as connection:
+    with contextlib.closing(shop.server.connection()) as connection:
         assert connection.request("POST", "/v1/sys/storage/raft/snapshot", snapshot).status in (200, 204)
     eventually(lambda: shop.root.answer("GET", "secret/data/app").status == 200, "the server is back")
     assert shop.root.read("secret/data/app")["data"] == {"key": "1"}

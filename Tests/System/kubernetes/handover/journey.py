@@ -112,7 +112,7 @@ class Trip:
 
     def settle(self):
         """The state, when all resources are ready and nothing has changed for a while."""
-        eventually(lambda: not self.unready(), lambda: f"all are ready: {self.unready()}", within=120, every=1)
+        eventually(lambda: not self.unready(), lambda: f"all are ready: {self.unready()}", every=1)
         states = [self.state()]
 
         def is_quiet():
@@ -268,7 +268,7 @@ class Journey:
             missing = [key for key in before.data if len(data.get(key, {})) <= (key == "shop/kv-merge")]
             return missing + [key for key in new if data.get(key) == before.data[key]]
 
-        eventually(lambda: not waiting(), lambda: f"these are renewed: {waiting()}", within=120, every=1)
+        eventually(lambda: not waiting(), lambda: f"these are renewed: {waiting()}", every=1)
         _, restarts = trip.advance("forced renewal")
         trip.check_contents()
         assert {key: count for key, count in restarts.items() if key in new} == dict.fromkeys(

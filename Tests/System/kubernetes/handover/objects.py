@@ -8,6 +8,8 @@ import threading
 import time
 import urllib.parse
 
+from harness.waiting import HANG_LIMIT
+
 VSO = "secrets.hashicorp.com/v1beta1"
 ESO, OLD_ESO, PUSH = (f"external-secrets.io/{version}" for version in ("v1", "v1beta1", "v1alpha1"))
 GENERATORS = "generators.external-secrets.io/v1alpha1"
@@ -71,7 +73,7 @@ class Objects:
         # The API server closes connections that have been idle for a minute and a half.
         if time.monotonic() > getattr(self.of_thread, "fresh_until", 0):
             self.of_thread.connection = http.client.HTTPSConnection(
-                "127.0.0.1", self.port, context=self.context, timeout=60
+                "127.0.0.1", self.port, context=self.context, timeout=HANG_LIMIT
             )
         self.of_thread.fresh_until = time.monotonic() + 30
         headers = {"Authorization": "Bearer admin-token", "Content-Type": content, "Accept": accept}

@@ -82,7 +82,7 @@ class Site(contextlib.ExitStack):
         command.append(f"-metrics-address=127.0.0.1:{self.metrics_port}")
         environment = {**self.cluster.environment, "KUBECONFIG": self.cluster.path("operator-kubeconfig")}
         self.operator.enter_context(Background(command, environment))
-        eventually(lambda: self.objects.get(OPERATOR_LEASE), "the operator leads", within=120, every=0.2)
+        eventually(lambda: self.objects.get(OPERATOR_LEASE), "the operator leads", every=0.2)
 
     def stop_operator(self):
         self.operator.close()

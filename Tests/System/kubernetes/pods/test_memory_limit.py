@@ -14,6 +14,7 @@ import pytest
 
 from harness.paths import ROOT
 from harness.programs import find
+from harness.waiting import HANG_LIMIT
 
 SCRIPT = """
 wrk.method, wrk.body, wrk.headers["X-Vault-Token"] = "{method}", io.open("{body}"):read("*a"), "{token}"
@@ -37,7 +38,7 @@ def test_the_server_stays_within_256_mebibytes(image, namespace, tmp_path):
     host = coffer.field("pod/coffer-0", ".status.podIP")
 
     def call(method, path, body=None):
-        with closing(http.client.HTTPConnection(host, 8200, timeout=120)) as connection:
+        with closing(http.client.HTTPConnection(host, 8200, timeout=HANG_LIMIT)) as connection:
             connection.request(method, "/v1/" + path, body and json.dumps(body), {"X-Vault-Token": coffer.token})
             response = connection.getresponse()
             assert response.status < 300, (path, response.read())

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from harness.paths import ROOT
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .namespace import TIMEOUT
 
@@ -185,7 +185,9 @@ def test_the_chart_installs_all_parts_and_one_node_becomes_three(namespace, imag
     any_certificate.check_hostname, any_certificate.verify_mode = False, ssl.CERT_NONE
 
     def status(method, path, body=None):
-        with contextlib.closing(http.client.HTTPSConnection(host, 8200, timeout=30, context=any_certificate)) as leader:
+        with contextlib.closing(
+            http.client.HTTPSConnection(host, 8200, timeout=HANG_LIMIT, context=any_certificate)
+        ) as leader:
             leader.request(method, "/v1/" + path, body, {"X-Vault-Token": coffer.token})
             return leader.getresponse().status
 

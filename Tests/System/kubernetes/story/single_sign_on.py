@@ -7,6 +7,7 @@ import urllib.parse
 from harness.client import Client
 from harness.ports import free_port
 from harness.program import Connection
+from harness.waiting import HANG_LIMIT
 
 PASSWORD = "correct-horse"
 
@@ -73,8 +74,8 @@ def login(team, provider, name):
         # The provider's page asks for this when the person has logged in there.
         code = provider.session(name).request("GET", "identity/oidc/provider/company/authorize?" + query)
         back = urllib.parse.urlsplit(urllib.parse.parse_qs(query)["redirect_uri"][0])
-        page = Connection(back.port, timeout=30.0).request("GET", f"{back.path}?{urllib.parse.urlencode(code)}")
-        token, errors = command.communicate(timeout=30)
+        page = Connection(back.port, timeout=HANG_LIMIT).request("GET", f"{back.path}?{urllib.parse.urlencode(code)}")
+        token, errors = command.communicate(timeout=HANG_LIMIT)
         assert command.returncode == 0, f"coffer login: {errors}{page}"
         return token.strip()
     finally:

@@ -12,7 +12,7 @@ from harness.issuer import Issuer
 from harness.postgresql import Cluster
 from harness.program import Program, Silence
 from harness.server_certificate import ServerCertificate
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .machines import Machines
 from .pods import Pods, manifest
@@ -96,7 +96,7 @@ class Team:
         server = {**self.environment, "VAULT_TOKEN": self.administrator.token}
         done = subprocess.run(
             [self.binary, *words], env={**os.environ, **server, **secrets, "HOME": self.folder}, cwd=CONFIGURATION,
-            capture_output=True, text=True, timeout=60)
+            capture_output=True, text=True, timeout=HANG_LIMIT)
         assert done.returncode == status, f"{words}: status {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 

@@ -20,7 +20,7 @@ from harness.people import open_requests, person
 from harness.program import Silence
 from harness.programs import Missing
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..processes import Background
 from .permissions import uses_only
@@ -212,7 +212,7 @@ def test_an_application_hears_that_its_configuration_has_changed(team):
     with step("the application subscribes to changes of its configuration, which it may only read"):
         application = team.administrator.login("auth/token/create", policies=["billing"])
         leader = team.leader()  # A standby would redirect to it.
-        stream = Lines(leader.port, application.token, timeout=60, tls=team.tls, host=leader.address)
+        stream = Lines(leader.port, application.token, timeout=HANG_LIMIT, tls=team.tls, host=leader.address)
         changes = stream.subscribe(f"kv*?path={secret}")
     with step("somebody changes the configuration of both applications"):
         before = application.read(secret)["metadata"]["version"]
@@ -359,7 +359,7 @@ def test_a_leaked_key_leaves_the_cluster(team, pods, tmp_path):
         ]
 
     def await_key(key):
-        eventually(lambda: keys() == [key] * 3, f"all have the key {key}", within=120, every=1, tolerate=AssertionError)
+        eventually(lambda: keys() == [key] * 3, f"all have the key {key}", every=1, tolerate=AssertionError)
 
     with step("two workloads of billing get the key for payments"):
         team.administrator.write("secret/data/billing/config", data={"key": "leaked"})
@@ -519,4 +519,4 @@ def test_the_cluster_loses_the_namespace_and_the_bucket_brings_it_back(team, pod
         uses_only(team, team.administrator.login("auth/token/create", policies=["billing"]), "billing")
     with step("the operator serves the wiki again"):
         team.administrator.write("secret/data/wiki/config", data={"session_key": "new"})
-        eventually(lambda: pods.secret("wiki", "wiki")["session_key"] == "new", "it arrives", within=120, every=0.5)
+        eventually(lambda: pods.secret("wiki", "wiki")["session_key"] == "new", "it arrives", every=0.5)

@@ -8,7 +8,7 @@ import subprocess
 from harness import server_logs
 from harness.paths import ROOT
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 READY = "Ctrl-C stops it"
 
@@ -49,18 +49,18 @@ class Node:
                 start_new_session=True,
             )
         server_logs.watch(self.log)
-        eventually(lambda: until in self.said or self.process.poll() is not None, lambda: self.said, within=120)
+        eventually(lambda: until in self.said or self.process.poll() is not None, lambda: self.said)
         assert until in self.said
 
     def press_ctrl_c(self):
         """A terminal sends the signal to the script and to all that it started."""
         os.killpg(self.process.pid, signal.SIGINT)
-        self.process.wait(60)
+        self.process.wait(HANG_LIMIT)
 
     def stop(self):
         """Returns the exit status."""
         self.process.terminate()
-        return self.process.wait(60)
+        return self.process.wait(HANG_LIMIT)
 
     def close(self):
         if self.process:

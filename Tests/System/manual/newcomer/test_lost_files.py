@@ -5,6 +5,8 @@ import subprocess
 
 import pytest
 
+from harness.waiting import HANG_LIMIT
+
 pytestmark = pytest.mark.independent
 
 
@@ -29,7 +31,7 @@ def test_the_printed_commands_replace_a_lost_root_token(node, binary):
 def test_a_node_with_the_wrong_seal_key_is_called_sealed_and_names_the_file(node):
     (node.folder / "seal.key").write_text("00" * 32)
     node.start(until="SEALED")
-    assert node.process.wait(60) == 1
+    assert node.process.wait(HANG_LIMIT) == 1
     assert "seal.key" in node.said
     assert "Three commands" not in node.said
 
@@ -39,4 +41,4 @@ def test_a_signal_ends_a_start_that_waits_for_the_seal(node):
     (node.folder / "seal.key").write_text("00" * 32)
     node.start(until="auto-unseal failed")
     node.process.terminate()
-    assert node.process.wait(20) == 1
+    assert node.process.wait(HANG_LIMIT) == 1

@@ -32,7 +32,7 @@ from harness.postgresql import Cluster
 from harness.program import Program
 from harness.programs import Missing, find
 from harness.rabbitmq import Broker
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 PAGES = {path.stem: path for path in (ROOT / "docs").rglob("*.md")}
 
@@ -126,7 +126,7 @@ class Development(Setting):
         return self.binary
 
     def run(self, *words):
-        done = subprocess.run(["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=60)
+        done = subprocess.run(["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=HANG_LIMIT)
         assert done.returncode == 0, f"{words}: {done.stderr}"
         return done.stdout
 
@@ -282,7 +282,7 @@ while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
     @staticmethod
     def require_everything():
         if not os.path.exists("/dev/log"):
-            raise Missing("a daemon for syslog is missing")
+            raise Missing("this needs a syslog daemon at /dev/log")
 
     def command(self, command):
         # A machine without a daemon for syslog has no device of that kind.
@@ -806,7 +806,7 @@ esac
             self.ssh(node, "start")
 
     def ssh(self, node, action):
-        subprocess.run([self.path("usr/local/bin/ssh"), node, "systemctl", action, "coffer"], env=self.environment, timeout=60)
+        subprocess.run([self.path("usr/local/bin/ssh"), node, "systemctl", action, "coffer"], env=self.environment, timeout=HANG_LIMIT)
 
     def log(self):
         with open(self.path("server.log")) as file:

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from harness.client import Client
+from harness.waiting import HANG_LIMIT
 
 from .settings import PAGES, Issuer
 
@@ -42,7 +43,7 @@ def test_a_job_ends_at_a_refused_login(server, binary, tmp_path, script):
     def run(token):
         variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "VAULT_ADDR": api.server.url, "HOME": tmp_path}
         variables |= {"JWT": token, "ID_TOKEN": token}
-        return subprocess.run(["bash", "-ec", script], cwd=tmp_path, env=variables, timeout=60).returncode
+        return subprocess.run(["bash", "-ec", script], cwd=tmp_path, env=variables, timeout=HANG_LIMIT).returncode
 
     assert run("refused") != 0
     assert (tmp_path / "commands").read_text() in ("login\n", "exec\n") and not (tmp_path / "deployed").exists()

@@ -11,7 +11,7 @@ import pytest
 from harness import server_logs
 from harness.paths import ROOT
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..debian import Debian, new_debian
 from .checkout import copy_checkout
@@ -99,7 +99,7 @@ def visit(debian, tmp_path_factory):
             printed = debian.run(f"cd /{CHECKOUT}; export VAULT_ADDR=http://127.0.0.1:{port}\n{commands}", USER)
             # The server may write files when it stops, too.
             os.killpg(make.pid, signal.SIGTERM)
-            make.wait(60)
+            make.wait(HANG_LIMIT)
         finally:
             server_logs.inspect(log.read_text(errors="replace"), log)
     return Visit(debian, seconds, printed, before, files_of(debian.root))

@@ -13,6 +13,7 @@ import pytest
 
 from harness.paths import ROOT
 from harness.programs import find
+from harness.waiting import HANG_LIMIT
 
 from ..commands import output_of
 from .image import SIZE_LIMIT, Image
@@ -71,7 +72,7 @@ def emulated(root, program):
 
 
 def run(root, program, *arguments):
-    return output_of(*emulated(root, program), *arguments, timeout=120)
+    return output_of(*emulated(root, program), *arguments, timeout=HANG_LIMIT)
 
 
 def test_the_image_is_small(image):

@@ -6,6 +6,7 @@ import pytest
 
 from harness import server_logs
 from harness.programs import Missing
+from harness.waiting import HANG_LIMIT
 
 pytestmark = pytest.mark.xdist_group("image")
 
@@ -187,7 +188,7 @@ def test_in_the_container(root, tmp_path, script, expected):
             + ["/bin/sh", "-c", CONTAINER, "sh", root, FUNCTIONS + script, tmp_path],
             capture_output=True,
             text=True,
-            timeout=120,
+            timeout=HANG_LIMIT,
         )
     finally:
         server_logs.release(tmp_path / "log")

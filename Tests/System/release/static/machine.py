@@ -14,7 +14,7 @@ from harness.paths import ROOT
 from harness.programs import require_root
 from harness.server_certificate import ServerCertificate
 from harness.server_process import launch
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..commands import output_of
 from ..debian import ENTER
@@ -109,7 +109,7 @@ class Machine(contextlib.ExitStack):
 
         def listens():
             assert process.poll() is None, log.read_text()
-            with socket.create_connection(("127.0.0.1", port), timeout=60) as connection:
+            with socket.create_connection(("127.0.0.1", port), timeout=HANG_LIMIT) as connection:
                 return self.certificate.context.wrap_socket(connection, server_hostname=NAMES[0]).close() is None
 
         eventually(listens, f"node {node} listens", within=240, tolerate=ConnectionError)

@@ -12,6 +12,7 @@ from engines.database.lab import connection
 from harness.databases import MongoDB
 from harness.paths import ROOT
 from harness.programs import Missing
+from harness.waiting import HANG_LIMIT
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(900)]
 
@@ -42,7 +43,7 @@ def test_a_server_with_a_pkcs11_seal_does_not_start(static_servers, flags):
     seal = f'seal "pkcs11" {{\n lib = "{SOFTHSM}"\n token_label = "a"\n pin = "1234"\n key_label = "b"\n}}'
     server = static_servers.prepare(seal=seal)
     command = [server.binary, "server", f"-config={server.folder}/server.hcl", *flags]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=HANG_LIMIT)
     assert done.returncode == 1
     assert_advises(done.stdout + done.stderr)
 

@@ -8,7 +8,7 @@ from harness.databases import Redis
 from harness.subscribers import Lines
 from harness.waiting import eventually
 
-from .team import rule
+from .team import Team, rule
 
 REQUEST, ROLE = "sys/access/request/admin", "sys/access/roles/admin"
 
@@ -108,8 +108,8 @@ def test_a_tenants_role_grants_nothing_above_it(team):
     cy.visiting(tenant).is_refused("GET", "kv/data/db")
 
 
-def test_expiry_and_revocation_remove_database_users(company, request):
-    database = Redis()
+def test_expiry_and_revocation_remove_database_users(slow_server, request):
+    company, database = Team(slow_server), Redis()
     request.addfinalizer(database.remove)
     root, (username, password) = company.root, database.administrator
     root.write("sys/mounts/database", type="database")
@@ -119,6 +119,7 @@ def test_expiry_and_revocation_remove_database_users(company, request):
     parent = company.person("ann")
     revoked, child, expiring = obtain(company), obtain(company, parent), obtain(company, ttl="4s")
     names = [admin.read("database/creds/a")["username"] for admin in (expiring, revoked, child)]
+    slow_server.clock.sleep(5)
     eventually(lambda: database.users() == set(names[1:]), "the expired token's user is gone", every=0.3)
     for holder in (revoked, parent):
         holder.write("auth/token/revoke-self")

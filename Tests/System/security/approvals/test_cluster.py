@@ -4,6 +4,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 
 from harness.client import Client
 from harness.program import Silence
+from harness.slow_clock import SlowClock
 from harness.waiting import eventually
 
 from .team import Person, Team, rule
@@ -52,7 +53,10 @@ def test_nothing_is_held_until_all_nodes_know_approvals(servers):
 
 
 def test_records_end_with_their_token_and_an_invalid_stored_rule_denies(servers):
-    team = Team(servers.start(extra="raw_storage_endpoint = true"))
+    server = servers.prepare(extra="raw_storage_endpoint = true")
+    clock = SlowClock(server.folder, server.environment)
+    server.start()
+    team = Team(server)
 
     def folders():
         return team.root.request("LIST", "sys/raw/sys/approvals")["data"]["keys"]
@@ -64,6 +68,7 @@ def test_records_end_with_their_token_and_an_invalid_stored_rule_denies(servers)
     assert folders() == ["call/", "config", "denied/", "open/"]
     team.ann.unwrap(used)
     team.root.write("auth/token/revoke-accessor", accessor=denied["accessor"])
+    clock.sleep(2)
     eventually(lambda: folders() == ["config"], "the records are removed")
 
     team.root.write("sys/raw/sys/policy/old", value=rule("kv/*") + rule("kv/data/db", by="ops", approvals=0))

@@ -12,6 +12,7 @@ from harness.aws import AWS
 from harness.client import Client
 from harness.databases import Redis
 from harness.directory import ROOT, Directory
+from harness.waiting import HANG_LIMIT
 
 from .objects import EC2_ROLE, OTHER_VARIABLES, OTP_ROLE, PKI_ROLE, REDIS, UNLISTED
 
@@ -77,7 +78,7 @@ def surroundings(server):
         started.callback(directory.remove)
         redis = Redis()
         started.callback(redis.remove)
-        yield started.enter_context(contextlib.closing(server.connection(timeout=60))), aws, directory, redis
+        yield started.enter_context(contextlib.closing(server.connection())), aws, directory, redis
 
 
 class Operator(Client):
@@ -181,7 +182,7 @@ class Installation:
         name = f"account{next(self.numbers)}"
         entry = f"dn: uid={name},ou=services,{ROOT}\nobjectClass: inetOrgPerson\nuid: {name}\ncn: a\nsn: a\n"
         command = ["ldapadd", "-x", "-H", self.directory.url, "-D", f"cn=admin,{ROOT}", "-w", "admin-pw"]
-        subprocess.run(command, input=entry, text=True, check=True, capture_output=True, timeout=30)
+        subprocess.run(command, input=entry, text=True, check=True, capture_output=True, timeout=HANG_LIMIT)
         return name
 
     def mount(self, _):

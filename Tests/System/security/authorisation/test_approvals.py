@@ -122,8 +122,7 @@ def compare(nodes, seeds, steps):
     prepare_tenants(admin)
     with contextlib.ExitStack() as stack:
         connections = {
-            (name, HERE): stack.enter_context(contextlib.closing(node.connection(timeout=60)))
-            for name, node in nodes.items()
+            (name, HERE): stack.enter_context(contextlib.closing(node.connection())) for name, node in nodes.items()
         }
         for seed in range(SEED, SEED + seeds):
             for area in ("kv", "folders", "templates", "tokens"):

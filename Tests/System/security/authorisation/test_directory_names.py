@@ -8,6 +8,7 @@ import pytest
 
 from harness.client import Client
 from harness.directory import ROOT, Directory
+from harness.waiting import HANG_LIMIT
 
 CHANGES = f"""
 dn: cn=contractors,ou=groups,{ROOT}
@@ -44,7 +45,7 @@ def policies(module_servers):
         directory = Directory()
         stack.callback(directory.remove)
         command = ["ldapadd", "-x", "-H", directory.url, "-D", f"cn=admin,{ROOT}", "-w", "admin-pw"]
-        subprocess.run(command, input=CHANGES, text=True, check=True, timeout=30)
+        subprocess.run(command, input=CHANGES, text=True, check=True, timeout=HANG_LIMIT)
         server = module_servers.start(dev=True)
         root = Client(server, server.root)
         root.write("sys/auth/ldap", type="ldap")

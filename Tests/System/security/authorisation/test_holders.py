@@ -12,6 +12,7 @@ import pytest
 from harness.client import Client
 from harness.directory import ROOT, Directory
 from harness.issuer import Issuer
+from harness.waiting import HANG_LIMIT
 
 SEED = int(os.environ.get("COFFER_MODEL_SEED", "1"))
 SECRET = "secret/data/a"
@@ -59,7 +60,9 @@ def sources(policies):
 def coffer(server, *arguments, text=None):
     environment = {"VAULT_ADDR": server.url, "VAULT_TOKEN": server.root, "HOME": server.folder}
     command = [server.binary, "policy", *arguments]
-    return subprocess.run(command, env=environment, input=text, capture_output=True, text=True, timeout=60, check=False)
+    return subprocess.run(
+        command, env=environment, input=text, capture_output=True, text=True, timeout=HANG_LIMIT, check=False
+    )
 
 
 def prepare_logins(root, issuer):

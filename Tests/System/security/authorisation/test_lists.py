@@ -8,6 +8,7 @@ import random
 import pytest
 
 from harness.client import Client
+from harness.waiting import HANG_LIMIT
 
 from .list_model import TEMPLATES, Filter, ListModel
 from .model import PLUS, STAR, Rule, merged
@@ -79,7 +80,7 @@ def pages(connection, operation, path, limit):
 
 def compare(leader, asked, rounds):
     admin, dice, verdicts = Client(leader, leader.root), random.Random(SEED), collections.Counter()
-    with contextlib.closing(asked.connection(token=prepare(admin), timeout=60)) as connection:
+    with contextlib.closing(asked.connection(token=prepare(admin), timeout=HANG_LIMIT)) as connection:
         for _ in range(rounds):
             target, area = dice.choice(["", "t1/"]), dice.choice(list(AREAS))
             model, texts = write_policies(admin, dice, target, area)

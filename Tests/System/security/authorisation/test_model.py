@@ -9,7 +9,7 @@ import pytest
 
 from harness.client import Client
 from harness.program import Connection
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .histories import AREAS, ELSEWHERE, HERE, History, prepare
 from .tenants import TENANT_AREAS, TenantHistory, prepare_tenants
@@ -35,7 +35,7 @@ OF_TENANTS += ["denied: token from below or sideways", "a lookup with policies f
 
 class ConnectionFrom(Connection):
     def __init__(self, address, node):
-        super().__init__(node.port, node.root, timeout=60)
+        super().__init__(node.port, node.root, timeout=HANG_LIMIT)
         self.address = address
 
     def open(self):

@@ -8,6 +8,8 @@ import os
 import re
 import urllib.request
 
+from harness.waiting import HANG_LIMIT
+
 ENGINES = ["aws", "database", "kubernetes", "kv", "ldap", "pki", "rabbitmq", "ssh", "totp", "transit"]
 AUTH_METHODS = ["approle", "aws", "azure", "cert", "gcp", "github", "jwt", "kubernetes", "ldap", "userpass"]
 
@@ -34,7 +36,7 @@ def request_fields(request):
 def ask_vault(method, path, fields=None):
     address, headers = f"{os.environ['VAULT_ADDR']}/v1/{path}", {"X-Vault-Token": os.environ["VAULT_TOKEN"]}
     request = urllib.request.Request(address, fields and json.dumps(fields).encode(), headers, method=method)
-    with urllib.request.urlopen(request, timeout=60) as answer:
+    with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
         return json.loads(answer.read() or "null")
 
 

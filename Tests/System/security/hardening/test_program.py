@@ -34,7 +34,7 @@ def test_relocations_are_read_only_and_c_code_has_stack_protectors(binary):
 
 
 def test_every_stack_has_a_large_guard(servers):
-    require_root("to read the mappings of a process that forbids debuggers")
+    require_root("reading the mappings of a process that forbids debuggers")
     server = servers.start()
     inaccessible = [end - start for start, end, permissions in mappings(server) if permissions == "---p"]
     # Each thread but the first has a guard, and so has each fiber.
@@ -45,7 +45,7 @@ def test_the_machines_libraft_plays_no_part(servers, tmp_path):
     """Coffer writes into the library's private memory, which is safe only with the version that is linked in."""
     (tmp_path / "raft.c").write_text("int raft_init(void) { __builtin_trap(); }")
     library = tmp_path / "libraft.so.0"
-    subprocess.run(["cc", "-shared", "-Wl,-soname,libraft.so.0", "-o", library, tmp_path / "raft.c"], check=True)
+    subprocess.run([find("cc"), "-shared", "-Wl,-soname,libraft.so.0", "-o", library, tmp_path / "raft.c"], check=True)
     first = servers.prepare()
     first.environment["LD_PRELOAD"] = str(library)
     first.start()
@@ -64,7 +64,7 @@ def writable_memory(server):
 
 @pytest.mark.parametrize("protocol", ["http", "--http1.1", "--http2"])
 def test_unseal_keys_do_not_stay_in_memory(servers, tmp_path, protocol):
-    require_root("to read the memory of a process that forbids debuggers")
+    require_root("reading the memory of a process that forbids debuggers")
     tls = None if protocol == "http" else ServerCertificate(tmp_path, ["127.0.0.1"])
     server = servers.prepare(seal="# Shamir", tls=tls)
     server.start(wait=False)

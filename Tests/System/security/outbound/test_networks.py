@@ -11,6 +11,7 @@ from engines.acme.test_lego import Lego
 from harness.databases import MariaDB, MongoDB, PostgreSQL, Redis
 from harness.name_server import NameServer
 from harness.server_certificate import ServerCertificate
+from harness.waiting import HANG_LIMIT
 
 from .peers import ALLOWED, FORBIDDEN, departing_directory, mongodb, provider, web
 
@@ -190,7 +191,7 @@ def test_the_setting_is_shown_and_validated(root, servers):
     assert root.read("sys/config/state/sanitized")[SETTING] == [ALLOWED]
     server = servers.prepare(extra=f'{SETTING} = ["10.0.0.0/33"]')
     server.start(wait=False)
-    assert server.process.wait(60) != 0
+    assert server.process.wait(HANG_LIMIT) != 0
     assert "is not a CIDR block" in server.log_tail()
 
 

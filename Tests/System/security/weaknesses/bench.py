@@ -26,7 +26,7 @@ class Bench:
             body = json.dumps(fields) if fields else ""
             headers = f"Host: h\r\nX-Vault-Token: {token}\r\nContent-Length: {len(body)}\r\n"
             texts.append(f"{method} /v1/{path} HTTP/1.1\r\n{headers}\r\n{body}".encode())
-        with contextlib.closing(self.program.connection(timeout=60)) as connection:
+        with contextlib.closing(self.program.connection()) as connection:
             connection.open()
             for first in range(0, len(texts), 100):
                 batch = texts[first : first + 100]

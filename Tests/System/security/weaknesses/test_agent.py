@@ -7,6 +7,7 @@ import pytest
 
 from harness import server_logs
 from harness.programs import Missing
+from harness.waiting import HANG_LIMIT
 
 
 @pytest.fixture
@@ -28,7 +29,7 @@ def render(bench, binary, tmp_path):
               {setting}
             }}""")
         command = [binary, "agent", "-config=agent.hcl", "-exit-after-auth"]
-        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120)
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=HANG_LIMIT)
         server_logs.inspect(done.stdout + done.stderr, "agent")
         return done.stdout + done.stderr
 

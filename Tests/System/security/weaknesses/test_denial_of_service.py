@@ -3,10 +3,10 @@
 import contextlib
 import os
 import socket
-import time
 from pathlib import Path
 
-import pytest
+from harness.speed import speed_limit, takes_at_most
+from harness.waiting import HANG_LIMIT
 
 
 def processor_seconds(server):
@@ -47,7 +47,7 @@ def test_body_size(bench):
         )
         assert answer.status in (400, 413), f"length {length}: {answer}"
     piece = b"100000\r\n" + b"a" * (1 << 20) + b"\r\n"
-    with socket.create_connection(("127.0.0.1", bench.program.port), timeout=60) as stream:
+    with socket.create_connection(("127.0.0.1", bench.program.port), timeout=HANG_LIMIT) as stream:
         answer = b""
         try:
             stream.sendall(
@@ -65,15 +65,16 @@ def test_body_size(bench):
     assert bench.read("sys/health").status == 200
 
 
-# The larger limit is still below the 10 seconds after which the server drops a client without headers.
-@pytest.mark.parametrize("limit", [8, pytest.param(3, marks=pytest.mark.bench)])
-def test_half_open_clients(bench, limit):
+@speed_limit(3)
+def test_half_open_clients(servers, limit):
     """CVE-2024-6468: silent and slow connections do not block other clients."""
+    # The server never drops them, so a request that waited for them would hang.
+    server = servers.start(listener='http_read_header_timeout = "1h"\nhttp_read_timeout = "1h"')
     streams = []
-    threads = bench.program.threads()
+    threads = server.threads()
     try:
         for number in range(800):
-            stream = socket.create_connection(("127.0.0.1", bench.program.port), timeout=60)
+            stream = socket.create_connection(("127.0.0.1", server.port), timeout=HANG_LIMIT)
             stream.sendall(
                 [
                     b"",
@@ -84,11 +85,10 @@ def test_half_open_clients(bench, limit):
                 ][number % 5]
             )
             streams.append(stream)
-        began = time.monotonic()
-        for _ in range(50):
-            assert bench.program.connection().request("GET", "/v1/sys/health").status == 200
-        assert time.monotonic() - began < limit
-        assert bench.program.threads() <= threads + 16, f"{bench.program.threads()} threads for clients that wait"
+        with takes_at_most(limit):
+            for _ in range(50):
+                assert server.connection().request("GET", "/v1/sys/health").status == 200
+        assert server.threads() <= threads + 16, f"{server.threads()} threads for clients that wait"
     finally:
         for stream in streams:
             stream.close()

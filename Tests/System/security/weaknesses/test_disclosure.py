@@ -8,6 +8,7 @@ from pathlib import Path
 from harness.client import Client
 from harness.ports import free_port
 from harness.programs import find
+from harness.waiting import HANG_LIMIT
 
 from .bench import CANARY
 
@@ -149,7 +150,11 @@ def test_client_hides_tokens(bench):
 
     def run(*words, given=None, **more):
         done = subprocess.run(
-            [bench.program.binary, *words], capture_output=True, env={**environment, **more}, input=given, timeout=30
+            [bench.program.binary, *words],
+            capture_output=True,
+            env={**environment, **more},
+            input=given,
+            timeout=HANG_LIMIT,
         )
         return done.returncode, done.stdout + done.stderr
 

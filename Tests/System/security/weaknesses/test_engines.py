@@ -15,7 +15,7 @@ LEAF = {"common_name": "a.test"}
 @pytest.fixture(scope="module")
 def bench(module_servers):
     server = module_servers.start(dev=True)
-    with contextlib.closing(server.connection(timeout=60)) as connection:
+    with contextlib.closing(server.connection()) as connection:
         bench = Bench(server, connection)
         for name in ("aws", "ldap", "pki", "ssh", "transit"):
             bench.write("sys/mounts/" + name, {"type": name})

@@ -9,7 +9,7 @@ import pytest
 from harness import server_logs
 from harness.ports import free_port
 from harness.program import Connection, Silence
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .bench import CANARY
 from .test_second_factors import Enrolled, code_of
@@ -37,7 +37,9 @@ def start_proxy(bench, binary, tmp_path):
         return port
 
     def start(settings="", listener=""):
-        connection = stack.enter_context(contextlib.closing(Connection(configure(settings, listener), timeout=60)))
+        connection = stack.enter_context(
+            contextlib.closing(Connection(configure(settings, listener), timeout=HANG_LIMIT))
+        )
         log = stack.enter_context((tmp_path / "proxy.log").open("w"))
         server_logs.watch(log.name)
         proxy = subprocess.Popen([binary, "proxy", f"-config={tmp_path}/proxy.hcl"], stdout=log, stderr=log)

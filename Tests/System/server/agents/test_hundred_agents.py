@@ -146,7 +146,7 @@ def test_the_files_survive_a_sealed_server_and_follow_the_secrets_again(server, 
         assert_values(followers, before)
         return noticed
 
-    eventually(have_noticed, "all agents have met the sealed server", within=120)
+    eventually(have_noticed, "all agents have met the sealed server")
     admin.write("sys/unseal", key=server.recovery_key)
     server.await_health(time.monotonic(), 60, {200})
     admin.write("secret/data/app0", data={"value": "third"})

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 from harness.client import Client
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 def stanza(kind, path, **options):
@@ -47,7 +47,12 @@ class Audited(Client):
         """What the command prints."""
         environment = {**os.environ, "VAULT_ADDR": self.server.url, "VAULT_TOKEN": self.token}
         done = subprocess.run(
-            [self.server.binary, *words], input=given, capture_output=True, text=True, timeout=60, env=environment
+            [self.server.binary, *words],
+            input=given,
+            capture_output=True,
+            text=True,
+            timeout=HANG_LIMIT,
+            env=environment,
         )
         assert done.returncode == status, f"{words}: {done.returncode}: {done.stdout[-2000:]} {done.stderr[-2000:]}"
         return done.stdout

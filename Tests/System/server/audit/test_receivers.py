@@ -11,7 +11,7 @@ import threading
 import pytest
 
 from harness.http_mock import MockHandler
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .audited import stanza
 
@@ -53,7 +53,7 @@ def test_http_tcp_and_udp_receivers_get_the_entries(audited, monkeypatch):
     monkeypatch.setenv("AUDIT_KEY", "key of the environment")
     with Receiver(Posts) as web, Receiver(Lines) as stream, socket.socket(type=socket.SOCK_DGRAM) as datagrams:
         datagrams.bind(("127.0.0.1", 0))
-        datagrams.settimeout(60)
+        datagrams.settimeout(HANG_LIMIT)
         audited.start(
             stanza("http", "web", uri=f"http://{web.address}/in?a=b", headers='{"X-Key":["env://AUDIT_KEY"]}'),
             stanza("socket", "tcp", address=stream.address),

@@ -6,7 +6,7 @@ import pytest
 from harness.client import Client
 from harness.ports import free_port
 from harness.program import Connection
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +35,7 @@ class Terminal:
 
     def run(self, *words, status=0, **options):
         process = self.start(*words, **options)
-        done = subprocess.CompletedProcess(words, status, *process.communicate(timeout=60))
+        done = subprocess.CompletedProcess(words, status, *process.communicate(timeout=HANG_LIMIT))
         assert process.returncode == status, done.stdout + done.stderr
         return done
 

@@ -8,7 +8,7 @@ import pytest
 
 from harness.client import Client
 from harness.people import controlled_rule, open_requests, person
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 PATHS = ("secret/data/*", "sys/policies/acl/*", "auth/token/create", "team/kv/*", "sys/monitor")
 
@@ -92,7 +92,7 @@ def test_a_waiting_requester_learns_of_a_denial(root, ann, bob, terminal):
     assert re.search(r"access admin for 5m +curious +pending", terminal.run("approval", "list", who=bob).stdout)
     terminal.run("approval", "approve", accessor, who=ann, status=2)
     terminal.run("approval", "deny", "-reason=not today", accessor, who=bob)
-    output, errors = waiting.communicate(timeout=60)
+    output, errors = waiting.communicate(timeout=HANG_LIMIT)
     assert (waiting.returncode, output) == (2, "")
     assert "denied by bob: not today" in errors
 
@@ -137,7 +137,7 @@ def test_the_agent_asks_once_and_writes_the_approved_secret(root, ann, bob, term
     assert accessor in terminal.text("agent.log") and "hvs." not in terminal.text("agent.log")
     assert terminal.text("file") is None
     bob.write("sys/control-group/authorize", accessor=accessor)
-    assert (agent.wait(60), terminal.text("file")) == (0, "first")
+    assert (agent.wait(HANG_LIMIT), terminal.text("file")) == (0, "first")
 
 
 def test_the_agent_follows_its_other_secrets_after_an_approval(root, ann, bob, terminal):

@@ -10,7 +10,7 @@ import pytest
 
 from harness.client import Client
 from harness.paths import ROOT
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 NOWHERE = "unix:///nonexistent"
 REQUESTS = 'initialize "first" {\n request "mount" {\n operation = "update"\n path = "sys/mounts/a"\n }\n}\n'
@@ -24,7 +24,7 @@ def run(binary, tmp_path):
         environment = {"HOME": str(tmp_path), "PATH": os.environ["PATH"], "VAULT_MAX_RETRIES": "0", **variables}
         words = [*line.split(), *map(str, more)]
         done = subprocess.run(
-            words, executable=binary, env=environment, cwd=tmp_path, capture_output=True, text=True, timeout=60
+            words, executable=binary, env=environment, cwd=tmp_path, capture_output=True, text=True, timeout=HANG_LIMIT
         )
         assert done.returncode == status, done.stdout + done.stderr
         return done
@@ -93,7 +93,7 @@ def test_the_drop_in_of_the_manual_starts_a_server_that_reads_them(servers):
     members = Client(server, server.root).read("sys/storage/raft/configuration")["config"]["servers"]
     assert [member["node_id"] for member in members] == ["named"]
     server.process.send_signal(signal.SIGINT)  # OpenBao's unit stops its server like this.
-    assert server.process.wait(40) == 0
+    assert server.process.wait(HANG_LIMIT) == 0
     server.environment |= {"BAO_STATIC_SEAL_PREVIOUS_KEY_ID": "1", "BAO_STATIC_SEAL_PREVIOUS_KEY": "ab" * 32}
     server.environment |= {"BAO_STATIC_SEAL_CURRENT_KEY_ID": "2", "BAO_STATIC_SEAL_CURRENT_KEY": "cd" * 32}
     server.start()
@@ -134,7 +134,7 @@ def test_a_policy_restricts_both_names(servers, denied, path):
 def test_requests_for_a_new_server_are_ignored_only_with_data(servers):
     server = servers.prepare(extra=REQUESTS)
     server.start(wait=False)
-    assert server.process.wait(30) == 1 and "Coffer's own stanza" in server.log_tail()
+    assert server.process.wait(HANG_LIMIT) == 1 and "Coffer's own stanza" in server.log_tail()
     server.configure()
     server.start()
     server.stop()

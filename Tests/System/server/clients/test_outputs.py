@@ -10,6 +10,7 @@ import pytest
 
 from data.command_line import CommandLine
 from harness.http_mock import MockHandler, MockServer
+from harness.waiting import HANG_LIMIT
 
 SAVE = ("operator", "raft", "snapshot", "save")
 
@@ -54,7 +55,7 @@ def test_a_named_pipe_stays(cli, tmp_path):
     os.mkfifo(tmp_path / "pipe")
     with ThreadPoolExecutor(1) as pool:
         saved = pool.submit(run, cli, *SAVE, tmp_path / "pipe")
-        content = subprocess.check_output(["cat", tmp_path / "pipe"], timeout=30)
+        content = subprocess.check_output(["cat", tmp_path / "pipe"], timeout=HANG_LIMIT)
     assert saved.result().returncode == 0 and is_snapshot(content) and (tmp_path / "pipe").is_fifo()
 
 

@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from harness.http_mock import MockHandler, MockServer
+from harness.waiting import HANG_LIMIT
 
 PAGE = "<!doctype html><title>Sign in</title>"
 RESPONSES = {
@@ -50,7 +51,9 @@ def test_every_command_fails(binary, tmp_path, kind):
         environment = {"PATH": os.environ["PATH"], "HOME": tmp_path, "VAULT_ADDR": proxy.url, "VAULT_TOKEN": "t"}
         for words in commands(ACTIONS) + ([] if kind in ("empty", "json") else commands(READS)):
             before = len(proxy.paths)
-            result = subprocess.run([binary, *words], env=environment, cwd=tmp_path, capture_output=True, timeout=60)
+            result = subprocess.run(
+                [binary, *words], env=environment, cwd=tmp_path, capture_output=True, timeout=HANG_LIMIT
+            )
             assert result.returncode != 0 and b"Success" not in result.stdout, result
             assert len(proxy.paths) > before, result
     assert not any(path.startswith("/login") for path in proxy.paths), "the login page would get the token"

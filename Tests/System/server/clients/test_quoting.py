@@ -5,6 +5,8 @@ import subprocess
 
 import pytest
 
+from harness.waiting import HANG_LIMIT
+
 # A combining mark forms one grapheme with the quote before it.
 MARK = "\u0301"
 
@@ -12,7 +14,9 @@ MARK = "\u0301"
 def arguments_of(command):
     """What curl gets when a shell runs the command."""
     script = 'curl() { printf "%s\\n" "$@"; }; coffer() { :; }; ' + command
-    return subprocess.check_output(["bash", "-c", script], env={"PATH": os.defpath}, text=True, timeout=60).splitlines()
+    return subprocess.check_output(
+        ["bash", "-c", script], env={"PATH": os.defpath}, text=True, timeout=HANG_LIMIT
+    ).splitlines()
 
 
 @pytest.mark.parametrize(("words", "end"), [("kv/a b=1 c=2", "kv/a?b=1&c=2"), ("kv/a$b;c", "kv/a$b;c")])

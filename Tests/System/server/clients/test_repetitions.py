@@ -10,7 +10,7 @@ from harness.http_mock import MockHandler, MockServer
 from harness.ports import free_port
 from harness.program import Connection
 from harness.server_certificate import ServerCertificate
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 
 class HangingUp(MockHandler):
@@ -33,7 +33,7 @@ class ClosingWhenIdle(HangingUp):
 
     def do_GET(self):
         super().do_GET()
-        self.server.is_idle.wait(60)
+        self.server.is_idle.wait(HANG_LIMIT)
         self.connection.setblocking(False)
         with contextlib.suppress(ssl.SSLWantReadError):
             self.connection.unwrap()
@@ -59,7 +59,7 @@ def start_proxy(terminal, upstream, **variables):
     port = free_port()
     terminal.put("proxy.hcl", f'cache {{}}\nlistener "tcp" {{\naddress = "127.0.0.1:{port}"\ntls_disable = true\n}}\n')
     terminal.start("proxy", "-config=proxy.hcl", VAULT_ADDR=upstream.url, **variables)
-    proxy = Connection(port, timeout=60)
+    proxy = Connection(port, timeout=HANG_LIMIT)
     terminal.closing.callback(proxy.close)
     eventually(lambda: proxy.request("GET", "/v1/kv/a").status == 200, "the proxy serves", tolerate=OSError)
     return proxy
@@ -84,6 +84,6 @@ def test_a_connection_that_ended_while_idle_costs_no_attempt(terminal):
     upstream.is_idle, upstream.has_closed = threading.Event(), threading.Event()
     proxy = start_proxy(terminal, upstream, VAULT_CACERT=tls.authority)
     upstream.is_idle.set()
-    assert upstream.has_closed.wait(60)
+    assert upstream.has_closed.wait(HANG_LIMIT)
     assert proxy.request("PUT", "/v1/kv/a", {"b": "c"}).status == 204
     assert upstream.writes == ["/v1/kv/a"]

@@ -10,6 +10,7 @@ import pytest
 from harness.client import Client
 from harness.http_mock import MockHandler, MockServer
 from harness.people import controlled_rule, person
+from harness.waiting import HANG_LIMIT
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
 CONNECTION = {
@@ -133,7 +134,9 @@ class Swapping(MockHandler):
             root.write(f"{tenant}/old/identity/group", name="../../../../../secret/data/prod")
         body = self.read_body()
         headers = {name: value for name, value in self.headers.items() if name.lower() != dropped}
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", root.server.port, timeout=60)) as connection:
+        with contextlib.closing(
+            http.client.HTTPConnection("127.0.0.1", root.server.port, timeout=HANG_LIMIT)
+        ) as connection:
             connection.request(self.command, self.path, body or None, headers)
             response = connection.getresponse()
             content = response.read()

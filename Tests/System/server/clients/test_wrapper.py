@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 WAITS = "echo $$ > pid; while :; do sleep 0.05; done"
 
@@ -47,7 +47,7 @@ class Run:
 
 def status(process):
     """As a shell tells it."""
-    code = process.wait(60)
+    code = process.wait(HANG_LIMIT)
     return 128 - code if code < 0 else code
 
 

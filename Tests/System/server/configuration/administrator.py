@@ -4,6 +4,7 @@ import os
 import subprocess
 
 from harness.client import Client
+from harness.waiting import HANG_LIMIT
 
 
 class Administrator(Client):
@@ -28,7 +29,7 @@ class Administrator(Client):
             text=True,
             env=environment | (variables or {}),
             cwd=self.folder,
-            timeout=120,
+            timeout=HANG_LIMIT,
         )
         output = f"{done.stdout[-6000:]}{done.stderr[-3000:]}"
         assert done.returncode == status, f"{command}: status {done.returncode} instead of {status}\n{output}"

@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from harness.programs import find
+from harness.waiting import HANG_LIMIT
 
 from .administrator import Administrator
 from .objects import OBJECTS, PASSWORD, fill
@@ -168,7 +169,9 @@ def test_the_module_contains_no_secret(module):
 
 @pytest.mark.usefixtures("module")
 def test_opentofu_reads_the_module(folder):
-    done = subprocess.run([find("tofu"), "fmt", "module"], capture_output=True, text=True, cwd=folder, timeout=120)
+    done = subprocess.run(
+        [find("tofu"), "fmt", "module"], capture_output=True, text=True, cwd=folder, timeout=HANG_LIMIT
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 

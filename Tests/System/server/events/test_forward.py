@@ -18,7 +18,7 @@ from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
 from harness.paths import ROOT
 from harness.people import person
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 pytestmark = pytest.mark.independent
 
@@ -45,7 +45,7 @@ class Receiver(MockServer):
         self.url += "/secret-path"
 
     def request(self):
-        return self.requests.get(timeout=60)
+        return self.requests.get(timeout=HANG_LIMIT)
 
     def event(self):
         return json.loads(self.request()[1])
@@ -85,7 +85,7 @@ def dev(servers):
 def stop(process):
     """The log."""
     process.terminate()
-    log = process.communicate(timeout=60)[1]
+    log = process.communicate(timeout=HANG_LIMIT)[1]
     assert process.returncode == 0, log
     return log
 
@@ -245,8 +245,8 @@ def test_wrong_settings_end_the_command(dev, forward, receiver):
         (["-filter=("], "invalid filter"),
     ]:
         process = forward(dev.server, *words, "kv*", SHORT="abc")
-        assert error in process.communicate(timeout=60)[1] and process.returncode != 0
-    assert "Code: 403" in forward(dev.server, "kv*", token="wrong").communicate(timeout=60)[1]
+        assert error in process.communicate(timeout=HANG_LIMIT)[1] and process.returncode != 0
+    assert "Code: 403" in forward(dev.server, "kv*", token="wrong").communicate(timeout=HANG_LIMIT)[1]
     assert receiver.requests.empty()
 
 

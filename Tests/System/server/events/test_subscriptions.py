@@ -8,16 +8,21 @@ import time
 import pytest
 
 from harness.client import Client
-from harness.program import Silence
+from harness.program import NO_SHUTDOWN_TIMEOUT, Silence
+from harness.speed import speed_limit
 from harness.subscribers import Lines, WebSocket
+from harness.waiting import HANG_LIMIT
 
 pytestmark = [pytest.mark.independent, pytest.mark.usefixtures("many_descriptors")]
 
 IDLE = 1000
 PER_TOKEN = 32
 TEXT, CLOSE, PING, PONG = 1, 8, 9, 10
-# The larger limit is still below the 30 seconds that a server that stops grants to unfinished requests.
-at_once = pytest.mark.parametrize("limit", [20, pytest.param(5, marks=pytest.mark.bench)])
+
+
+@pytest.fixture
+def server(servers):
+    return servers.start(dev=True, environment=NO_SHUTDOWN_TIMEOUT)
 
 
 @pytest.fixture
@@ -25,7 +30,7 @@ def subscribe(server):
     with contextlib.ExitStack() as clients:
 
         def subscribe(kind, path, token=server.root):
-            client = clients.enter_context(contextlib.closing(kind(server.port, token, timeout=60)))
+            client = clients.enter_context(contextlib.closing(kind(server.port, token, timeout=HANG_LIMIT)))
             return client.subscribe(path)
 
         yield subscribe
@@ -86,7 +91,7 @@ def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
         f"PUT /v1/secret/data/{'x' * 400} HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n"
         f"Content-Length: {len(body)}\r\n\r\n{body}"
     ).encode()
-    with contextlib.closing(server.connection(timeout=60)) as writer:
+    with contextlib.closing(server.connection()) as writer:
         writer.open()
         for _ in range(count // 100):
             writer.socket.sendall(request * 100)
@@ -96,7 +101,7 @@ def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
     assert len(read_lines(slow)) < count
 
 
-@at_once
+@speed_limit(5)
 def test_idle_streams_need_little_and_end_when_the_server_is_sealed(server, subscribe, limit):
     before, threads = server.resident(), server.threads()
     clients = subscribe_many(server, subscribe)
@@ -110,15 +115,15 @@ def test_idle_streams_need_little_and_end_when_the_server_is_sealed(server, subs
     said = [last_words(client) for client in clients]
     seconds = time.monotonic() - began
     print(f"sealing took {seconds:.2f} s")
-    assert seconds < limit
+    assert limit is None or seconds < limit
     assert sum(b"the server was sealed" in text for text in said) == IDLE
 
 
-@at_once
+@speed_limit(5)
 def test_idle_streams_do_not_delay_the_end_of_the_server(server, subscribe, limit):
     subscribe_many(server, subscribe)
     began = time.monotonic()
     assert server.stop() == 0
     seconds = time.monotonic() - began
     print(f"stopping took {seconds:.2f} s")
-    assert seconds < limit
+    assert limit is None or seconds < limit

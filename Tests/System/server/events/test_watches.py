@@ -8,7 +8,7 @@ import pytest
 from harness.client import Client
 from harness.program import Silence
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 from kubernetes.processes import Background
 
 pytestmark = pytest.mark.independent
@@ -33,7 +33,7 @@ def watch(server):
     with contextlib.ExitStack() as clients:
 
         def start(client, *paths):
-            stream = clients.enter_context(contextlib.closing(Lines(server.port, client.token, timeout=60)))
+            stream = clients.enter_context(contextlib.closing(Lines(server.port, client.token, timeout=HANG_LIMIT)))
             stream.subscribe("kv*?watch=1s" + "".join(f"&path={path}" for path in paths))
 
             def news():

@@ -10,7 +10,7 @@ import pytest
 from harness.client import Client
 from harness.http_mock import MockHandler, MockServer
 from harness.people import person
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 BUSY = {"status": 503, "error": "too many requests are waiting"}
 
@@ -28,7 +28,7 @@ def test_silent_directories_leave_outbound_requests_to_others(root):
     password = {"password": "x"}
     with ThreadPoolExecutor() as pool, contextlib.ExitStack() as sockets:
         silent = sockets.enter_context(socket.create_server(("127.0.0.1", 0)))
-        silent.settimeout(30)
+        silent.settimeout(HANG_LIMIT)
 
         def hang(namespace):
             root.write(namespace + "sys/auth/ldap", type="ldap")
@@ -56,7 +56,7 @@ class StuckBroker(MockHandler):
 
     def do_DELETE(self):
         self.server.deletions.append(self.path)
-        self.server.released.wait(60)
+        self.server.released.wait(2 * HANG_LIMIT)
         self.do_PUT()
 
 

@@ -28,7 +28,7 @@ CONTENTS = [
 def fill(server, name=None):
     """Creates a namespace with three mounts and a secret. Without a name, the root gets them."""
     creation = [(f"sys/namespaces/{name}", {})] if name else []
-    with contextlib.closing(server.connection(timeout=120)) as connection:
+    with contextlib.closing(server.connection()) as connection:
         for path, fields in creation + [(f"{name}/{path}" if name else path, fields) for path, fields in CONTENTS]:
             answer = connection.request("POST", "/v1/" + path, fields)
             assert answer.status in (200, 204), f"{path}: {answer}"

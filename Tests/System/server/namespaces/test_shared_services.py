@@ -9,7 +9,7 @@ import pytest
 
 from harness.client import Client
 from harness.subscribers import Lines
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 NUMBERS = itertools.count()
 
@@ -140,7 +140,7 @@ def test_a_lock_ends_the_streams_of_a_namespace(root):
     a = tenant(root)
     with stream(reader(root, a), a) as lines:
         root.write("sys/namespaces/api-lock/lock/" + a.strip("/"))
-        lines.socket.settimeout(60)
+        lines.socket.settimeout(HANG_LIMIT)
         assert b"locked or deleted" in eventually(lines.line, "the stream ends")
 
 

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 ALL = '{ capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
 WRAP = [("X-Vault-Wrap-TTL", "1h")]
@@ -233,7 +233,9 @@ def test_a_leak_revokes_the_readers_in_the_namespace_of_the_secret(root, a, b):
         tenant.admin.read(tenant.path + "secret/data/x")
     above.read(a.path + "secret/data/x")
     environment = {"VAULT_ADDR": server.url, "VAULT_TOKEN": server.root, "HOME": server.folder}
-    subprocess.run([server.binary, "emergency", "revoke", a.path + "secret/x"], env=environment, check=True, timeout=60)
+    subprocess.run(
+        [server.binary, "emergency", "revoke", a.path + "secret/x"], env=environment, check=True, timeout=HANG_LIMIT
+    )
     root.request("DELETE", "sys/audit/file")
     assert [one.answer("GET", "auth/token/lookup-self").status for one in (a.admin, above, b.admin)] == [403, 403, 200]
 

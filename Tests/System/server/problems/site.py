@@ -130,10 +130,13 @@ class Site(contextlib.ExitStack):
 class Workload(threading.Thread):
     """Reads and writes at each node that is ready, as behind a Service. For a `with` statement."""
 
+    PAUSE = 0.2
+
     def __init__(self, site):
         super().__init__(daemon=True)
         self.site, self.is_over = site, threading.Event()
-        self.refused_since, self.longest, self.served = {}, {"GET": 0, "PUT": 0}, 0
+        self.refusals, self.longest, self.served = {}, {"GET": 0, "PUT": 0}, 0
+        self.max_repeats = {"GET": 0, "PUT": 0}
 
     def __enter__(self):
         self.start()
@@ -144,7 +147,7 @@ class Workload(threading.Thread):
         self.join()
 
     def run(self):
-        while not self.is_over.wait(0.2):
+        while not self.is_over.wait(self.PAUSE):
             for node in self.site.nodes:
                 self.attempt(node, "GET", "kv/read", None)
                 self.attempt(node, "PUT", f"kv/written/{self.served}", {"value": "1"})
@@ -155,9 +158,11 @@ class Workload(threading.Thread):
             with contextlib.suppress(OSError, Silence):
                 if self.site.client(node).answer(method, path, fields).status < 300:
                     self.served += 1
-                    self.refused_since.pop((node, method), None)
+                    self.refusals.pop((node, method), None)
                     return
-            since = self.refused_since.setdefault((node, method), began)
-            self.longest[method] = max(self.longest[method], began - since)
+            times = self.refusals.setdefault((node, method), [])
+            self.max_repeats[method] = max(self.max_repeats[method], len(times))
+            times.append(began)
+            self.longest[method] = max(self.longest[method], began - times[0])
         else:
-            self.refused_since.pop((node, method), None)
+            self.refusals.pop((node, method), None)

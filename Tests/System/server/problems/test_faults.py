@@ -155,18 +155,26 @@ FAULTS = [
     (broken_server_configuration, "configuration_invalid", True, []),
     (broken_files, "files_not_applied:files", True, [1]),
 ]
+# The seconds for which a ready node may refuse requests.
+REFUSAL_LIMIT = 10
+
+
+def runs(is_quick):
+    """Each is a limit and its marks. Long tests and benchmarks have the machine to themselves."""
+    return [(None, ()), (REFUSAL_LIMIT, pytest.mark.bench)] if is_quick else [(REFUSAL_LIMIT, pytest.mark.long)]
+
+
 ROWS = [
-    pytest.param(
-        fault, problem, ready, count, id=f"{fault.__name__}-{count}", marks=[] if count in quick else pytest.mark.long
-    )
+    pytest.param(fault, problem, ready, count, limit, id=f"{fault.__name__}-{count}-{limit}", marks=marks)
     for fault, problem, ready, quick in FAULTS
     for count in (1, 3)
+    for limit, marks in runs(count in quick)
     if (fault, count) != (lost_majority, 1)
 ]
 
 
-@pytest.mark.parametrize(("fault", "problem", "is_ready", "count"), ROWS)
-def test_a_fault_is_told_everywhere_until_it_is_repaired(servers, tmp_path, fault, problem, is_ready, count):
+@pytest.mark.parametrize(("fault", "problem", "is_ready", "count", "limit"), ROWS)
+def test_a_fault_is_told_everywhere_until_it_is_repaired(servers, tmp_path, fault, problem, is_ready, count, limit):
     kms = servers.enter_context(contextlib.closing(KMS())) if fault is silent_seal else None
     with Site(servers, count, tmp_path, fault is expired_certificate, kms and kms.stanza) as site:
         node, site.kms = site.nodes[0], kms
@@ -179,7 +187,7 @@ def test_a_fault_is_told_everywhere_until_it_is_repaired(servers, tmp_path, faul
         with Workload(site) as workload:
             steps = fault(site, node)
             next(steps)
-            eventually(lambda: kind in kinds(), "health has the problem", within=120)
+            eventually(lambda: kind in kinds(), "health has the problem")
             eventually(lambda: (site.health(node).status == 200) == is_ready, "readiness is true")
             assert site.health(node, LIVENESS).status in (200, 204)
             assert site.health(node).status == 474 or kind != "no_leader"
@@ -198,10 +206,13 @@ def test_a_fault_is_told_everywhere_until_it_is_repaired(servers, tmp_path, faul
                 eventually(lambda: workload.served > served + 20 * count, "clients are served")
                 assert site.receiver.heartbeats <= heartbeats + 1
             next(steps, None)
-            eventually(lambda: kind not in kinds() and site.health(node).status == 200, "it ends", within=120)
+            eventually(lambda: kind not in kinds() and site.health(node).status == 200, "it ends")
             eventually(lambda: site.receiver.events(problem) == ["begin", "end"], "the owner is told of the end")
             site.receiver.await_heartbeat()
-        assert workload.longest["GET"] <= 10 and (count == 1 or workload.longest["PUT"] <= 10), workload.longest
+        for method in ["GET"] if count == 1 else ["GET", "PUT"]:
+            # A slow machine makes fewer attempts in the same time, so their number can be limited anywhere.
+            assert workload.max_repeats[method] <= REFUSAL_LIMIT / Workload.PAUSE, method
+            assert limit is None or workload.longest[method] <= limit, method
 
 
 def check_the_list(site, problem, hands_over):

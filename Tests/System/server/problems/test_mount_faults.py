@@ -313,13 +313,13 @@ def test_a_fault_of_another_system_stops_the_heartbeat_until_it_is_repaired(serv
     with contextlib.closing(fault(lab)) as steps:
         if request := next(steps):
             eventually(lambda: lab.root.answer(*request).status >= 400, "clients fail", every=0.5)
-        eventually(lambda: lab.receiver.events(problem) == ["begin"], lab.problems, within=120)
+        eventually(lambda: lab.receiver.events(problem) == ["begin"], lab.problems)
         assert lab.problems() == [problem]
         heartbeats = lab.receiver.heartbeats
         lab.root.write("sys/problems/check")
         assert lab.receiver.heartbeats <= heartbeats + 1
         next(steps, None)
-    eventually(lambda: lab.receiver.events(problem) == ["begin", "end"], "a probe finds the repair", within=120)
+    eventually(lambda: lab.receiver.events(problem) == ["begin", "end"], "a probe finds the repair")
     lab.receiver.await_heartbeat()
 
 
@@ -370,7 +370,7 @@ def test_a_database_that_is_down_gives_one_message_for_all_its_roles(servers, tm
     lab.clock.shift(700)
     eventually(lambda: lab.receiver.messages and "rotation_failed:postgresql/" in str(lab.problems()), lab.problems)
     engine.system.start()
-    eventually(lambda: len(lab.receiver.messages) > 1 and not lab.problems(), lab.problems, within=120)
+    eventually(lambda: len(lab.receiver.messages) > 1 and not lab.problems(), lab.problems)
     assert [text.partition(" on ")[0] for _, text in lab.receiver.messages] == [
         '[failure] connection_failed "postgresql/lab"',
         '[ended] connection_failed "postgresql/lab"',

@@ -39,7 +39,7 @@ def burst(nodes, clients, rounds, size):
     body = json.dumps({"value": "x" * size}).encode()
 
     def write(number):
-        with contextlib.closing(nodes[number % len(nodes)].connection(timeout=120)) as connection:
+        with contextlib.closing(nodes[number % len(nodes)].connection()) as connection:
             return [connection.request("POST", f"/v1/kv/{number}", body).status for _ in range(rounds)]
 
     with ThreadPoolExecutor(clients) as pool:
@@ -52,7 +52,7 @@ def watched(server):
     statuses, memory, ended = [], [], threading.Event()
 
     def watch():
-        with contextlib.closing(server.connection(timeout=60)) as connection:
+        with contextlib.closing(server.connection()) as connection:
             while not ended.wait(0.02):
                 text = Path(f"/proc/{server.process.pid}/status").read_text()
                 memory.append(int(re.search(r"RssAnon:\s+(\d+)", text)[1]) << 10)

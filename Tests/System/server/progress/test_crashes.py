@@ -12,6 +12,7 @@ import pytest
 
 from harness.client import Client
 from harness.paths import ROOT
+from harness.waiting import HANG_LIMIT
 
 pytestmark = [pytest.mark.independent, pytest.mark.optimised, pytest.mark.logs("the server has crashed")]
 
@@ -19,7 +20,7 @@ pytestmark = [pytest.mark.independent, pytest.mark.optimised, pytest.mark.logs("
 def crash(server, number):
     """Signals the main thread. With kill(2), the kernel may choose any thread, and so any stack."""
     assert ctypes.CDLL(None).tgkill(server.process.pid, server.process.pid, number) == 0
-    assert server.process.wait(60) == -number
+    assert server.process.wait(HANG_LIMIT) == -number
 
 
 @pytest.mark.parametrize("number", [signal.SIGILL, signal.SIGSEGV, signal.SIGABRT])

@@ -8,7 +8,7 @@ import pytest
 
 from harness.client import Client
 from harness.faults import HangingDisk
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 pytestmark = pytest.mark.independent
 
@@ -45,5 +45,5 @@ def test_sigterm_ends_a_node_that_cannot_close_its_storage(servers):
         root = Client(server, server.root)
         eventually(lambda: "cubbyhole/a" in str(root.request("GET", "sys/in-flight-req")), "the write runs")
         server.process.send_signal(signal.SIGTERM)
-        assert server.process.wait(60) == 1
+        assert server.process.wait(HANG_LIMIT) == 1
     assert "the shutdown has not finished in time" in server.log_tail()

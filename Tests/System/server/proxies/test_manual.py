@@ -16,7 +16,7 @@ from harness.ports import free_port
 from harness.program import Connection, Silence
 from harness.server_certificate import ServerCertificate
 from harness.subscribers import Lines, WebSocket
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .nodes import CommandLine, audited_addresses, enable_audit, event_path, start_cluster
 from .programs import nginx, traefik
@@ -82,7 +82,7 @@ def test_the_audit_log_names_the_client_whatever_it_claims(proxy):
     headers = {"X-Vault-Token": proxy.root.token, "X-Forwarded-For": "203.0.113.7"}
     for _ in TURNS:
         connection = http.client.HTTPSConnection(
-            "127.0.0.1", proxy.port, timeout=30, context=proxy.tls.context, source_address=("127.0.0.7", 0)
+            "127.0.0.1", proxy.port, timeout=HANG_LIMIT, context=proxy.tls.context, source_address=("127.0.0.7", 0)
         )
         with contextlib.closing(connection):
             connection.request("POST", "/v1/kv/audited", json.dumps({"a": "b"}), headers)
@@ -93,7 +93,7 @@ def test_the_audit_log_names_the_client_whatever_it_claims(proxy):
 @pytest.mark.parametrize("kind", [Lines, WebSocket])
 def test_events_arrive(proxy, kind):
     with contextlib.ExitStack() as stack:
-        clients = [kind(proxy.port, proxy.root.token, timeout=30, tls=proxy.tls) for _ in TURNS]
+        clients = [kind(proxy.port, proxy.root.token, timeout=HANG_LIMIT, tls=proxy.tls) for _ in TURNS]
         for client in clients:
             stack.enter_context(contextlib.closing(client)).subscribe("kv*?json=true")
         proxy.root.write("kv/changed", a="b")

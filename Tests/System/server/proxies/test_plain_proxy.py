@@ -10,7 +10,7 @@ import pytest
 
 from harness.client import Client
 from harness.ports import free_port
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 from kubernetes.api.test_proxy import RESOURCES
 from kubernetes.processes import Background, await_operator
 
@@ -113,7 +113,7 @@ def test_clients_warn_and_poll_only_if_a_proxy_holds_their_stream_back(plain, bu
     ):
         eventually(password, "the agent has read the secret", tolerate=FileNotFoundError)
         root.write("secret/data/web", data={"password": "polled"})
-        eventually(lambda: password() == "polled", "the agent polls", within=120)
+        eventually(lambda: password() == "polled", "the agent polls")
         for client, content, warning in (
             (waiting_agent, content_agent, POLLING),
             (waiting_command, content_command, WARNING),
@@ -136,7 +136,7 @@ def test_the_operator_receives_changes_and_polls_if_a_proxy_holds_them_back(bina
         return [entry["namespace"] for entry in json.loads(status.stdout) if entry["watch_is_down"]]
 
     def down_watches():
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as response:
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=HANG_LIMIT) as response:
             return [line.split()[1] for line in response if line.startswith(b"vault_operator_watches_down ")]
 
     port = free_port()
@@ -151,7 +151,7 @@ def test_the_operator_receives_changes_and_polls_if_a_proxy_holds_them_back(bina
         deliver(buffering, api_server, "blog")
         eventually(lambda: polled() == ["blog"], "the status names the resource", every=1)
         root.write("secret/data/web", data={"password": "polled"})
-        eventually(lambda: delivered("blog") == "polled", "the operator polls", within=120, every=1)
+        eventually(lambda: delivered("blog") == "polled", "the operator polls", every=1)
         assert output(operator).count(POLLING) == 1 and down_watches() == [b"1"]
         assert "WatchDown" in api_server.kubectl("-n", "blog", "get", "events")
 

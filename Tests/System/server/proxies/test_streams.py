@@ -13,7 +13,7 @@ import pytest
 from harness.client import Client
 from harness.program import Silence
 from harness.subscribers import Lines, WebSocket
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 from .nodes import CommandLine, await_agreement, event_path, start_cluster
 
@@ -50,7 +50,7 @@ def subscribe():
     with contextlib.ExitStack() as clients:
 
         def subscribe(kind, node, token=None):
-            client = clients.enter_context(contextlib.closing(kind(node.port, token or node.root, timeout=60)))
+            client = clients.enter_context(contextlib.closing(kind(node.port, token or node.root, timeout=HANG_LIMIT)))
             return client.subscribe("kv*?json=true")
 
         yield subscribe
@@ -59,7 +59,7 @@ def subscribe():
 @contextlib.contextmanager
 def opened(node, path, headers=()):
     """The response, before its body is read."""
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port, timeout=60)) as connection:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port, timeout=HANG_LIMIT)) as connection:
         connection.request("GET", "/v1/" + path, headers={"X-Vault-Token": node.root, **dict(headers)})
         with connection.getresponse() as response:
             yield response

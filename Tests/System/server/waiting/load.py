@@ -10,9 +10,9 @@ import threading
 import time
 
 from harness.program import Silence
+from harness.waiting import HANG_LIMIT
 
 # Nobody waits so long for an answer, not even from a program with a sanitizer on a busy machine.
-PATIENCE = 120.0
 
 forking = multiprocessing.get_context("fork")
 
@@ -61,14 +61,14 @@ class Clients:
             self.processes.append(process)
         # A short body could otherwise be over before a client has begun.
         for _ in self.lists:
-            assert self.started.acquire(timeout=PATIENCE), "a client does not start"
+            assert self.started.acquire(timeout=HANG_LIMIT), "a client does not start"
         return self
 
     def __exit__(self, *_):
         self.end.set()
         try:
             for pipe in self.pipes:
-                assert pipe.poll(2 * PATIENCE), "a client hangs"
+                assert pipe.poll(2 * HANG_LIMIT), "a client hangs"
                 self.answers.append(pipe.recv())
         finally:
             for pipe, process in zip(self.pipes, self.processes, strict=True):
@@ -77,7 +77,7 @@ class Clients:
                 process.join()
 
     def work(self, requests, pipe):
-        connection, answers = self.server.connection(timeout=PATIENCE), []
+        connection, answers = self.server.connection(timeout=HANG_LIMIT), []
         self.started.release()
         for name, method, path, *rest in itertools.cycle(requests):
             began = time.monotonic()
@@ -117,7 +117,7 @@ class Crowd:
     def run(self, seconds):
         later, end = [(0.0, path) for path in self.paths], time.monotonic() + seconds
         with selectors.DefaultSelector() as waiting:
-            while (later or waiting.get_map()) and (now := time.monotonic()) < end + PATIENCE:
+            while (later or waiting.get_map()) and (now := time.monotonic()) < end + HANG_LIMIT:
                 for due, path in later:
                     if due <= now:
                         waiting.register(self.send(path), selectors.EVENT_READ, (path, bytearray()))
@@ -136,7 +136,7 @@ class Crowd:
                 self.unanswered += 1
 
     def send(self, path):
-        client = socket.create_connection(("127.0.0.1", self.server.port), timeout=PATIENCE)
+        client = socket.create_connection(("127.0.0.1", self.server.port), timeout=HANG_LIMIT)
         headers = f"Host: h\r\nConnection: close\r\nX-Vault-Token: {self.server.root}\r\n"
         client.sendall(f"GET /v1/{path} HTTP/1.1\r\n{headers}\r\n".encode())
         return client

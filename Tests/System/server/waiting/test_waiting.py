@@ -10,7 +10,9 @@ import time
 
 import pytest
 
-from .load import PATIENCE, Clients, Crowd, SilentDatabase
+from harness.waiting import HANG_LIMIT
+
+from .load import Clients, Crowd, SilentDatabase
 
 pytestmark = [
     pytest.mark.independent,
@@ -28,14 +30,14 @@ NEW_TOKENS = [("new tokens", "POST", "auth/token/create", {"policies": ["default
 @pytest.fixture
 def server(servers):
     server = servers.prepare()
-    server.start(bound=PATIENCE)
+    server.start()
     ask(server, "POST", "sys/mounts/secret", {"type": "kv", "options": {"version": "2"}})
     ask(server, "POST", "secret/data/k", {"data": {"a": "b"}})
     return server
 
 
 def ask(server, method, path, body=None):
-    with contextlib.closing(server.connection(timeout=PATIENCE)) as connection:
+    with contextlib.closing(server.connection(timeout=HANG_LIMIT)) as connection:
         answer = connection.request(method, "/v1/" + path, body)
     assert answer.status in (200, 204), f"{method} {path}: {answer}"
     return answer
@@ -50,7 +52,7 @@ def assert_all_answered(clients, title, allowed=(200, 204)):
 
 def assert_answers_and_stops(server):
     assert ask(server, "GET", "sys/health").status == 200
-    assert server.stop(bound=PATIENCE) == 0, server.log_tail(100)
+    assert server.stop() == 0, server.log_tail(100)
 
 
 def create_tokens(server, count):
@@ -59,7 +61,7 @@ def create_tokens(server, count):
         f"POST /v1/auth/token/create HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n"
         f"Content-Length: {len(body)}\r\n\r\n{body}"
     ).encode()
-    with contextlib.closing(server.connection(timeout=PATIENCE)) as connection:
+    with contextlib.closing(server.connection(timeout=HANG_LIMIT)) as connection:
         connection.open()
         for _ in range(count // 100):
             connection.socket.sendall(request * 100)
@@ -131,12 +133,12 @@ def test_requests_are_answered_while_a_new_limit_of_leases_counts_all_tokens(ser
 @pytest.mark.limits_memory
 def test_with_little_memory_large_writes_wait_or_are_refused(server, is_large, tmp_path):
     # The server was initialised without the limit, so only requests meet it.
-    server.stop(bound=PATIENCE)
+    server.stop()
     limited = tmp_path / "limited"
     limited.write_text(f'#!/bin/sh\nulimit -v 2000000\nexec {shlex.quote(server.binary)} "$@"\n')
     limited.chmod(0o700)
     server.binary = str(limited)
-    server.start(bound=PATIENCE)
+    server.start()
     body = b'{"data":{"v":"' + b"x" * 960_000 + b'"}}'
     with Clients(server, *([("large writes", "POST", f"secret/data/large{n}", body)] for n in range(16))) as clients:
         time.sleep(15 if is_large else 5)

@@ -42,9 +42,10 @@ open_cache() {
     echo "Waiting for another build in $folder." >&2
     flock -w 3600 9 || { echo "It has not ended within an hour. COFFER_BUILD_CACHE=off builds without it." >&2 && exit 1; }
   fi
-  # The package manager does not notice that the compiler or a library has been replaced.
+  # The package manager does not notice that the compiler or a library has been replaced. The compiler's warnings do not
+  # count, because one of them only says that the machine has no C headers.
   # shellcheck disable=SC2016  # The inner shell expands it.
-  compiler=$(Scripts/toolchain bash -c 'command -v swift && swift --version 2>&1 &&
+  compiler=$(Scripts/toolchain bash -c 'command -v swift && swift --version 2> /dev/null &&
     { grep -vE "^(#|$)" Scripts/Debian/packages.txt | xargs dpkg-query --admindir="$SDKROOT/var/lib/dpkg" -W 2>&1 || true; }')
   # Objects name their paths, so a moved folder is stale, too.
   compiler+=" $folder"

@@ -14,7 +14,7 @@ WITH_API_SERVER: str = "KubernetesClusterTests"
 API_SERVER_TEST: str = "kubernetes/api/test_client.py"
 PROGRESS_STEP: int = 250
 RESULT: re.Pattern[str] = re.compile(r"\S+ Test (?!run with)(.*?) (passed after|failed after|skipped)(.*)")
-PROBLEM: re.Pattern[str] = re.compile(r"✘ |↳ (?!Testing Library)")
+PROBLEM: re.Pattern[str] = re.compile(r"✘ (?!(?:Test|Suite) \S+ skipped)|↳ (?!Testing Library)")
 
 
 def targets() -> list[package.Target]:

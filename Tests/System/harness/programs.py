@@ -1,6 +1,7 @@
 """Other people's programs. Scripts/test-programs installs them."""
 
 import os
+import platform
 import shutil
 import sys
 
@@ -15,15 +16,26 @@ def search_path():
     """PATH for the tests.
 
     Scripts get the Python that runs the tests. The machine's own kubectl may not fit the API server. The servers of
-    conda-forge come last, because they bring their own Python, and Valkey under the names of Redis.
+    conda-forge come last, because they bring their own Python, and Valkey under the names of Redis. The toolchain has
+    openssl and binutils for a machine without them.
     """
     first = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "go"))
     own = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin"]
     others = (
         f"{cache()}/programs/{name}/bin" for name in ("servers", "buckets", "databases", "docs", "forges", "proxies")
     )
-    folders = [*first, *own, *others]
+    folders = [*first, *own, *others, _toolchain()]
     return ":".join(dict.fromkeys(folders))
+
+
+def _toolchain():
+    architecture = {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()]
+    return f"{cache()}/debian13-{architecture}/usr/libexec/swift/bin"
+
+
+def recent_openssl():
+    """Debian 12's prints names and errors differently, and lacks some algorithms."""
+    return find("openssl", first=f"{cache()}/programs/servers/bin:{_toolchain()}")
 
 
 def find(program, first=None):

@@ -6,15 +6,16 @@ conform.py is a copy of the program that recorded the transcripts. It stays unch
 import contextlib
 import importlib.util
 import os
+import re
 import signal
 import time
 from pathlib import Path
 from unittest import mock
 
 from harness import postgresql, server_logs
-from harness.paths import TRANSCRIPTS, cache
+from harness.paths import TRANSCRIPTS
 from harness.ports import free_port
-from harness.programs import find, require_root
+from harness.programs import find, recent_openssl, require_root
 from harness.slow_clock import SlowClock
 from harness.waiting import HANG_LIMIT, eventually
 
@@ -32,6 +33,8 @@ OTHER_SERVERS = {
     "start-directory": ("slapd",),
     "exec slapd": ("slapd",),
 }
+# The programs in commands and their scripts that a machine may lack.
+CLIENTS = re.compile(r"\b(curl|jq|ssh-keygen|xxd) ")
 # The resources that own other objects, by the command that installs their definitions.
 OWNER_KINDS = {
     "$ESO_OPERATOR": "ExternalSecret ClusterExternalSecret ClusterPushSecret",
@@ -64,7 +67,7 @@ def differences(path, binary, start=None, shared=None):
 
     `start` replaces `Transcript`. A transcript with a control plane needs `shared`, a `SharedControlPlane`.
     """
-    _require_programs(path.read_text())
+    _require_programs(path)
     with shared.use(owner_kinds(path)) if shared else contextlib.nullcontext() as control_plane:
         transcript = (start or Transcript)(path, binary)
         transcript.control_plane = control_plane
@@ -73,7 +76,12 @@ def differences(path, binary, start=None, shared=None):
                 yield exchange, transcript.problems(exchange, *answer)
 
 
-def _require_programs(text):
+def _require_programs(path):
+    text = path.read_text()
+    scripts = [file for file in path.parent.iterdir() if file.suffix in ("", ".sh") and file.is_file()]
+    commands = "\n".join([text, *(file.read_text() for file in scripts if file.name in text)])
+    for program in sorted(set(CLIENTS.findall(commands))):
+        find(program)
     for command, programs in OTHER_SERVERS.items():
         if command in text:
             for program in programs:
@@ -94,8 +102,7 @@ class Transcript(conform.Transcript):
     control_plane = None
 
     def __init__(self, path, binary):
-        # The recorded output needs the OpenSSL of conda-forge. Debian 12's prints names and errors differently.
-        openssl = find("openssl", first=cache() / "programs/servers/bin")
+        openssl = recent_openssl()
         self.differing = known_differences.read().get(str(path.relative_to(TRANSCRIPTS)), {})
         with mock.patch.object(Server, "has_slow_clock", path in WITH_SLOW_CLOCK):
             super().__init__(path, binary)

@@ -1,7 +1,6 @@
 """The transit engine as OpenSSL sees it: each accepts what the other makes."""
 
 import base64
-import functools
 import hashlib
 import itertools
 import os
@@ -11,8 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from harness.paths import cache
-from harness.programs import Missing, find
+from harness.programs import Missing, recent_openssl
 
 from ..api import API
 
@@ -38,18 +36,12 @@ def for_engine(data):
     return "vault:v1:" + encode(data)
 
 
-@functools.cache
-def openssl_program():
-    # The one of conda-forge knows ML-DSA, unlike that of Debian 12.
-    return find("openssl", first=cache() / "programs/servers/bin")
-
-
 def openssl(*arguments, data=b""):
-    return subprocess.check_output([openssl_program(), *arguments], input=data)
+    return subprocess.check_output([recent_openssl(), *arguments], input=data)
 
 
 def openssl_accepts(*arguments):
-    return subprocess.run([openssl_program(), *arguments], stdin=subprocess.DEVNULL).returncode == 0
+    return subprocess.run([recent_openssl(), *arguments], stdin=subprocess.DEVNULL).returncode == 0
 
 
 class Transit(API):

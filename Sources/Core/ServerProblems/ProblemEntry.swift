@@ -83,7 +83,7 @@ struct ProblemEntry: Sendable {
     hasEnded = false
     isReplaced = false
     isListed =
-      isTold || lasted >= Self.maxGrace || Self.span(from: changed, to: uptime) >= .seconds(found.kind.graceSeconds)
+      isTold || lasted >= Self.maxGrace || Self.span(from: changed, to: uptime) >= found.kind.definition.grace
   }
 
   mutating func end(at uptime: TimeSpan) {

@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// The kinds of server problems. The raw values appear in the API, in metrics, in heartbeats and in stored records, so
-/// they must not change.
+/// they must not change. `ProblemTable.swift` defines each kind.
 package enum ProblemKind: String, Sendable, CaseIterable {
   // The problems of a single node, which that node finds itself.
   case stopped, stalled, behind, damaged, clock, sealed
@@ -55,32 +55,10 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case credentialRefused = "credential_refused"
   case credentialExpiring = "credential_expiring"
   case roleFailing = "role_failing"
+  case checkInconclusive = "check_inconclusive"
+  case accountLeftover = "account_leftover"
   case emergencyLogin = "emergency_login"
   case deliveryFailing = "delivery_failing"
   case operatorSilent = "operator_silent"
   case problemsOmitted = "problems_omitted"
-
-  /// Whether a problem of this kind makes a node unhealthy. An unhealthy leader hands leadership over to a healthy
-  /// node.
-  package var makesUnhealthy: Bool {
-    switch self {
-    case .stopped, .stalled, .behind, .damaged, .clock, .volumeFull, .volumeReadOnly, .auditBlocked,
-      .certificateExpired:
-      true
-    default: false
-    }
-  }
-
-  /// Whether the owner is told without the usual delay. Whoever has used an emergency access could delete it meanwhile.
-  var isToldAtOnce: Bool { self == .emergencyLogin }
-
-  /// How many seconds a problem of this kind must last before it is listed. Each start and each election briefly leaves
-  /// nodes sealed, leaderless or unhealthy.
-  var graceSeconds: Int64 {
-    switch self {
-    case .sealed, .noLeader: 5
-    case .nodeUnhealthy: 10
-    default: 0
-    }
-  }
 }

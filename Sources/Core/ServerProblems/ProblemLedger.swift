@@ -89,7 +89,7 @@ package struct ProblemLedger: Sendable {
       // A problem that replaces another one about the same thing, such as one certificate, inherits its time.
       // Otherwise the delay before its notification would begin again, and a problem that gets worse would look
       // resolved meanwhile.
-      if problem.kind.graceSeconds == 0,
+      if problem.kind.definition.grace == .zero,
         let earlier = ended.first(where: { entries[$0].problem.subject == problem.subject })
       {
         entries[index].lasted = max(entries[index].lasted, entries[earlier].lasted)
@@ -183,7 +183,7 @@ package struct ProblemLedger: Sendable {
       guard entry.problem.node.isEmpty, entry.problem.kind != .notificationFailed else { return false }
       if entry.hasEnded { return entry.isTold && !entry.mayReturn(within: delay, at: uptime) }
       return entry.isListed && !entry.isTold && !entry.problem.isConsequence
-        && (entry.problem.kind.isToldAtOnce || entry.confirmed(at: uptime) >= delay)
+        && (entry.problem.kind.has(.toldAtOnce) || entry.confirmed(at: uptime) >= delay)
     }
     return (due.filter { !$0.hasEnded } + due.filter(\.hasEnded)).map(\.change)
   }

@@ -30,7 +30,7 @@ package struct ProblemMessage: Sendable {
     if first.hasEnded {
       return first.isReplaced
         ? "[replaced] \(head): this warning has become a failure"
-        : "[ended] \(head): good news, \(kind.goodNews).\nIt began at \(Self.time(since))."
+        : "[ended] \(head): good news, \(kind.definition.end).\nIt began at \(Self.time(since))."
     }
     let remedy = kind.remedyParts
     var lines = [

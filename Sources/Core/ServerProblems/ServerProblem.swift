@@ -46,12 +46,9 @@ package struct ServerProblem: Sendable, Equatable {
   /// stored problems and acceptances under these IDs.
   package var groupID: String {
     switch kind {
-    case .issuerExpiring, .secretsOverdue, .secretsExpiring, .keys, .sealFailing, .emergencyAccess, .secretsFrozen,
-      .leasesRetrying, .leasesIrrevocable, .peerUnreachable, .deliveryFailing:
-      kind.rawValue
     case .snapshotFolder: kind.rawValue + ":" + subject.prefix { $0 != "/" }
     case .problemsOmitted: subject
-    default: id
+    default: kind.has(.acceptedTogether) ? kind.rawValue : id
     }
   }
 

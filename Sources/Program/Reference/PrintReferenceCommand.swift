@@ -44,7 +44,7 @@ struct PrintReferenceCommand: Command {
   private static func problem(_ kind: ProblemKind) -> JSONValue {
     [
       "kind": .string(kind.rawValue), "severity": .string(kind.severity.rawValue), "summary": .string(kind.summary),
-      "runbook": .string(kind.runbook),
+      "runbook": .string(kind.runbook), "alert": kind.has(.pages) ? "page" : "ticket",
     ]
   }
 

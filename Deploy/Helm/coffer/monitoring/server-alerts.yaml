@@ -36,12 +36,19 @@ groups:
           summary: "No server sends metrics"
           runbook: "docs/operate/runbooks.md#a-sealed-server"
       - alert: CofferRefusesRequests
-        expr: vault_core_problem{job="coffer",kind=~"volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent"} == 1
+        expr: vault_core_problem{job="coffer",kind=~"volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent|credential_outdated|credential_unverified"} == 1
         for: 2m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.kind }}"
           runbook: "docs/operate/runbooks.md#other-problems"
+      - alert: CofferHasASecondCluster
+        expr: vault_core_problem{job="coffer",kind="second_cluster"} == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "Another server has the data of {{ $labels.instance }}, and may rotate the same passwords"
+          runbook: "docs/operate/runbooks.md#two-servers-of-one-cluster"
       - alert: CofferNodeFails
         expr: vault_core_problem{job="coffer",kind=~"stopped|stalled|damaged"} == 1
         for: 1m
@@ -93,7 +100,7 @@ groups:
     rules:
       - alert: CofferHasAProblem
         # All kinds that no other rule covers, also those of later versions.
-        expr: vault_core_problem{job="coffer",kind!~"stopped|stalled|damaged|volume_full|volume_low|clock|sealed|audit_failing|leases_irrevocable|issuer_expiring|secrets_overdue|volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent"} == 1
+        expr: vault_core_problem{job="coffer",kind!~"second_cluster|stopped|stalled|damaged|volume_full|volume_low|clock|sealed|audit_failing|leases_irrevocable|issuer_expiring|secrets_overdue|volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent|credential_outdated|credential_unverified"} == 1
         for: 10m
         labels: {severity: ticket}
         annotations:

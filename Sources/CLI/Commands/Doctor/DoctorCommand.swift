@@ -79,7 +79,7 @@ package struct DoctorCommand: Command {
         } else if !finding.advice.isEmpty {
           output.line("    → \(finding.advice)")
         }
-        if finding.severity == .warning, finding.acceptance == nil, let id = finding.id { output.line("    ID: \(id)") }
+        if finding.isAcceptable, let id = finding.id { output.line("    ID: \(id)") }
       }
       let passed = findings.filter { $0.severity == .ok }.count
       output.line(problems.isEmpty ? "No problem found (\(passed) checks)." : "\nBegin with the first one.")

@@ -74,8 +74,13 @@ struct DoctorFinding {
     return finding
   }
 
+  /// Whether `sys/problems/accept` takes its ID.
+  var isAcceptable: Bool {
+    id != nil && acceptance == nil && (severity == .warning || kind.flatMap(ProblemKind.init)?.isAcceptable == true)
+  }
+
   mutating func accept(with acceptance: JSONValue?) {
-    guard severity == .warning, let acceptance else { return }
+    guard isAcceptable, let acceptance else { return }
     severity = .info
     self.acceptance = acceptance
   }
@@ -104,6 +109,7 @@ struct DoctorFinding {
     ]
     json["id"] = id.map { .string($0) }
     json["accepted"] = acceptance
+    if isAcceptable { json["acceptable"] = true }
     json["policy"] = policy.map { .string($0) }
     json["since"] = since.map { .string($0) }
     json["mount"] = mount.map { .string($0) }

@@ -28,7 +28,7 @@ enum ListedProblems {
   static func findings(in list: JSONObject) -> [DoctorFinding] {
     let problems = (list["problems"]?.arrayValue ?? []).map { problem in
       let kind = ProblemKind(rawValue: problem["kind"].cell)
-      let isOfNode = kind.map { check(of: $0) == $0.rawValue || check(of: $0) == "audit" } ?? true
+      let isOfNode = kind.map { $0.group == $0.rawValue || $0.group == "audit" } ?? true
       var finding = finding(
         problem["kind"].cell, id: problem["id"].cell, isFailure: problem["severity"] == "failure",
         problem["cause"].cell + (isOfNode ? " (on \(problem["node"].cell))" : ""), remedy: problem["remedy"].cell)
@@ -46,31 +46,12 @@ enum ListedProblems {
     -> DoctorFinding
   {
     let kind = ProblemKind(rawValue: name)
-    let isOutage: Bool = [.stopped, .damaged, .stalled, .noLeader, .auditBlocked].contains(kind)
+    let isOutage = kind?.has(.outage) == true
     var finding = DoctorFinding(
-      isOutage ? .outage : isFailure ? .failure : .warning, kind.map(check) ?? PlainText.oneLine(name),
+      isOutage ? .outage : isFailure ? .failure : .warning, kind?.group ?? PlainText.oneLine(name),
       PlainText.oneLine(message), advice: PlainText.oneLine(remedy))
     finding.kind = name
     finding.id = PlainText.oneLine(id)
     return finding
-  }
-
-  /// Names the doctor's check under which a kind of problem appears. Scripts select findings by these names.
-  private static func check(of kind: ProblemKind) -> String {
-    switch kind {
-    case .auditBlocked, .auditFailing, .auditVolumeLow: "audit"
-    case .snapshotFailed, .snapshotLate, .snapshotFolder, .backupStale, .secondCluster: "snapshots"
-    case .leasesIrrevocable, .leasesRetrying, .leaseQuotaLow, .leaseQuotaFull: "leases"
-    case .nodeUnhealthy, .noLeader: "cluster"
-    case .keys, .sealFailing, .emergencyAccess, .emergencyLogin, .issuerExpiring, .secretsOverdue, .secretsExpiring,
-      .migration:
-      "status"
-    case .rotationFailed, .connectionFailed, .credentialOutdated, .credentialUnverified, .credentialRefused,
-      .credentialExpiring, .roleFailing:
-      "engines"
-    case .deliveryFailing, .operatorSilent: "delivery"
-    case .filesNotApplied, .watcherSilent: "files"
-    default: kind.rawValue
-    }
   }
 }

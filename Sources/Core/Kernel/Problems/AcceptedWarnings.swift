@@ -42,7 +42,7 @@ package struct AcceptedWarnings: Record {
   /// Returns the unexpired acceptance of a warning, if there is one. An acceptance does not cover a problem that has
   /// ended and begun again since it was given.
   package func acceptance(of problem: ServerProblem, at now: Timestamp) -> Acceptance? {
-    guard problem.kind.severity == .warning, let since = problem.since else { return nil }
+    guard problem.kind.isAcceptable, let since = problem.since else { return nil }
     return current(at: now).first { problem.matches(id: $0.id) && since <= $0.time }
   }
 
@@ -66,7 +66,7 @@ extension ActiveState {
 extension Node {
   /// Whether an administrator has accepted the problem as a known warning. False if the acceptances cannot be read.
   package func hasAccepted(_ problem: ServerProblem) -> Bool {
-    guard problem.kind.severity == .warning, let state, state.gate.enter() else { return false }
+    guard problem.kind.isAcceptable, let state, state.gate.enter() else { return false }
     defer { state.gate.leave() }
     return (try? state.acceptedWarnings.get())?.acceptance(of: problem, at: composition.clock.now()) != nil
   }

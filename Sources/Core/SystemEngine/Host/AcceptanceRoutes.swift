@@ -27,10 +27,10 @@ extension SystemEngine {
       fields: [Fields.id.description, Fields.ttl.description, Fields.reason.description],
       summary: "Accept a warning for a time",
       help: """
-        It stays in the list, marked, unless it is about a restore. A failure cannot be accepted. An acceptance \
-        covers only a warning that exists now: if that ends and begins again, it counts again. An accepted warning \
-        that is not sent yet stays unsent. Metrics and events do not change, so silence a Prometheus alert in \
-        Alertmanager.
+        It stays in the list, marked, unless it is about a restore. The only failure that can be accepted is \
+        `role_failing`. An acceptance covers only a problem that exists now: if that ends and begins again, \
+        it counts again. An accepted problem that is not sent yet stays unsent. Metrics and events do not change, \
+        so silence a Prometheus alert in Alertmanager.
         """,
       [.update: { try accept($1) }]),
     Route(
@@ -70,7 +70,7 @@ extension SystemEngine {
   private static func requireWarning(_ id: String, _ call: Call) throws {
     let failure: EngineError = .invalid("this is a failure, and only warnings can be accepted")
     if let problem = try call.session.node.problemList.problems().first(where: { $0.matches(id: id) }) {
-      if problem.kind.severity == .failure { throw failure }
+      if !problem.kind.isAcceptable { throw failure }
       return
     }
     for isQuick in [true, false] {

@@ -71,13 +71,12 @@ final class Notifier: Sendable {
   }
 
   /// Whether the server has no problem, with three exceptions: a failed heartbeat, which must not prevent the next one,
-  /// an unverified rotation, because some accounts can never be verified, and a warning that an administrator has
-  /// accepted.
+  /// the kinds that keep the heartbeat, and a problem that an administrator has accepted.
   private func isWell(_ node: Node) -> Bool {
     // A new leader cannot know how old the problems are that it finds first.
     let delay = heartbeats.withLock { $0.next == nil } ? .zero : settings.delay
     return node.problemList.problemsOfCluster(olderThan: delay)?.allSatisfy {
-      Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)
+      Self.isFailedHeartbeat($0) || $0.kind.has(.keepsHeartbeat) || node.hasAccepted($0)
     } == true
   }
 

@@ -1,5 +1,4 @@
 internal import CommandFramework
-internal import JSONText
 internal import Primitives
 
 extension DoctorFinding {
@@ -7,14 +6,12 @@ extension DoctorFinding {
   /// reports when certificates really pile up.
   private static let tidyCheck = "tidy_last_run"
 
-  /// - Parameter healthCheck: the output of `pki health-check`; nil if it failed.
-  static func ofAuthority(_ mount: String, healthCheck: JSONObject?, advised: AdvisedCommand = AdvisedCommand())
+  /// - Parameter report: nil if the checks could not run.
+  static func ofAuthority(_ mount: String, _ report: HealthReport?, advised: AdvisedCommand = AdvisedCommand())
     -> [DoctorFinding]
   {
     func checks(with status: HealthFinding.Status) -> [String] {
-      (healthCheck?.members ?? []).filter { check in
-        (check.value.arrayValue ?? []).contains { $0["status_code"]?.int64Value == status.rawValue }
-      }.map(\.name)
+      (report?.results ?? []).filter { $0.findings.contains { $0.status == status } }.map(\.name)
     }
     let advice = advised.text("pki health-check", mount)
     let critical = checks(with: .critical)
@@ -27,14 +24,13 @@ extension DoctorFinding {
       if names.isEmpty { continue }
       var finding = DoctorFinding(
         severity, mount, "the certificate authority has \(text): \(names.joined(separator: ", "))", advice: advice)
-      let results = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
-      finding.details = results.filter { $0["status_code"]?.int64Value == status.rawValue }
-        .map { "\($0["message"]?.stringValue ?? "") (\($0["endpoint"]?.stringValue ?? ""))" }
-      finding.policy = results.compactMap { $0["endpoint"]?.stringValue?.after(prefix: "/sys/policies/acl/") }.first
+      let results = (report?.results ?? []).filter { names.contains($0.name) }.flatMap(\.findings)
+      finding.details = results.filter { $0.status == status }.map { "\($0.message) (\($0.endpoint))" }
+      finding.policy = results.compactMap { $0.endpoint.after(prefix: "/sys/policies/acl/") }.first
         .map(String.init)
       findings.append(finding)
     }
-    if healthCheck == nil || !checks(with: .insufficientPermissions).isEmpty {
+    if report == nil || !checks(with: .insufficientPermissions).isEmpty {
       findings.append(DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice))
     }
     if findings.isEmpty { findings.append(DoctorFinding(.ok, mount, "the certificate authority is healthy")) }

@@ -4,7 +4,6 @@ internal import HTTPClientAPI
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
-internal import ServerProblems
 
 /// Runs the diagnoses of all other commands.
 package struct DoctorCommand: Command {
@@ -38,32 +37,17 @@ package struct DoctorCommand: Command {
   private static let defaultConfiguration = "/etc/coffer/coffer.hcl"
   /// The cluster of a workstation's kubeconfig may be gone.
   private static let clusterTimeout = TimeSpan.seconds(10)
-  /// A server that works reports its status at once.
-  private static let statusTimeout = TimeSpan.seconds(10)
 
   package init() {}
 
   package func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
-    let other = OtherDiagnoses(call: call)
-    var client = try call.client()
-    client.configuration.retries.limit = 0
-    var probe = client
-    probe.configuration.timeout = min(client.configuration.timeout, Self.statusTimeout)
-    var status: JSONObject? = nil
-    var silence: APIError? = nil
-    do throws(APIError) { status = try probe.object(APIRequest("GET", "sys/seal-status")) } catch { silence = error }
-    let ofServer = status.map { server(call, client, other, $0) } ?? [noStatus(call, silence)]
-    // The list has the same problems with their causes, if the cluster can still be asked.
-    let ofNode = ListedProblems.ofNode(probe).filter { own in !ofServer.contains { $0.kind == own.kind } }
-    let ofAddress = status?["storage_type"] == "raft" ? SeveralLeaders.findings(probe) : []
-    let findings =
-      (configuration(call, other, isRunning: status != nil || silence?.isResponse == true) + ofNode + ofAddress
-      + ofServer
-      + services(call))
-      .enumerated().sorted {
-        ($0.element.severity.rawValue, $0.offset) < ($1.element.severity.rawValue, $1.offset)
-      }.map(\.element)
+    let server = ServerDoctor(
+      try call.client(), installedVersion: call.environment.version, now: call.environment.clock.now(),
+      isQuick: call[quick]
+    ).examine(mayBeBalanced: true)
+    let findings = DoctorFinding.byUrgency(
+      configuration(call, isRunning: server.isRunning) + server.findings + services(call))
     let problems = findings.filter { $0.severity.rawValue <= DoctorFinding.Severity.warning.rawValue }
     if output.isTable {
       let shown = findings.filter { call[all] || $0.severity != .ok }
@@ -93,13 +77,13 @@ package struct DoctorCommand: Command {
 
   // MARK: The configuration
 
-  private func configuration(_ call: Invocation, _ other: OtherDiagnoses, isRunning: Bool) -> [DoctorFinding] {
+  private func configuration(_ call: Invocation, isRunning: Bool) -> [DoctorFinding] {
     var paths = call[config]
     if paths.isEmpty {
       guard case .success = call.environment.files.read(Self.defaultConfiguration) else { return [] }
       paths = [Self.defaultConfiguration]
     }
-    let result = other.run(["operator", "diagnose"], paths.map { "-config=" + $0 })
+    let result = diagnose(paths, call)
     guard let checks = result.json?["children"]?.arrayValue else {
       return [DoctorFinding(.failure, "configuration", result.error)]
     }
@@ -120,45 +104,19 @@ package struct DoctorCommand: Command {
     }
   }
 
-  // MARK: The server
-
-  private func noStatus(_ call: Invocation, _ error: APIError?) -> DoctorFinding {
-    let address = (try? call.configuration())?.address.origin ?? ""
-    if let error, error.isResponse {
-      return DoctorFinding(
-        .outage, "server", PlainText.oneLine("the server at \(address) cannot be used: \(error.summary)"),
-        advice: error.status == nil
-          ? "renew its certificate, or set VAULT_CACERT to its authority" : "its log has the cause")
-    }
-    return DoctorFinding(
-      .outage, "server", "no server responds at \(address)",
-      advice: "systemctl status coffer; or set VAULT_ADDR if the address is wrong")
-  }
-
-  private func server(
-    _ call: Invocation, _ client: APIClient, _ other: OtherDiagnoses, _ status: JSONObject
-  ) -> [DoctorFinding] {
-    if status["initialized"] == false, status["initializes_itself"] == true {
-      let advice = status["warnings"]?.arrayValue?.first?.stringValue ?? "its log says what it waits for"
-      return [DoctorFinding(.outage, "server", "it has not initialised itself", advice: advice).being(.notInitialized)]
-    }
-    if status["initialized"] == false {
-      return [DoctorFinding(.outage, "server", "it is not initialised", advice: "coffer operator init")]
-    }
-    if status["sealed"] != false {
-      let isAutomatic = status["recovery_seal"] == true
-      let unseal = "coffer operator unseal, with \(status["t"].cell) key\(status["t"] == 1 ? "" : "s")"
-      return [
-        DoctorFinding(
-          .outage, "server", isAutomatic ? "it is sealed, although it unseals itself" : "it is sealed",
-          advice: isAutomatic
-            ? "journalctl -u coffer shows whether its seal responds; after `operator seal`: coffer operator unseal"
-            : unseal
-        ).being(.sealed)
-      ]
-    }
-    return [DoctorFinding(.ok, "server", "it is unsealed")]
-      + ServerChecks(call: call, client: client, other: other, status: status, isQuick: call[quick]).findings()
+  /// Runs `operator diagnose`, whose code is in a later layer, with that of the server.
+  private func diagnose(_ paths: [String], _ call: Invocation) -> (json: JSONValue?, error: String) {
+    var output: [UInt8] = []
+    var errors: [UInt8] = []
+    var environment = call.environment
+    environment.writeOutput = { output += $0 }
+    environment.writeErrorBytes = { errors += $0 }
+    environment.isOutputTerminal = false
+    environment.isErrorTerminal = false
+    _ = runCommand(
+      ["operator", "diagnose", "-format=json"] + paths.map { "-config=" + $0 }, of: call.tree,
+      programName: call.programName, environment: environment)
+    return (try? JSONParser.parse(output), String(decoding: errors, as: UTF8.self).trimmingWhitespace())
   }
 
   // MARK: The cluster
@@ -175,12 +133,5 @@ package struct DoctorCommand: Command {
     let exposed =
       podAccess == nil ? listeners.inCluster() : listeners.inPod(address: variables["VAULT_ADDR"] ?? "")
     return exposed + ClusterChecks(cluster: client).findings()
-  }
-}
-
-extension APIError {
-  /// Something listens at the address.
-  fileprivate var isResponse: Bool {
-    if case .unreachable(_, _, let error) = self { error.kind == .tls } else { true }
   }
 }

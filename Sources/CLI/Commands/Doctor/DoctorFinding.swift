@@ -66,6 +66,10 @@ struct DoctorFinding {
     }
   }
 
+  static func byUrgency(_ findings: [DoctorFinding]) -> [DoctorFinding] {
+    findings.sorted { $0.severity.rawValue < $1.severity.rawValue }
+  }
+
   /// The same finding, as the problem of this kind.
   func being(_ kind: ProblemKind) -> DoctorFinding {
     var finding: DoctorFinding = self

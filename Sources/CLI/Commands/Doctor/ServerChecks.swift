@@ -6,9 +6,9 @@ internal import ServerProblems
 
 /// The checks of a running server.
 struct ServerChecks {
-  let call: Invocation
   let client: APIClient
-  let other: OtherDiagnoses
+  let installedVersion: String
+  let now: Timestamp
   let status: JSONObject
   let isQuick: Bool
 
@@ -93,11 +93,10 @@ struct ServerChecks {
 
   private func version() -> [DoctorFinding] {
     let running = status["version"]?.stringValue ?? ""
-    let installed = call.environment.version
-    if running.isEmpty || running == installed { return [DoctorFinding(.ok, "version", installed)] }
+    if running.isEmpty || running == installedVersion { return [DoctorFinding(.ok, "version", installedVersion)] }
     return [
       DoctorFinding(
-        .warning, "version", "the server runs \(running), but \(installed) is installed here",
+        .warning, "version", "the server runs \(running), but \(installedVersion) is installed here",
         advice: "restart the server, in a cluster the leader last")
     ]
   }
@@ -242,7 +241,7 @@ struct ServerChecks {
         advice: "docs/operate/snapshots.md describes regular snapshots")
     }
     return DoctorFinding(
-      .ok, "snapshots", "the last good one is \((call.environment.clock.now() - last).seconds / 3600) hours old")
+      .ok, "snapshots", "the last good one is \((now - last).seconds / 3600) hours old")
   }
 
   // MARK: Mounts
@@ -279,12 +278,15 @@ struct ServerChecks {
   }
 
   private func authMethod(_ mount: String) -> DoctorFinding {
-    let result = other.run(["auth", "check"], AdvisedCommand.argument(mount))
     let name = "auth/\(mount)"
     let advice = advised.text("auth check", mount)
-    if result.status == 0 { return DoctorFinding(.ok, name, "logins can work") }
-    guard let findings = result.json?["findings"]?.arrayValue else {
-      return DoctorFinding(.skipped, name, result.error, advice: advice)
+    let result: JSONObject?
+    do throws(APIError) { result = try client.put(name + "/config/check", [:])?.data } catch {
+      return DoctorFinding(.skipped, name, PlainText.oneLine("it cannot be checked: \(error.summary)"), advice: advice)
+    }
+    if result?["ok"] == true { return DoctorFinding(.ok, name, "logins can work") }
+    guard let findings = result?["findings"]?.arrayValue else {
+      return DoctorFinding(.skipped, name, "its check has no findings", advice: advice)
     }
     let failed = findings.first { $0["result"]?.stringValue == "failed" }
     let reason = [failed?["name"], failed?["found"]].compactMap { $0?.stringValue }.joined(separator: ": ")
@@ -292,9 +294,9 @@ struct ServerChecks {
   }
 
   private func authority(_ mount: String) -> [DoctorFinding] {
-    let flags = isQuick ? Self.checksOfEachCertificate.map { "-skip=" + $0 } : []
-    let result = other.run(["pki", "health-check"], flags + AdvisedCommand.argument(mount))
-    return DoctorFinding.ofAuthority(mount, healthCheck: result.json?.objectValue, advised: advised)
+    let checks = HealthCheck.all.filter { !isQuick || !Self.checksOfEachCertificate.contains($0.name) }
+    let report = try? HealthReport(checks, of: mount, client, now: now)
+    return DoctorFinding.ofAuthority(mount, report, advised: advised)
   }
 
   private func check(

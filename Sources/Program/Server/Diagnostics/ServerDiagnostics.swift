@@ -1,4 +1,5 @@
-internal import CommandFramework
+internal import Client
+internal import Commands
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
@@ -15,26 +16,18 @@ struct ServerDiagnostics: Diagnostics {
   func doctor(for session: Session, isQuick: Bool) throws -> JSONObject {
     let deadline = Deadline(after: Self.doctorTimeLimit)
     let client = DelegatedClient(session, until: deadline)
-    var output: [UInt8] = []
-    let environment = CommandEnvironment(
-      variables: [
-        "VAULT_ADDR": InProcessClient.address, "VAULT_TOKEN": session.inbound.token, "VAULT_MAX_RETRIES": "0",
-      ],
-      writeOutput: { output += $0 }, writeErrorBytes: { _ in }, readInput: { [] }, readLine: { _ in nil },
-      files: Self.noFiles, http: client, sleep: { _ in }, random: session.node.composition.random,
-      clock: session.node.composition.clock, runProgram: { _, _, _ in .failure(Self.noFile) }, programPath: "",
-      version: session.node.settings.version)
-    _ = runCommand(
-      ["doctor", "-format=json", "-quick=\(isQuick)"], of: .program, programName: "coffer", environment: environment)
+    var configuration = ClientConfiguration(address: try ServerAddress(InProcessClient.address))
+    configuration.token = session.inbound.token
+    let node = session.node
+    let findings = ServerDoctor(
+      APIClient(configuration, http: client, random: node.composition.random, sleep: { _ in }),
+      installedVersion: node.settings.version, now: node.composition.clock.now(), isQuick: isQuick
+    ).report()
     // The checks take a request that was cut off for a missing right or an empty list.
     if deadline.hasPassed || client.wasThrottled {
       throw EngineError.busy("the checks took too long or reached a rate limit; try again")
     }
-    guard var report = try JSONParser.parse(output).objectValue else {
-      throw EngineError(status: 500, messages: ["internal error"])
-    }
-    report["forbidden"] = .strings(client.forbiddenPaths)
-    return report
+    return ["findings": .array(findings), "forbidden": .strings(client.forbiddenPaths)]
   }
 
   func sendTestNotification(from node: Node) throws {
@@ -50,13 +43,5 @@ struct ServerDiagnostics: Diagnostics {
     try cluster.report("workloads") { status in
       try status.users(ofExactly: spellings).filter { try $0.path.map(isHidden) != true }.map(\.json)
     }
-  }
-
-  private static let noFile: FileError = FileError("a token gives no access to the server's files", isNotFound: true)
-
-  private static var noFiles: FileAccess {
-    FileAccess(
-      read: { _ in .failure(noFile) }, create: { _, _ in .failure(noFile) }, remove: { _ in .failure(noFile) },
-      makeFolder: { _ in .failure(noFile) }, stream: { _, _ in .failure(noFile) }, names: { _ in [] })
   }
 }

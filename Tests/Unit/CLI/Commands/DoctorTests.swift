@@ -61,8 +61,11 @@ private struct Diagnose: Command {
     (1, ["ok", "info"]), (3, ["warning", "info"]), (4, ["failure", "info"]), (6, ["skipped", "info"]),
   ])
   func anAuthorityThatWasNeverTidiedIsNoFailure(other: Int, results: [String]) throws {
-    let text = #"{"tidy_last_run":[{"status_code":4}],"too_many_certs":[{"status_code":\#(other)}]}"#
-    let findings = DoctorFinding.ofAuthority("pki", healthCheck: try JSONParser.parse(Array(text.utf8)).objectValue)
+    let status = try #require(HealthFinding.Status(rawValue: Int64(other)))
+    let report = HealthReport(results: [
+      ("tidy_last_run", [HealthFinding(.critical, "", "")]), ("too_many_certs", [HealthFinding(status, "", "")]),
+    ])
+    let findings = DoctorFinding.ofAuthority("pki", report)
     #expect(findings.map(\.severity.text) == results)
     #expect(findings.first?.message.hasSuffix(": too_many_certs") == (other == 3 || other == 4))
   }

@@ -50,35 +50,27 @@ struct PKIHealthCheckCommand: Command {
     }
     let lowest = try lowestStatus(call[indicator])
     let settings = try settings(call)
-    let client = try call.client().withUntrustedPaths
+    let client = try call.client()
     let mount = call.path()
     try call.showPolicy { policy in
       policy.allow(.read, .list, path: mount + "/*")
       policy.allow(.read, path: "sys/mounts/\(mount)/tune")
       policy.allow(.list, .read, path: "sys/policies/acl/*")
     }
-    try checkMount(mount, client, call)
-
-    let survey = MountSurvey(client, mount: mount, now: call.environment.clock.now())
-    var results: [(name: String, findings: [HealthFinding])] = []
-    for check in HealthCheck.all where isEnabled(check, settings, call) && !StringSet(call[skip]).contains(check.name) {
-      results.append((check.name, findings(check, survey, settings)))
+    let checks = HealthCheck.all.filter { isEnabled($0, settings, call) && !StringSet(call[skip]).contains($0.name) }
+    let report: HealthReport?
+    do throws(CommandFailure) {
+      report = try call.attempt("Failed to run health check") { () throws(APIError) in
+        try HealthReport(checks, of: mount, client, now: call.environment.clock.now(), settings: settings)
+      }
+    } catch {
+      // Higher exit statuses are for the results.
+      throw error.status == 0 ? error : .local(error.message)
     }
+    guard let results = report?.results else { throw .local("Failed to run health check: the mount has no issuers") }
     show(results, call, output)
     let worst = results.flatMap(\.findings).map(\.status.rawValue).max() ?? 0
     if worst >= lowest { throw CommandFailure(status: Int32(truncatingIfNeeded: worst)) }
-  }
-
-  /// Higher exit statuses are for the results.
-  private func checkMount(_ mount: String, _ client: APIClient, _ call: Invocation) throws(CommandFailure) {
-    let issuers: Secret?
-    do throws(CommandFailure) {
-      issuers = try call.attempt("Failed to run health check") { () throws(APIError) in
-        _ = try client.secret(APIRequest("GET", mount + "/config/issuers"))
-        return try client.list(mount + "/issuers")
-      }
-    } catch { throw error.status == 0 ? error : .local(error.message) }
-    if issuers == nil { throw .local("Failed to run health check: the mount has no issuers") }
   }
 
   private func lowestStatus(_ indicator: String) throws(CommandFailure) -> Int64 {
@@ -106,14 +98,6 @@ struct PKIHealthCheckCommand: Command {
 
   private func isEnabled(_ check: HealthCheck, _ settings: JSONObject, _ call: Invocation) -> Bool {
     settings[check.name]?["enabled"]?.boolValue ?? !call[defaultDisabled]
-  }
-
-  private func findings(_ check: HealthCheck, _ survey: MountSurvey, _ settings: JSONObject) -> [HealthFinding] {
-    var values = check.defaults
-    for member in settings[check.name]?.objectValue?.members ?? [] { values[member.name] = member.value }
-    do throws(MountSurvey.Denied) { return try check.run(survey, HealthCheck.Limits(values: values)) } catch {
-      return [HealthFinding(.insufficientPermissions, error.path, "The token may not read this path.")]
-    }
   }
 
   private func show(_ results: [(name: String, findings: [HealthFinding])], _ call: Invocation, _ output: Output) {

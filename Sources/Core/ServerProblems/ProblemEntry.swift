@@ -30,6 +30,9 @@ struct ProblemEntry: Sendable {
   var hasReturned: Bool = false
   /// Whether it has ended because it became a worse problem.
   var isReplaced: Bool = false
+  /// Whether it was still new at a restart or failover. It stays unlisted until a check finds it again, and then the time
+  /// since its beginning counts. Otherwise a server that keeps restarting would never send it.
+  var isInterrupted: Bool = false
 
   var isOpen: Bool { isListed && !hasEnded }
 
@@ -75,6 +78,7 @@ struct ProblemEntry: Sendable {
       changed = uptime
       if !isTold { since = nil }
     }
+    if isInterrupted, changed == nil { changed = uptime }
     // More omitted problems are news, which an acceptance must not cover.
     if found.count > problem.count { since = nil }
     problem = found
@@ -84,12 +88,16 @@ struct ProblemEntry: Sendable {
     isReplaced = false
     isListed =
       isTold || lasted >= Self.maxGrace || Self.span(from: changed, to: uptime) >= found.kind.definition.grace
+    guard isInterrupted, isListed else { return }
+    isInterrupted = false
+    if !found.isConsequence { lasted = max(lasted, min(now - (problem.since ?? now), Self.longest)) }
   }
 
   mutating func end(at uptime: TimeSpan) {
     if !check.isSampled { advance(to: uptime) }
     hasEnded = true
     isAccepted = false
+    isInterrupted = false
     updated = uptime
     changed = uptime
   }

@@ -40,9 +40,9 @@ package struct ProblemLedger: Sendable {
   /// For all scopes of one kind and limit together. It limits the size of stored records.
   private static let maxOfKind: Int = 200
   private static let longestCause: Int = 1000
-  /// How long a problem must last before it is worth storing. A blocked audit device is stored at once, because after a
-  /// restart only a request would reveal it again.
-  private static let timeUntilStored: TimeSpan = .minutes(1)
+  /// After this time, a problem stays listed through a restart. A blocked audit device does so at once, because only a
+  /// request would reveal it again.
+  private static let timeUntilLasting: TimeSpan = .minutes(1)
 
   private var entries: [ProblemEntry] = []
 
@@ -232,13 +232,17 @@ package struct ProblemLedger: Sendable {
   /// often and must not appear in a file outside the barrier.
   package func stored(ofCluster: Bool, uptime: TimeSpan) -> [JSONValue] {
     entries.compactMap { entry in
-      guard entry.check.isOfCluster == ofCluster, entry.isListed || entry.isTold, entry.problem.node.isEmpty,
-        entry.isTold || entry.isAccepted
-          || !entry.hasEnded
-            && (entry.problem.kind == .auditBlocked || entry.lasted(at: uptime) >= Self.timeUntilStored)
+      guard entry.check.isOfCluster == ofCluster, entry.isOpen || entry.isTold || entry.isInterrupted,
+        entry.problem.node.isEmpty
       else { return nil }
+      let isLasting =
+        entry.isTold || entry.isAccepted || entry.problem.kind == .auditBlocked
+        || entry.lasted(at: uptime) >= Self.timeUntilLasting
+      // A new warning is not worth a commit of the cluster.
+      if !isLasting, ofCluster, entry.problem.kind.severity == .warning { return nil }
       var problem = entry.problem
       problem.cause = ""
+      if !isLasting { return ["check": .string(entry.check.rawValue), "new_problem": problem.json] }
       return [
         "check": .string(entry.check.rawValue), "problem": problem.json, "told": .bool(entry.isTold),
         "ended": .bool(entry.hasEnded),
@@ -252,9 +256,13 @@ package struct ProblemLedger: Sendable {
     entries.removeAll { $0.check.isOfCluster == ofCluster }
     for record in stored {
       guard let check = record["check"]?.stringValue.flatMap(ProblemCheck.init), check.isOfCluster == ofCluster,
-        var problem = record["problem"].flatMap(ServerProblem.init)
+        var problem = (record["problem"] ?? record["new_problem"]).flatMap(ServerProblem.init)
       else { continue }
       problem.cause = problem.kind.summary
+      if record["new_problem"] != nil {
+        entries.append(ProblemEntry(check: check, problem: problem, lasted: .zero, isInterrupted: true))
+        continue
+      }
       entries.append(
         ProblemEntry(
           check: check, problem: problem, lasted: ProblemEntry.longest, isListed: true, isTold: record["told"] == true,

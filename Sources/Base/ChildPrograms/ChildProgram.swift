@@ -68,6 +68,7 @@ package struct ChildProgram: Sendable {
       while waitpid(child, nil, 0) < 0 && errno == EINTR {}
       throw error
     }
+    if isTooLong(output.path) { throw .tooLong }
     if status != 0 {
       throw .exit(status & 0x7F == 0 ? status >> 8 & 0xFF : -(status & 0x7F), errors: Self.contents(errors))
     }
@@ -84,10 +85,12 @@ package struct ChildProgram: Sendable {
       let ended = waitpid(child, &status, options)
       if ended > 0 || (ended < 0 && errno != EINTR) { return status }
       if end?.hasPassed == true { throw .timeout }
-      if let file = File.status(output), file.st_size > maximumBytes { throw .tooLong }
+      if isTooLong(output) { throw .tooLong }
       poll(nil, 0, 5)
     }
   }
+
+  private func isTooLong(_ output: String) -> Bool { File.status(output).map { $0.st_size > maximumBytes } ?? false }
 
   private static func contents(_ file: MemoryFile) -> [UInt8] { (try? File.read(file.path, upTo: 1 << 30)) ?? [] }
 }

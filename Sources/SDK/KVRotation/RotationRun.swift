@@ -64,6 +64,11 @@ struct RotationRun {
       resumed(.undone("the secret has its old value again"), state, now: now)
       steps.insert(.setAside, at: 0)
     case .published: steps = [.advance]
+    // A run revokes its new key if that seems not to be recorded, and only a check could tell whether it has.
+    case .recorded
+    where state.vendor.check == .absent && !journal.needsCheck && journal.origin(of: journal.new) == .own
+      && !state.data.holds(journal.new):
+      resumed(.unfinished("its new key may be revoked already"), state, now: now)
     case .recorded, .discarding: steps = state.data.holds(journal.new) ? [.notePublication] : [.advance]
     }
   }

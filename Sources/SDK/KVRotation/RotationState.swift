@@ -29,6 +29,8 @@ struct RotationState {
   var publishedVersion: Int64?
   /// The value of the last request for a revocation. `Rotation` finishes after that only if the key is proven dead.
   var revoking: JSONObject?
+  /// Earlier versions of the secret, for a program whose fields only its new value shows.
+  var earlierVersions: [JSONObject] = []
 
   var data: JSONObject { secret.data }
   var hasValue: Bool { vendor.fields.isEmpty ? !data.isEmpty : !data.value(of: vendor.fields).hasOnlyNulls }
@@ -44,7 +46,8 @@ struct RotationState {
     guard let last = journal.lastCheck, let time = last.time, time <= now + .minutes(5), last.version == secret.number,
       last.restoreID == mode.watch?.restoreID
     else { return now }
-    return time + Self.timeBetweenChecks
+    // A refused password is not sent again, because that can lock its account.
+    return (vendor.check == .login && last.hasFailed ? now : time) + Self.timeBetweenChecks
   }
 
   mutating func noteCheck(at now: Timestamp) {
@@ -52,6 +55,12 @@ struct RotationState {
     journal.lastCheck = RotationJournal.Check(
       time: works || storedVerification?.isRefusal == true ? now : nil, version: secret.number,
       restoreID: mode.watch?.restoreID ?? "", hasFailed: !works)
+  }
+
+  /// Makes the check due again, so that its success clears the failure of this run.
+  mutating func noteUnfinishedCheck() {
+    journal.lastCheck = RotationJournal.Check(
+      time: nil, version: secret.number, restoreID: journal.lastCheck?.restoreID ?? "", hasFailed: true)
   }
 
   // MARK: Which values are the rotation's
@@ -123,11 +132,24 @@ struct RotationState {
 
   /// Whether some version of the secret has, or was seen to have, the same key with another ID.
   private func isEdited(_ value: JSONObject, history: [JSONObject]) -> Bool {
+    if vendor.revokes, vendor.fields.isEmpty {
+      return journal.origin(of: value) == .edited || isPartlyChanged(value, in: history)
+    }
     guard needsHistory else { return false }
     if journal.origin(of: value) == .edited { return true }
     return (history + [data]).contains { other in
       let name = other.value(of: vendor.revokedFields)
       return other.holds(value.value(of: vendor.checkedFields)) && !name.hasOnlyNulls && !value.holds(name)
+    }
+  }
+
+  /// A program does not say which field is the key and which its ID. But the fields that its new value changes belong
+  /// together, so a version that shares only some of them shows an edit.
+  private func isPartlyChanged(_ value: JSONObject, in history: [JSONObject]) -> Bool {
+    let fields = journal.new.members.filter { !$0.value.isNull && $0.value != value[$0.name] }.map(\.name)
+    return history.contains { other in
+      let areSame = fields.filter { other[$0] != nil }.map { other[$0] == value[$0] }
+      return areSame.contains(true) && areSame.contains(false)
     }
   }
 
@@ -170,7 +192,7 @@ struct RotationState {
     journal.new = value
     journal.old = data.value(of: value.names)
     // Only now are the fields of a program known.
-    if vendor.fields.isEmpty { adopt(journal.old, history: []) }
+    if vendor.fields.isEmpty { adopt(journal.old, history: earlierVersions) }
     if vendor.followsValues { journal.remember(value, as: vendor.revokes ? .own : .observed) }
   }
 

@@ -83,8 +83,12 @@ package struct SecretRotation {
     secret.state.schedule = try secret.store.readSchedule()
   }
 
-  private func readHistory() throws(RotationError) -> [JSONObject] {
-    state.needsHistory ? try secret.store.readVersions(after: 0, before: version) : []
+  private mutating func readHistory() throws(RotationError) -> [JSONObject] {
+    guard state.needsHistory else { return [] }
+    do throws(RotationError) { return try secret.store.readVersions(after: 0, before: version) } catch {
+      if state.mode.watch != nil { try change { $0.state.noteUnfinishedCheck() } }
+      throw error
+    }
   }
 
   /// Looks for edited IDs at the start of a run: by the time of a revocation, the version that shows one can be gone.
@@ -148,6 +152,9 @@ package struct SecretRotation {
   }
 
   private mutating func adopt() throws(RotationError) {
+    if state.vendor.fields.isEmpty, state.vendor.revokes, journal.origin(of: state.data) != .own {
+      secret.state.earlierVersions = try secret.store.readVersions(after: 0, before: version)
+    }
     let value = state.data.value(of: state.vendor.fields)
     guard state.canAdopt(value) else { return }
     let history = try readHistory()

@@ -76,7 +76,7 @@ package enum CheckSubject: Equatable {
 package enum NewValue {
   case made(JSONObject)
   case failed(ChangeResult)
-  /// The external service's response to a request for a key may contain a valid new key, but is not in the expected
-  /// form.
-  case unreadable(reason: String, response: String)
+  /// The external service's response to a request for a key is missing, or not in the expected form. A valid new key may
+  /// exist.
+  case unreadable(reason: String, response: String?)
 }

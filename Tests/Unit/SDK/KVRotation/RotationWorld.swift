@@ -16,7 +16,7 @@ final class RotationWorld: Vendor, RotationStore {
   }
 
   let title = "secret/shop"
-  let traits: VendorTraits
+  var traits: VendorTraits
   let time = Locked(Timestamp(seconds: 1_800_000_000))
   var server = Server()
   var restoreID = ""
@@ -27,6 +27,7 @@ final class RotationWorld: Vendor, RotationStore {
   var violations: [String] = []
   var checks: [String] = []
   var acceptsAnyKey = false
+  var hasUnreadableHistory = false
   var faults: [Int: Fault] = [:]
   private var calls = 0
   private var created = 0
@@ -133,7 +134,8 @@ final class RotationWorld: Vendor, RotationStore {
   }
 
   func readVersions(after first: Int64, before version: Int64) throws(RotationError) -> [JSONObject] {
-    try stored { server.versions.prefix(Int(version) - 1).dropFirst(Int(first)).suffix(9) }
+    if hasUnreadableHistory { throw .store("away") }
+    return try stored { server.versions.prefix(Int(version) - 1).dropFirst(Int(first)).suffix(9) }
   }
 
   func write(_ new: JSONObject, after version: Int64) throws(RotationError) -> String? {

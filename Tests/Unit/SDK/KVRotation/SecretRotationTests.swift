@@ -45,6 +45,46 @@ struct SecretRotationTests {
     #expect(world.server.failure == nil)
   }
 
+  @Test func aRefusedPasswordIsNotTriedAgainUntilItsNextVersion() {
+    let world = RotationWorld(check: .login)
+    world.keys["first"] = nil
+    for _ in 0..<7 {
+      world.watch()
+      world.pass(.hours(25))
+    }
+    #expect(world.checks == ["key-first"])
+    #expect(world.server.failure != nil)
+    world.server.versions.append(world.issue())
+    world.watch()
+    #expect(world.server.failure == nil)
+  }
+
+  @Test func theFailureToReadEarlierVersionsEndsWithTheNextCheck() {
+    world.hasUnreadableHistory = true
+    world.watch()
+    #expect(world.server.failure != nil)
+    world.hasUnreadableHistory = false
+    world.watch()
+    #expect(world.server.failure == nil)
+  }
+
+  @Test(arguments: [true, false]) func aProgramWithoutNamedFieldsRevokesNoEditedID(isEdited: Bool) {
+    world.traits = VendorTraits(kind: .key(canRevoke: true), check: .program, revokes: true, fields: [])
+    world.server.versions.append(["id": isEdited ? "foreign" : "first", "key": "key-first", "note": "new"])
+    #expect(world.run(command)?.hasLeftovers == isEdited)
+    #expect(world.keys.keys.sorted() == (isEdited ? ["first"] : []) + ["foreign", "id1"])
+  }
+
+  @Test(arguments: 1...12) func noRevokedKeyIsPublishedWithoutACheck(lostResponse: Int) {
+    world.traits = VendorTraits(kind: .key(canRevoke: true), check: .absent, revokes: true, fields: [])
+    world.faults = [lostResponse: .responseLost]
+    world.run(command)
+    let isRevoked = world.accountable.contains("id1") && world.keys["id1"] == nil
+    world.run(command)
+    #expect(world.works)
+    #expect(!isRevoked || !world.server.versions.contains { $0["id"] == "id1" })
+  }
+
   @Test func aWatchThatMustNotVerifyCallsNoVendor() {
     world.run(command)
     world.server.versions.append(world.server.versions[0])

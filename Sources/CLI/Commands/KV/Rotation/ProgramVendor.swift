@@ -50,10 +50,14 @@ package struct ProgramVendor: Vendor {
     switch call.environment.runWords(Array(call.arguments.dropFirst()), "") {
     case .failure(let error):
       call.warn(error.description)
-      return .failed(.refused("The command failed, so the secret was not changed"))
+      let reason = "The command failed, so the secret was not changed"
+      // A program that has started may have created a key before it failed.
+      return error.isNotFound ? .failed(.refused(reason)) : .unreadable(reason: reason, response: nil)
     case .success(let text): output = text.trimmingWhitespace()
     }
-    if output.isEmpty { return .failed(.refused("The command printed nothing, so the secret was not changed")) }
+    if output.isEmpty {
+      return .unreadable(reason: "The command printed nothing, so the secret was not changed", response: nil)
+    }
     if let field = traits.fields.first { return .made([field: .string(output)]) }
     guard let object = (try? JSONParser.parse(Array(output.utf8)))?.objectValue, !object.isEmpty else {
       return .unreadable(

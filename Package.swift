@@ -124,12 +124,13 @@ let sdk = Folder(
     Module("AuditChain", imports: ["AuditAPI", "Cryptography"]),
     Module(
       "DirectoryAccess",
-      imports: ["Cryptography", "EngineAPI", "LDAPClient", "NameTemplates", "Rotations", "StorageAPI"]),
+      imports: ["Cryptography", "EngineAPI", "LDAPClient", "LoginBrakes", "NameTemplates", "Rotations", "StorageAPI"]),
     Module("EngineAPI", imports: ["HTTPClientAPI", "StorageAPI"]),
     Module("FieldCopies"),
     Module("IdentityTemplates"),
     Module("IdentityTokens", imports: ["Cryptography", "IdentityTemplates", "JOSE"]),
     Module("KVRotation", imports: ["Rotations"]),
+    Module("LoginBrakes", imports: ["Cryptography", "EngineAPI", "StorageAPI"]),
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
     Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "Rotations", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
@@ -170,7 +171,7 @@ let plugins = Folder(
       tests: ["EngineFixture"]),
     .authMethod("GitHub", imports: ["RequestRetries"], tests: ["EngineFixture"]),
     .authMethod(
-      "JWT", imports: ["IdentityTokens", "JOSE", "RequestRetries", "TokenIssuers", "VaultRecords"],
+      "JWT", imports: ["IdentityTokens", "JOSE", "LoginBrakes", "RequestRetries", "TokenIssuers", "VaultRecords"],
       tests: ["EngineFixture"]),
     .authMethod("Kubernetes", imports: ["JOSE", "KubernetesClient", "RequestRetries"], tests: ["EngineFixture"]),
     .authMethod("LDAP", imports: ["DirectoryAccess", "LDAPClient", "Rotations"], tests: ["EngineFixture"]),
@@ -186,7 +187,8 @@ let plugins = Folder(
     .engine(
       "Database",
       imports: [
-        "ManagedAccounts", "MongoDB", "MySQL", "NameTemplates", "PostgreSQL", "Redis", "Rotations", "Schedules",
+        "LoginBrakes", "ManagedAccounts", "MongoDB", "MySQL", "NameTemplates", "PostgreSQL", "Redis", "Rotations",
+        "Schedules",
         "SocketStream", "VaultRecords", "X509",
       ],
       tests: ["MemoryStore"]),
@@ -202,7 +204,7 @@ let plugins = Folder(
     .engine(
       "PKI", imports: ["ACME", "DNSClient", "SocketStream", "VaultRecords", "X509"],
       tests: ["ACMEFixture", "EngineFixture"]),
-    .engine("RabbitMQ", imports: ["ManagedAccounts", "NameTemplates"], tests: ["EngineFixture"]),
+    .engine("RabbitMQ", imports: ["LoginBrakes", "ManagedAccounts", "NameTemplates"], tests: ["EngineFixture"]),
     .engine("SSH", imports: ["SSHKeys", "VaultRecords"], tests: ["EngineFixture"]),
     .engine("TOTP", imports: ["OneTimePasswords", "QRCode"], tests: ["EngineFixture"]),
     .engine("Transit", imports: ["VaultRecords"], tests: ["EngineFixture"]),

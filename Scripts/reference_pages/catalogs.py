@@ -60,8 +60,8 @@ def problems(blocks: Blocks, pages: Pages, program: Program) -> None:
     for problem in program.reference["problems"]:
         runbook = problem["runbook"].replace("docs/", "../../")
         summary = pages.described(f"problem {problem['kind']}", problem["summary"]).removesuffix(".")
-        rows.append([f"`{problem['kind']}`", problem["severity"], f"[{summary}]({runbook})"])
-    blocks.table(["kind", "severity", "meaning"], rows)
+        rows.append([f"`{problem['kind']}`", problem["severity"], problem["alert"], f"[{summary}]({runbook})"])
+    blocks.table(["kind", "severity", "alert", "meaning"], rows)
 
 
 # The parts that the page of a subject can ask for, beside its routes.

@@ -221,6 +221,9 @@ void coffer_mongodb_close(struct coffer_mongodb_client *client) {
 }
 
 static int kind_of(const bson_error_t *reason) {
+  if (reason->domain == MONGOC_ERROR_CLIENT && reason->code == MONGOC_ERROR_CLIENT_AUTHENTICATE) {
+    return coffer_mongodb_login_refused;
+  }
   switch (reason->domain) {
     case MONGOC_ERROR_SERVER: return coffer_mongodb_refused;
     case MONGOC_ERROR_SERVER_SELECTION:

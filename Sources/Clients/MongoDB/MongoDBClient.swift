@@ -95,7 +95,7 @@ package final class MongoDBClient: @unchecked Sendable {
     }
     if status == 0 { return }
     let failure = MongoDBError(error)
-    if failure.kind == .unreachable || failure.kind == .broken { isUsable = false }
+    if [.unreachable, .loginRefused, .broken].contains(failure.kind) { isUsable = false }
     throw failure
   }
 }

@@ -6,8 +6,9 @@ package struct MongoDBError: Error, Sendable, Equatable, CustomStringConvertible
   package enum Kind: Sendable, Equatable {
     /// The library is missing, or a setting or the command is invalid. Nothing was sent.
     case usage
-    /// No server could be reached or accepted the login. The command was not sent.
+    /// No server could be reached. The command was not sent.
     case unreachable
+    case loginRefused
     /// The connection broke. The outcome of the command is unknown.
     case broken
     /// The server refused the command.
@@ -33,6 +34,7 @@ package struct MongoDBError: Error, Sendable, Equatable, CustomStringConvertible
       switch Int(error.kind) {
       case Int(coffer_mongodb_usage), Int(coffer_mongodb_forbidden): .usage
       case Int(coffer_mongodb_unreachable): .unreachable
+      case Int(coffer_mongodb_login_refused): .loginRefused
       case Int(coffer_mongodb_refused): .refused(code: Int(error.code))
       case Int(coffer_mongodb_not_replicated): .notReplicated
       default: .broken

@@ -26,6 +26,9 @@ package final class Connection: @unchecked Sendable {
   /// False after an error of the connection or a timeout.
   package private(set) var isUsable = true
 
+  /// False if the server trusts the client's address or certificate.
+  package var hasUsedPassword: Bool { PQconnectionUsedPassword(handle) == 1 }
+
   /// True while a transaction is open.
   package var isInTransaction: Bool { PQtransactionStatus(handle) != PQTRANS_IDLE }
 

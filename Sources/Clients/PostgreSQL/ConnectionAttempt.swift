@@ -6,10 +6,7 @@ internal import Primitives
 /// waiting for a server that does not respond, and calls libpq again with the remaining ones.
 enum ConnectionAttempt {
   /// - Parameter timeout: the time limit for each address.
-  /// - Parameter showsOnlyCodes: errors of the server consist of their SQLSTATE.
-  static func connect(_ settings: ConnectionSettings, timeout: TimeSpan, showsOnlyCodes: Bool = false)
-    throws(PostgreSQLError) -> OpaquePointer
-  {
+  static func connect(_ settings: ConnectionSettings, timeout: TimeSpan) throws(PostgreSQLError) -> OpaquePointer {
     var settings = settings
     var defaults: String?
     if settings.access.isTenant {
@@ -23,9 +20,12 @@ enum ConnectionAttempt {
       }
       // Drop notices. They can quote statements, and libpq prints them to standard error by default.
       PQsetNoticeReceiver(handle, { _, _ in }, nil)
-      if showsOnlyCodes { PQsetErrorVerbosity(handle, PQERRORS_SQLSTATE) }
+      PQsetErrorVerbosity(handle, PQERRORS_VERBOSE)
       do throws(PostgreSQLError) {
-        guard let unresponsive = try finish(handle, timeout) else { return handle }
+        guard let unresponsive = try finish(handle, timeout) else {
+          PQsetErrorVerbosity(handle, PQERRORS_DEFAULT)
+          return handle
+        }
         let servers = ServerAddress.list(in: settings)
         let remaining = servers.filter { $0 != unresponsive }
         // If the server is not in the list, removing it changes nothing, and the loop would never end.
@@ -45,6 +45,7 @@ enum ConnectionAttempt {
     var pollingStatus = PGRES_POLLING_WRITING
     var server = ServerAddress(of: handle)
     var deadline = Deadline(after: timeout)
+    var hasSentPassword = false
     while true {
       let isInTime: Bool
       switch pollingStatus {
@@ -55,6 +56,11 @@ enum ConnectionAttempt {
       }
       if !isInTime { return server }
       pollingStatus = PQconnectPoll(handle)
+      hasSentPassword = hasSentPassword || PQconnectionUsedPassword(handle) == 1
+      let failure = LoginFailure(
+        verbose: PQerrorMessage(handle).map { String(cString: $0) } ?? "", hasSentPassword: hasSentPassword)
+      // With `sslmode=prefer`, libpq would send a refused password again without TLS.
+      if pollingStatus == PGRES_POLLING_FAILED || failure.refusesPassword { throw failure.error }
       let next = ServerAddress(of: handle)
       if next != server {
         server = next

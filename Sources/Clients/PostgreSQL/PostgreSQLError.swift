@@ -16,6 +16,7 @@ package struct PostgreSQLError: Error, Sendable, Equatable, CustomStringConverti
 
   package let kind: Kind
   package let message: String
+  package internal(set) var loginFailure: LoginFailure.Reason?
 
   package init(_ kind: Kind, _ message: String) {
     self.kind = kind

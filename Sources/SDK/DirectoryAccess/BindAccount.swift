@@ -1,6 +1,7 @@
 package import EngineAPI
 internal import JSONText
 package import LDAPClient
+internal import LoginBrakes
 package import Primitives
 package import Rotations
 package import SecretMemory
@@ -21,11 +22,12 @@ package final class BindAccount: Sendable {
   private let configurationKey: String
   /// Allows one rotation at a time.
   private let rotation = FiberMutex(())
-  private let brake: Locked<BindBrake> = Locked(BindBrake())
+  private let refused: RefusedLogins
 
   package init(context: MountContext, configurationKey: String) {
     self.context = context
     self.configurationKey = configurationKey
+    refused = RefusedLogins(context)
   }
 
   /// What a rotation needs. It is asked for while no other rotation runs.
@@ -74,7 +76,7 @@ package final class BindAccount: Sendable {
 
   /// For a configuration that is deleted, or gets another password.
   package func forgetRotation(in transaction: inout Transaction) throws {
-    brake.withLock { $0.release() }
+    refused.removeAll(in: &transaction)
     transaction.delete(Self.pendingPasswordKey)
     try report.set([.rotation: nil], in: &transaction)
   }
@@ -125,20 +127,21 @@ package final class BindAccount: Sendable {
   package func bind(
     _ session: any DirectorySession, as account: DirectoryAccount
   ) throws(LDAPError) -> DirectoryAccount {
+    try brake(of: account).attempt(
+      held: { LDAPError(.invalidCredentials, $0) }, reach: { $0.kind == .invalidCredentials ? .checksAndWork : nil },
+      { () throws(LDAPError) in try tryPasswords(session, of: account) })
+  }
+
+  /// Why a check must not bind. Nil if it may.
+  package func objectionToCheck() throws -> String? {
+    try currentAccount().flatMap { try brake(of: $0).objectionToCheck }.map { "the directory refuses binddn: " + $0 }
+  }
+
+  package func permitOneBind() throws { try currentAccount().map(brake)?.permitOneAttempt() }
+
+  private func brake(of account: DirectoryAccount) throws(LDAPError) -> LoginBrake {
     let passwords = [account.password] + (try pendingPassword().map { [$0] } ?? [])
-    let now = context.clock.now()
-    guard brake.withLock({ $0.permits(account.name, passwords, now: now) }) else {
-      throw LDAPError(
-        .invalidCredentials, "the directory has refused the password of binddn; write bindpass to retry now")
-    }
-    do throws(LDAPError) {
-      let bound = try tryPasswords(session, of: account)
-      brake.withLock { $0.release() }
-      return bound
-    } catch {
-      if error.kind == .invalidCredentials { brake.withLock { $0.noteRefusal(account.name, passwords, now: now) } }
-      throw error
-    }
+    return refused.brake(for: [account.principal ?? account.name], passwords: passwords)
   }
 
   private func tryPasswords(

@@ -23,9 +23,10 @@ package enum CheckRoute {
     return text
   }
 
-  /// The result of a probe that consists of these checks.
+  /// The result of a probe that consists of these checks. A difference of clocks is advice, and no outage.
   package static func probeResult(_ findings: [Finding]) -> ProbeResult {
-    findings.first { $0.result == .failed }.map { .fails("\($0.name): \($0.found)") } ?? .works
+    findings.first { $0.result == .failed && $0.name != ClockCheck.name }.map { .fails("\($0.name): \($0.found)") }
+      ?? .works
   }
 
   /// - Parameter lockoutName: the name under which failed logins count, and the mount's accessor. The command line

@@ -20,6 +20,7 @@ package final class AccountCreations: Sendable {
 
   let context: MountContext
   let running = Locked(RunningCreations())
+  let cleanups: Locked<CleanupSchedule> = Locked(CleanupSchedule())
 
   package init(_ context: MountContext) { self.context = context }
 

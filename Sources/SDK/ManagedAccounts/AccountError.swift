@@ -22,11 +22,14 @@ package struct AccountError: AccountFailure, Equatable {
   package var effect: Effect
   /// The system is unreachable or refuses the engine's own login. A retry may succeed.
   package var isUnavailable: Bool
+  /// The new account exists already. Its name can come from the client's, so that says nothing about the role.
+  package var isNameTaken: Bool
 
-  package init(_ message: String, effect: Effect = .none, isUnavailable: Bool = false) {
+  package init(_ message: String, effect: Effect = .none, isUnavailable: Bool = false, isNameTaken: Bool = false) {
     self.message = message
     self.effect = effect
     self.isUnavailable = isUnavailable
+    self.isNameTaken = isNameTaken
   }
 
   package init(_ error: HTTPClientError, _ message: String) {
@@ -38,7 +41,9 @@ package struct AccountError: AccountFailure, Equatable {
   }
 
   /// The error response to a request.
-  package var response: EngineError { isUnavailable ? .list(status: 500, [message]) : .invalid(message) }
+  package var response: EngineError {
+    (isUnavailable ? EngineError.list(status: 500, [message]) : .invalid(message)).beyondClient(!isNameTaken)
+  }
 }
 
 /// What `AccountCreations` needs of an error. See `AccountError`, which most engines use.

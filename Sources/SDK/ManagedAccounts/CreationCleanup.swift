@@ -1,11 +1,11 @@
-internal import EngineAPI
+package import EngineAPI
 package import Primitives
 internal import StorageAPI
 
 /// Deletes accounts whose creation was interrupted by a failure of the server, the other system or the network.
 extension AccountCreations {
-  private static let pauseWhileUnavailable = TimeSpan.seconds(15)
-  private static let pauseAfterRefusal = TimeSpan.minutes(5)
+  /// The accounts that the other system refuses to delete.
+  package var problems: [EngineProblem] { cleanups.withLock { $0.problems } }
 
   /// Deletes the accounts of interrupted creations. Returns when to check again.
   /// - Parameters:
@@ -16,11 +16,15 @@ extension AccountCreations {
   ) throws -> Timestamp? {
     let ids = try context.storage.list(Self.folder)
     running.withLock { $0.removeExpired(StringSet(ids), now) }
+    let waiting = context.isLeaving() ? [] : ids
+    cleanups.withLock { $0.keep(StringSet(waiting)) }
     var times: [Timestamp] = []
     // After a system was unreachable, skip its other accounts. Each attempt would run into a timeout.
     var unavailable: StringSet = []
     for id in ids {
-      if let nextCheck = running.withLock({ $0.nextCheck(id, now) }) {
+      if let nextCheck = running.withLock({ $0.nextCheck(id, now) })
+        ?? cleanups.withLock({ $0.nextAttempt(id, now: now) })
+      {
         times.append(nextCheck)
       } else if let pause = try cleanUp(id, now, systemMember, loggedMembers, &unavailable, delete) {
         times.append(now + pause)
@@ -43,7 +47,7 @@ extension AccountCreations {
     let remaining = record.startedAt + Self.ownTime - now
     if !record.isAbandoned, remaining > .zero, context.hasOtherNodes() { return remaining }
     let system = systemMember.flatMap { record.account[$0]?.stringValue } ?? ""
-    if unavailable.contains(system) { return Self.pauseWhileUnavailable }
+    if unavailable.contains(system) { return cleanups.withLock { $0.noteFailure(id, refusal: nil, now: now) } }
     if !record.isAbandoned {
       // After this commit, no lease can be created for the account.
       record.isAbandoned = true
@@ -60,8 +64,10 @@ extension AccountCreations {
       var details: StringMap<String> = ["error": error.message]
       for name in loggedMembers { details[name] = record.account[name]?.stringValue }
       context.log("an account of an interrupted creation could not be deleted; the deletion will be retried", details)
-      return error.isUnavailable ? Self.pauseWhileUnavailable : Self.pauseAfterRefusal
+      let refusal = error.isUnavailable ? nil : EngineProblem(.unleased, of: record.name ?? id, error: error.message)
+      return cleanups.withLock { $0.noteFailure(id, refusal: refusal, now: now) }
     }
+    cleanups.withLock { $0.noteDeletion(id, repeatingAt: now + remaining) }
     // The other system may still execute an interrupted request to create the account. Then delete it again.
     if remaining > .zero { return remaining }
     try context.storage.delete(key)

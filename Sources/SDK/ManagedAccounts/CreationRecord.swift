@@ -19,6 +19,9 @@ struct CreationRecord: Sendable, Equatable {
     self.startedAt = startedAt
   }
 
+  /// What a person looks for in the other system: a user, a Kubernetes object or an LDAP entry.
+  var name: String? { (account["username"] ?? account["name"] ?? account["entries"]?.arrayValue?.first)?.stringValue }
+
   var bytes: [UInt8] {
     var object = account
     object["begun"] = .int(startedAt.nanoseconds)

@@ -5,8 +5,8 @@ internal import StorageAPI
 
 /// Tries each stored credential of a mount once a day.
 ///
-/// It only reports, because an administrator may have changed the credential on purpose. A refused credential is not
-/// tried again before the next day, because failed logins can lock its account.
+/// It only reports, because an administrator may have changed the credential on purpose. A refused password is
+/// tried again only if a person asks, because failed logins can lock its account.
 package final class DailyVerification: Sendable {
   private struct Schedule: Record {
     var last: Timestamp?
@@ -21,11 +21,14 @@ package final class DailyVerification: Sendable {
     var last: Timestamp?
     /// The credentials of that round that could not be tried yet.
     var pending: [String] = []
+    /// Those whose last try has said nothing. One more such try makes that a warning.
+    var doubtful: StringSet = []
     var nextAttempt: Timestamp?
   }
 
   private static let interval: TimeSpan = .hours(24)
   private static let pauseAfterFailure: TimeSpan = .minutes(15)
+  private static let pauseAfterDoubt: TimeSpan = .seconds(15)
 
   private let context: MountContext
   private let schedule: StoredRecord<Schedule>
@@ -37,9 +40,7 @@ package final class DailyVerification: Sendable {
   }
 
   /// Tries the credentials that are due. Returns when to call it again.
-  package func run(
-    _ credentials: some StoredCredentials, _ rotations: PasswordRotations, now: Timestamp
-  ) throws -> Timestamp? {
+  package func run(_ credentials: some StoredCredentials, now: Timestamp) throws -> Timestamp? {
     guard context.verifiesCredentials else { return nil }
     var state = self.state.withLock { $0 }
     var last = try state.last ?? schedule.get()?.last ?? begin(at: now, credentials)
@@ -51,10 +52,17 @@ package final class DailyVerification: Sendable {
     state.last = last
     if let next = state.nextAttempt, next <= now {
       var failures: StringSet = []
+      var doubtful = state.doubtful
       state.pending.removeAll { name in
-        rotations.withExclusiveAccess(to: name, timeout: .zero) { verify(name, credentials, &failures) } ?? true
+        credentials.rotations.withExclusiveAccess(to: name, timeout: .zero) {
+          verify(name, credentials, &failures, &doubtful)
+        } ?? true
       }
-      state.nextAttempt = state.pending.isEmpty ? nil : context.clock.now() + Self.pauseAfterFailure
+      let hasNewDoubt = doubtful.contains { !state.doubtful.contains($0) }
+      state.doubtful = doubtful
+      state.nextAttempt =
+        state.pending.isEmpty
+        ? nil : context.clock.now() + (hasNewDoubt ? Self.pauseAfterDoubt : Self.pauseAfterFailure)
     }
     self.state.withLock { [state] in $0 = state }
     return min(state.nextAttempt ?? last + Self.interval, last + Self.interval)
@@ -66,37 +74,66 @@ package final class DailyVerification: Sendable {
     return now
   }
 
+  /// Tries one credential, even if it was refused.
+  func verifyNow(_ name: String, of credentials: some StoredCredentials) throws {
+    let done: Void? = try credentials.rotations.withExclusiveAccess(to: name, timeout: .seconds(30)) {
+      guard let report = try credentials.report(ofCredential: name) else { return }
+      do { try record(try attempt(name, credentials), in: report) } catch let failure as any AccountFailure {
+        throw failure.response
+      }
+    }
+    if done == nil { throw EngineError.busy("another request is changing this account; try again") }
+  }
+
   /// Returns false if the credential has to be tried again.
   /// - Parameter failures: the systems that have failed in this attempt.
-  private func verify(_ name: String, _ credentials: some StoredCredentials, _ failures: inout StringSet)
-    -> Bool
-  {
+  private func verify(
+    _ name: String, _ credentials: some StoredCredentials, _ failures: inout StringSet, _ doubtful: inout StringSet
+  ) -> Bool {
+    // These problems are reported already. An unproven password could not be tried at its rotation either.
+    let known: [EngineProblem.Kind] =
+      [.unverified, .rotation, .outdated] + (credentials.canLockAccounts ? [.refused] : [])
     do {
-      // These problems are reported already. An unproven password could not be tried at its rotation either.
       guard let report = try credentials.report(ofCredential: name),
-        try [.unverified, .rotation, .outdated].allSatisfy({ try report.reason($0) == nil })
+        try known.allSatisfy({ try report.reason($0) == nil })
       else { return true }
       let system = try credentials.system(ofCredential: name)
       if failures.contains(system) { return false }
-      let refusal: String?
-      do {
-        switch try credentials.tryCredential(name) {
-        case .works, .impossible: refusal = nil
-        case .untried: return true
-        case .wrong(let reason), .denied(let reason): refusal = reason
-        }
-      } catch let failure as any AccountFailure {
-        if failure.isUnavailable {
-          failures.insert(system)
-          context.probes.request(system, isUrgent: true)
-          return false
-        }
-        refusal = failure.message
+      let verification: Verification
+      do { verification = try attempt(name, credentials) } catch is any AccountFailure {
+        failures.insert(system)
+        context.probes.request(system, isUrgent: true)
+        return false
       }
-      let isNew = try refusal != nil && report.reason(.refused) == nil
-      try context.storage.transaction { try report.set([.refused: refusal], in: &$0) }
-      if isNew { report.announce(.refused) }
+      if case .untried = verification {
+        if doubtful.insert(name).inserted { return false }
+      } else {
+        _ = doubtful.remove(name)
+      }
+      // If the result cannot be stored, another try would repeat a refused password.
+      try? record(verification, in: report)
       return true
     } catch { return false }
+  }
+
+  /// - Throws: an `AccountFailure` if the system is unavailable.
+  private func attempt(_ name: String, _ credentials: some StoredCredentials) throws -> Verification {
+    do { return try credentials.tryCredential(name) } catch let failure as any AccountFailure
+      where !failure.isUnavailable
+    {
+      return .wrong(failure.message)
+    }
+  }
+
+  private func record(_ verification: Verification, in report: RotationReport) throws {
+    let reasons: KeyValuePairs<EngineProblem.Kind, String?>
+    switch verification {
+    case .works, .impossible: reasons = [.refused: nil, .inconclusive: nil, .outdated: nil]
+    case _ where try report.reason(.refused) != nil || report.reason(.outdated) != nil: return
+    case .untried(let reason): reasons = [.inconclusive: reason]
+    case .wrong(let reason), .denied(let reason): reasons = [.refused: reason, .inconclusive: nil]
+    }
+    try context.storage.transaction { try report.set(reasons, in: &$0) }
+    if verification.isRefusal { report.announce(.refused) }
   }
 }

@@ -55,9 +55,6 @@ package final class RestoreVerification: Sendable {
     }
   }
 
-  /// Whether the data was restored, and some credentials have not been tried since.
-  package func isPending(_ credentials: some StoredCredentials) throws -> Bool { try !load(credentials).isFinished }
-
   package var problems: [EngineProblem] {
     state.withLock { $0?.pending.values.compactMap(\.problem) ?? [] }.sorted { $0.name < $1.name }
   }
@@ -83,15 +80,14 @@ package final class RestoreVerification: Sendable {
   // MARK: Trying
 
   /// Tries the credentials that are due. Returns when to call it again.
-  package func run(
-    _ credentials: some StoredCredentials, _ rotations: PasswordRotations, now: Timestamp
-  ) throws -> Timestamp? {
+  package func run(_ credentials: some StoredCredentials, now: Timestamp) throws -> Timestamp? {
     let known = try load(credentials)
     guard let restore = known.restore, !known.isFinished else { return nil }
     if let next = known.nextRound, now < next, next - now <= .minutes(5) { return next }
+    if known.rounds == 0 { try credentials.noteRestore() }
     var failures: StringMap<String> = [:]
     for name in known.pending.keys.sorted() {
-      _ = rotations.withExclusiveAccess(to: name, timeout: .zero) {
+      _ = credentials.rotations.withExclusiveAccess(to: name, timeout: .zero) {
         verify(name, credentials, restore, failures: &failures)
       }
     }
@@ -119,6 +115,10 @@ package final class RestoreVerification: Sendable {
       title = report.name
       // Its rotation could not log in with it either.
       if try report.reason(.unverified) != nil { return settle(name) }
+      // A password that was refused before the snapshot is not sent again.
+      if credentials.canLockAccounts, let reason = try report.reason(.refused) {
+        try context.storage.transaction { try report.set([.refused: nil, .outdated: reason], in: &$0) }
+      }
       if try report.reason(.outdated) == nil {
         let system = try credentials.system(ofCredential: name)
         if let reason = failures[system] { return postpone(name, title, reason) }
@@ -132,7 +132,10 @@ package final class RestoreVerification: Sendable {
         }
         switch verification {
         case .works, .impossible: return settle(name)
-        case .untried(let reason): return postpone(name, title, reason, isInconclusive: true)
+        case .untried(let reason):
+          postpone(name, title, reason, isInconclusive: true)
+          guard state.withLock({ $0?.pending[name] }) == nil else { return }
+          return try context.storage.transaction { try report.set([.inconclusive: reason], in: &$0) }
         case .wrong(let reason), .denied(let reason):
           try context.storage.transaction { try report.set([.outdated: reason], in: &$0) }
           report.announce(.outdated)

@@ -23,8 +23,8 @@ export const acceptanceNote = ({ by, reason, until }) =>
 
 /** @param {Problem} problem */
 export function acceptanceButton(problem) {
-  const { id, kind, title, accepted } = problem;
-  if (!id || (kind !== 'warning' && !accepted)) return null;
+  const { id, title, accepted, acceptable } = problem;
+  if (!id || (!acceptable && !accepted)) return null;
   const label = accepted ? t.reopen : t.accept;
   const action = () => (accepted ? write('sys/problems/reopen', { id }).then(refresh) : accept(problem));
   return button(label, action, { kind: 'quiet', name: `${label}: ${title}` });

@@ -9,7 +9,8 @@ const t = operations.problems;
 
 /**
  * @typedef {{ check: string, result: string, message: string, advice: string, mount?: string, details?: string[],
- *   id?: string, since?: string, policy?: string, accepted?: Acceptance }} Finding of `sys/doctor`
+ *   id?: string, since?: string, policy?: string, accepted?: Acceptance,
+ *   acceptable?: boolean }} Finding of `sys/doctor`
  * @typedef {{ by: string, reason: string, until: string }} Acceptance
  * @typedef {{ mount_accessor: string, alias_identifiers: string[] }} LockedUsers
  */
@@ -19,6 +20,7 @@ const t = operations.problems;
  * @property {string} title
  * @property {string} [id] in the server's list
  * @property {Acceptance} [accepted]
+ * @property {boolean} [acceptable]
  * @property {string[]} lines
  * @property {string | null} [since]
  * @property {string} [command] only where no page helps
@@ -121,10 +123,10 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
     ...failingSeals.flatMap((name) => ['seal_failing', `seal_failing:${name}`]),
   ];
   for (const finding of findings ?? []) {
-    const { id, since, accepted, check, result, mount } = finding;
+    const { id, since, accepted, acceptable, check, result, mount } = finding;
     const isKnown = id ? covered.includes(id) : ill.length > 0 && check === 'cluster' && result === 'failure' && !mount;
     if (!KINDS[result] || isKnown) continue;
-    const problem = { ...ofFinding(finding), id, since, accepted };
+    const problem = { ...ofFinding(finding), id, since, accepted, acceptable };
     // Several nodes can have the same problem.
     const same = id && found.find((one) => one.id === id && one.kind === problem.kind);
     if (same) same.lines.push(problem.title);

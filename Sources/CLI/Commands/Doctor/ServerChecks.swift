@@ -288,7 +288,11 @@ struct ServerChecks {
     guard let findings = result?["findings"]?.arrayValue else {
       return DoctorFinding(.skipped, name, "its check has no findings", advice: advice)
     }
-    let failed = findings.first { $0["result"]?.stringValue == "failed" }
+    let failures = findings.filter { $0["result"] == "failed" }
+    let failed = failures.first { $0["name"] != "clock" }
+    if failed == nil, !failures.isEmpty {
+      return DoctorFinding(.warning, name, "the clock of its system differs from the server's", advice: advice)
+    }
     let reason = [failed?["name"], failed?["found"]].compactMap { $0?.stringValue }.joined(separator: ": ")
     return DoctorFinding(.failure, name, "logins fail: \(reason)", advice: advice)
   }

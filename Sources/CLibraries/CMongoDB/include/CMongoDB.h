@@ -14,7 +14,7 @@ const char *coffer_mongodb_load(void);
 enum {
   /// A setting is invalid. Nothing was sent.
   coffer_mongodb_usage = 1,
-  /// No server could be reached or accepted the login. The command was not sent.
+  /// No server could be reached. The command was not sent.
   coffer_mongodb_unreachable = 2,
   /// The connection broke. The command's outcome is unknown.
   coffer_mongodb_broken = 3,
@@ -24,6 +24,8 @@ enum {
   coffer_mongodb_not_replicated = 5,
   /// The URL asks for something of this machine, which a tenant may not use. The message names it.
   coffer_mongodb_forbidden = 6,
+  /// The server did not accept the login. The command was not sent.
+  coffer_mongodb_login_refused = 7,
 };
 
 struct coffer_mongodb_error {

@@ -11,17 +11,25 @@ extension ActiveState {
   func startMountWork(log: Logger) {
     sweep(from: since)
     for id in namespaces.index(\.tainted) { scheduleDeletion(of: id) }
+    start(mountWork) { state, job, namespace, now in try state.perform(job, in: namespace, now: now, log: log) }
+    start(mountChecks) { _, mount, namespace, now in
+      namespace.requests.isClosed ? nil : try namespace.mounts.engine(mount)?.check(now)
+    }
+  }
+
+  private func start(
+    _ jobs: MountWork, _ perform: @escaping @Sendable (ActiveState, String, Namespace, Timestamp) throws -> Timestamp?
+  ) {
     let threads = TenantSlots(capacity: MountSchedule.maximumThreads)
-    mountWork.start { [weak self] job, id, now in
+    jobs.start { [weak self] job, id, now in
       guard let self, let namespace = try namespaces.namespace(id) else { return nil }
       return try threads.occupy(
-        for: namespace.path, { try self.perform(job, in: namespace, now: now, log: log) },
-        otherwise: { now + Self.pauseWithoutThread })
+        for: namespace.path, { try perform(self, job, namespace, now) }, otherwise: { now + Self.pauseWithoutThread })
     }
   }
 
   private func perform(_ job: String, in namespace: Namespace, now: Timestamp, log: Logger) throws -> Timestamp? {
-    guard job == namespace.id.description else { return try namespace.mounts.work(job, now: now) }
+    guard job == namespace.id.description else { return try namespace.mounts.engine(job)?.work(now) }
     if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }
     namespace.mounts.requestAllWork()
     return nil

@@ -16,6 +16,7 @@ struct EngineDependencies: Sendable {
   let log: @Sendable (_ mount: String, _ message: StaticString, _ details: StringMap<String>) -> Void
   let password: @Sendable (_ policy: String) throws -> SecretBytes
   let work: MountWork
+  let checks: MountWork
   let access: OutboundAccess
   let http: any HTTPClient
   let report: @Sendable (ChangeEvent, MountEntry) -> Void

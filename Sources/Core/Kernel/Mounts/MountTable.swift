@@ -181,7 +181,9 @@ package final class MountTable: Sendable {
   }
 
   private func requestWork(of mount: Mount) {
-    dependencies.work.request(mount.entry.uuid, in: dependencies.namespaceID, at: dependencies.clock.now())
+    let now = dependencies.clock.now()
+    dependencies.work.request(mount.entry.uuid, in: dependencies.namespaceID, at: now)
+    if mount.engine.hasChecks { dependencies.checks.request(mount.entry.uuid, in: dependencies.namespaceID, at: now) }
   }
 
   /// Makes all engines release resources outside of the storage.
@@ -189,12 +191,8 @@ package final class MountTable: Sendable {
     for mount in mounts { mount.engine.close() }
   }
 
-  /// Does the background work of a mount that is due.
-  func work(_ uuid: String, now: Timestamp) throws -> Timestamp? {
-    let mount = mounts.first { $0.uuid == uuid }
-    guard let mount, mount.takesRequests else { return nil }
-    return try mount.engine.work(now)
-  }
+  /// The engine for the background jobs of a mount. Nil while the mount takes no requests.
+  func engine(_ uuid: String) -> MountedEngine? { mounts.first { $0.uuid == uuid && $0.takesRequests }?.engine }
 
   private func start(_ entry: MountEntry, _ type: EngineType?) throws -> Mount {
     try Mount(entry: entry, in: dependencies.namespacePath, type: type) { context(entry, $0, $1) }
@@ -211,7 +209,9 @@ package final class MountTable: Sendable {
       clock: dependencies.clock, random: dependencies.random,
       settings: { [system = systemTTLs] in Self.settings(of: current.withLock { $0 }.entry, system) },
       log: { [log = dependencies.log] message, details in log(current.withLock { $0.requestPath }, message, details) },
-      requestWork: { work.request(uuid, in: namespace, at: $0) }, password: dependencies.password,
+      requestWork: { work.request(uuid, in: namespace, at: $0) },
+      requestCheck: { [checks = dependencies.checks] in checks.request(uuid, in: namespace, at: $0) },
+      password: dependencies.password,
       http: dependencies.http, report: { [report = dependencies.report] in report($0, current.withLock { $0 }.entry) },
       namespacePath: dependencies.namespacePath, access: dependencies.access)
     // A mount that is being removed has no later chance to delete the accounts of interrupted requests.
@@ -219,6 +219,7 @@ package final class MountTable: Sendable {
       guard let self else { return true }
       return self.dependencies.hasOtherNodes() && mount(accessor: accessor)?.isLeaving != true
     }
+    context.isLeaving = { [weak self, accessor = entry.accessor] in self?.mount(accessor: accessor)?.isLeaving == true }
     context.lastRestore = dependencies.lastRestore
     context.verifiesCredentials = dependencies.verifiesCredentials
     context.leaseData = { [store = dependencies.store] folder in
@@ -327,7 +328,9 @@ package final class MountTable: Sendable {
     try mount.relocation.withLock { (_) throws in
       guard isCurrent(mount) else { return }
       mount.drain(timeout)
-      dependencies.work.cancel(mount.entry.uuid, in: dependencies.namespaceID)
+      for jobs in [dependencies.work, dependencies.checks] {
+        jobs.cancel(mount.entry.uuid, in: dependencies.namespaceID)
+      }
       do {
         try revokeIssued()
         // Let the engine finish interrupted work as far as possible, because its records are deleted next.

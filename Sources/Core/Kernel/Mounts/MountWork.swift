@@ -1,7 +1,7 @@
 internal import EngineAPI
 import Primitives
 
-/// The threads that do the background work of all mounts. A node without namespaces has one.
+/// The threads that do the background work of all mounts, or their checks. A node without namespaces has one.
 final class MountWork: Sendable {
   typealias Body = @Sendable (_ mount: String, _ namespace: NamespaceID, _ now: Timestamp) throws -> Timestamp?
 
@@ -43,10 +43,10 @@ final class MountWork: Sendable {
     startThread()
   }
 
-  /// Returns when the threads have ended, or after 10 seconds if an engine hangs.
-  func stop() {
+  /// Returns when the threads have ended, or after `limit` if an engine hangs.
+  func stop(atMost limit: TimeSpan = .seconds(10)) {
     schedule.update { $0.isStopping = true }
-    _ = schedule.wait(atMost: .seconds(10)) { $0.threads == 0 ? true : nil }
+    _ = schedule.wait(atMost: limit) { $0.threads == 0 ? true : nil }
     body.withLock { $0 = nil }
   }
 

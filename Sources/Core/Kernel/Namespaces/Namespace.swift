@@ -31,7 +31,7 @@ package final class Namespace: Sendable {
 
   init(
     id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
-    work: MountWork, events: EventPublisher
+    work: MountWork, checks: MountWork, events: EventPublisher
   ) throws {
     let store =
       id.isRoot ? barrier : MountStore(store: PrefixedStore(barrier, prefix: id.storagePrefix), writes: writes)
@@ -56,7 +56,7 @@ package final class Namespace: Sendable {
             "\(message)",
             [("path", path.description + mount)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
         },
-        password: { try passwordPolicies.generate($0, random: random) }, work: work,
+        password: { try passwordPolicies.generate($0, random: random) }, work: work, checks: checks,
         access: id.isRoot ? .unrestricted : .tenant(context.settings.namespaceNetworks),
         http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
         hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false },

@@ -52,6 +52,8 @@ package final class ActiveState: Sendable {
   let pendingRequestsMutex: FiberMutex<Void> = FiberMutex(())
   let gate = Gate()
   let mountWork: MountWork
+  /// The checks of other systems have threads of their own, so that a silent system delays no work.
+  let mountChecks: MountWork
   let outboundSlots: TenantSlots
   private let context: NodeContext
 
@@ -72,13 +74,16 @@ package final class ActiveState: Sendable {
     self.events = events
     outboundSlots = TenantSlots(capacity: context.settings.namespaceLimits.outboundRequests)
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
+    mountChecks = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     rootNamespace = try Namespace(
-      id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, events: events)
+      id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, checks: mountChecks,
+      events: events)
     namespaces = try NamespaceTree(
       root: rootNamespace, store: barrier, maximumMounts: context.settings.namespaceLimits.mounts
-    ) { [mountWork] record, parent in
+    ) { [mountWork, mountChecks] record, parent in
       try Namespace(
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
+        checks: mountChecks,
         events: events)
     }
     let mounts = rootNamespace.mounts
@@ -183,6 +188,7 @@ package final class ActiveState: Sendable {
     events.bus.close(.sealed)
     gate.close(leaving: remaining, atMost: limit)
     leases.stop()
+    mountChecks.stop(atMost: .seconds(1))
     mountWork.stop()
     snapshotScheduler.stop()
     for namespace in namespaces.loaded { namespace.mounts.close() }

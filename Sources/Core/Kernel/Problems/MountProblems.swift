@@ -6,16 +6,34 @@ extension Namespace {
   /// The problems that the engines of this namespace report. Their subjects begin with the namespace's path. A
   /// tenant gets few places in the server's list, and its own `doctor` shows all.
   package func mountProblems() throws -> [ServerProblem] {
-    try (mounts.all(.secret) + mounts.all(.auth)).filter(\.takesRequests).flatMap { mount in
-      try mount.engine.problems().map { problem in
-        let kind = ProblemKind(problem.kind)
-        let subject = path.description + mount.entry.requestPath + problem.name
-        var found = ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
-        found.isConsequence = problem.isConsequence
-        found.scope = id.isRoot ? ServerProblem.Scope(mount.entry.requestPath) : .init(path.description, limit: 3)
-        return found
+    try workingMounts.flatMap { mount in try mount.engine.problems().map { serverProblem($0, of: mount) } }
+  }
+
+  /// Repeats the check that has found the problem with this ID, even if that sends a refused password.
+  /// - Returns: the problem, if it lasts.
+  package func checkAgain(_ id: String) throws -> ServerProblem? {
+    for mount in workingMounts {
+      func find() throws -> EngineProblem? {
+        try mount.engine.problems().first { serverProblem($0, of: mount).id == id }
       }
+      guard let problem = try find() else { continue }
+      guard try mount.engine.checkAgain(problem) else {
+        throw EngineError.invalid("no check can end this problem: \(ProblemKind(problem.kind).remedy)").concerning("id")
+      }
+      return try find().map { serverProblem($0, of: mount) }
     }
+    throw EngineError.invalid("no problem of a mount has this ID: coffer doctor lists them").concerning("id")
+  }
+
+  private var workingMounts: [Mount] { (mounts.all(.secret) + mounts.all(.auth)).filter(\.takesRequests) }
+
+  private func serverProblem(_ problem: EngineProblem, of mount: Mount) -> ServerProblem {
+    let kind = ProblemKind(problem.kind)
+    let subject = path.description + mount.entry.requestPath + problem.name
+    var found = ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
+    found.isConsequence = problem.isConsequence
+    found.scope = id.isRoot ? ServerProblem.Scope(mount.entry.requestPath) : .init(path.description, limit: 3)
+    return found
   }
 }
 
@@ -62,6 +80,8 @@ extension ProblemKind {
       case .outdated: .credentialOutdated
       case .unchecked: .credentialUnverified
       case .refused: .credentialRefused
+      case .inconclusive: .checkInconclusive
+      case .unleased: .accountLeftover
       case .role: .roleFailing
       case .expiring: .credentialExpiring
       case .omitted: .problemsOmitted

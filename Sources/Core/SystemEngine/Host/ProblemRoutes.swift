@@ -5,6 +5,8 @@ internal import Primitives
 internal import ServerProblems
 
 private enum Fields {
+  static let id: Field<String> = .string(
+    "id", "The ID of a `connection_failed`, `credential_refused`, `credential_outdated` or `check_inconclusive`.")
   static let name: Field<String> = .string("name", "The name of the watch.")
   static let interval: Field<TimeSpan> = .duration("interval", "How often the watch reports: from 1s to 24h.")
   static let error: Field<String> = .string("error", "Why its files are not applied. Empty if they are.")
@@ -20,15 +22,13 @@ extension SystemEngine {
       summary: "The problems of the mounts in this namespace, such as failed rotations",
       [.read: { try mountProblems($1) }]),
     Route(
-      "problems/check", traits: .keepsConfiguration, outbound: [.update],
-      summary: "Try the seals and the snapshot folders now", help: "The list of problems then has the result.",
-      [
-        .update: { _, call in
-          let (session, state) = try call.active
-          session.node.examineOtherSystems(state)
-          return .none
-        }
-      ]),
+      "problems/check", traits: [.keepsConfiguration, .everyNamespace], outbound: [.update],
+      fields: [Fields.id.description],
+      summary: "Repeat the check of one problem, or try the seals and the snapshot folders",
+      help: """
+        The list of problems then has the result. With an `id`, it sends a refused password once more, and the response \
+        has a warning if the problem lasts. Namespaces below the root need an `id`.
+        """, [.update: { try check($1) }]),
     Route(
       "problems/test", traits: .keepsConfiguration, outbound: [.update],
       summary: "Send a test notification and a heartbeat",
@@ -76,6 +76,21 @@ extension SystemEngine {
       return .object(JSONObject(fields.map { ($0.name, .string($0.value)) }))
     }
     return .data(["problems": .array(rows)])
+  }
+
+  private static func check(_ call: Call) throws -> Reply {
+    let (session, state) = try call.active
+    var namespace = try call.namespace
+    guard let id = try call[Fields.id] else {
+      guard namespace.id.isRoot else { throw EngineError.invalid("missing id").concerning("id") }
+      session.node.examineOtherSystems(state)
+      return .none
+    }
+    // The root's list has the problems of all namespaces.
+    if namespace.id.isRoot, let listed = session.node.problemList.problems().first(where: { $0.id == id }) {
+      namespace = try state.namespaces.resolve(listed.subject, below: namespace).namespace
+    }
+    return try namespace.checkAgain(id).map { .warning("The problem lasts: " + $0.cause) } ?? .none
   }
 
   private static func notify(_ call: Call) throws -> Reply {

@@ -8,6 +8,8 @@ extension CertMethod: ProbedEngine {
 
   func systems() throws -> [String] { try roles.names().map { Self.systemPrefix + $0 } }
 
+  func system(ofLogin grant: LoginGrant) -> String { Self.systemPrefix + (grant.metadata["cert_name"] ?? "") }
+
   /// Notes the responders that a verified certificate names, and asks for a probe if its check has failed.
   func noteResponders(_ responders: [String], ofRole name: String, hasFailed: Bool) {
     if !responders.isEmpty { lastResponders.withLock { $0[name] = responders } }

@@ -1,5 +1,6 @@
 package import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import Primitives
 internal import StorageAPI
 
@@ -28,6 +29,7 @@ final class JWTMethod: Engine {
   let roles: StoredCollection<JWTRole>
   private let active = Locked<ActiveConfiguration?>(nil)
   let logins = Locked(BrowserLogins())
+  let refused: RefusedLogins
 
   static let routes: [Route<JWTMethod>] =
     loginRoutes + authorizationRoutes + callbackRoutes + pollingRoutes + configurationRoutes + checkRoutes
@@ -35,6 +37,7 @@ final class JWTMethod: Engine {
 
   init(context: MountContext) {
     self.context = context
+    refused = RefusedLogins(context)
     roles = StoredCollection(context.storage, "role/", cache: DecodedRecords())
   }
 

@@ -55,7 +55,6 @@ struct AWSMount: Engine {
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
-      { try restored.run(self, rotations, now: now) }, { try daily.run(self, rotations, now: now) },
       { try creations.cleanUp(now: now, delete: deleteUser) },
       { try rotateDueKeys(now: now) },
     ]
@@ -71,7 +70,7 @@ struct AWSMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems
+    try rotations.problems(in: storage) + restored.problems + creations.problems
       + rotations.conflicts.problems(search: conflicts)
   }
 

@@ -94,7 +94,8 @@ struct QueryService: Sendable {
     let isUnavailable = response.status >= 500 || [401, 403, 429].contains(response.status) || code == "Throttling"
     throw AccountError(
       "AWS refused \(action): \(code): \(body.text("Message") ?? "")",
-      effect: AccountError.Effect(ofFailure: response.status), isUnavailable: isUnavailable)
+      effect: AccountError.Effect(ofFailure: response.status), isUnavailable: isUnavailable,
+      isNameTaken: code == "EntityAlreadyExists")
   }
 
   /// The parameters of a list: `PolicyArns.member.1.arn` and so on.

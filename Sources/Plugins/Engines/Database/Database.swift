@@ -1,4 +1,5 @@
 package import EngineAPI
+internal import LoginBrakes
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
@@ -29,8 +30,7 @@ struct DatabaseMount: Engine {
   let rotating = Locked<StringSet>([])
   let restored: RestoreVerification
   let daily: DailyVerification
-  /// Whether the connections are on the list for a check after a restore.
-  let hasScheduledChecks: Locked<Bool> = Locked(false)
+  let refused: RefusedLogins
   var storage: StorageView { context.storage }
 
   init(context: MountContext, plugins: [DatabasePluginType]) {
@@ -39,6 +39,7 @@ struct DatabaseMount: Engine {
     creations = AccountCreations(context)
     restored = RestoreVerification(context)
     daily = DailyVerification(context)
+    refused = RefusedLogins(context)
   }
 
   /// Prefixes of storage keys.
@@ -54,9 +55,7 @@ struct DatabaseMount: Engine {
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
-    let parts = [
-      finishRootRotations, verifyRestoredPasswords, cleanUpCreations, rotateStaticRoles, verifyPasswordsDaily,
-    ]
+    let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
         context.log(
@@ -71,7 +70,7 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems
+    try rotations.problems(in: storage) + restored.problems + creations.problems
       + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 
@@ -88,10 +87,10 @@ struct DatabaseMount: Engine {
   /// A role's connection. Throws if the role may not use it.
   func connection(_ name: String, forRole role: String) throws -> ConnectionRecord {
     guard let connection = try connections[name].get() else {
-      throw EngineError.list(status: 500, [Self.connectionNotFound(name)])
+      throw EngineError.list(status: 500, [Self.connectionNotFound(name)]).beyondClient()
     }
     guard connection.allows(role: role) else {
-      throw EngineError.list(status: 500, ["\"\(role)\" is not an allowed role"])
+      throw EngineError.list(status: 500, ["\"\(role)\" is not an allowed role"]).beyondClient()
     }
     return connection
   }
@@ -104,7 +103,29 @@ struct DatabaseMount: Engine {
   /// - Throws: `DatabaseError` if the connection does not exist or cannot be opened.
   func database(_ name: String) throws -> any DatabasePlugin {
     guard let (record, stored) = try connection(name) else { throw DatabaseError(Self.connectionNotFound(name)) }
-    return try databases.database(name, at: stored.index) { () throws(DatabaseError) in try open(record) }
+    return try databases.database(name, at: stored.index) { () throws(DatabaseError) in
+      try open(record, brake: try brake(record))
+    }
+  }
+
+  /// The same for a check.
+  /// - Throws: `DatabaseError` if the database has refused the connection's password.
+  func databaseForCheck(_ name: String) throws -> any DatabasePlugin {
+    if let objection = try brake(name)?.objectionToCheck { throw DatabaseError(objection, isUnavailable: true) }
+    return try database(name)
+  }
+
+  /// Nil if the connection does not exist.
+  func brake(_ name: String) throws -> LoginBrake? { try connections[name].get().map(brake) }
+
+  /// Connections with the same server and login share a brake.
+  func brake(_ record: ConnectionRecord) throws(DatabaseError) -> LoginBrake {
+    let database = try open(record)
+    defer { database.close() }
+    let password =
+      record.usesStoredPassword
+      ? record.secrets["password"] : SecretBytes(copying: try record.details.text("connection_url").utf8)
+    return refused.brake(for: database.ownAccount.identity, passwords: password.map { [$0] } ?? [])
   }
 
   /// The type of the connection's database. Nil if this version does not have it.
@@ -115,11 +136,11 @@ struct DatabaseMount: Engine {
   }
 
   /// Opens the database without caching it. The caller closes it.
-  func open(_ record: ConnectionRecord) throws(DatabaseError) -> any DatabasePlugin {
+  func open(_ record: ConnectionRecord, brake: LoginBrake? = nil) throws(DatabaseError) -> any DatabasePlugin {
     let type = try PluginCatalog.type(record.pluginName, version: record.pluginVersion, among: plugins)
     return try type.make(
       PluginDependencies(
-        details: record.details, secrets: record.secrets, random: context.random, access: context.access))
+        details: record.details, secrets: record.secrets, random: context.random, access: context.access, brake: brake))
   }
 
   // MARK: Passwords

@@ -64,7 +64,6 @@ struct LDAPMount: Engine {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [
       { try bindAccount.finishRotation(now: now) { try rotationSetup(isBackground: true) } },
-      { try restored.run(self, rotations, now: now) }, { try daily.run(self, rotations, now: now) },
       { try identifyStoredAccounts(now: now) },
       { try creations.cleanUp(now: now, delete: cleanUp) }, { try rotateDueAccounts(now: now) },
     ]
@@ -82,7 +81,7 @@ struct LDAPMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems
+    try rotations.problems(in: storage) + restored.problems + creations.problems
       + rotations.conflicts.problems(search: conflicts)
   }
 

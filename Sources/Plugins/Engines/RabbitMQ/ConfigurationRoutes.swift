@@ -37,10 +37,11 @@ extension RabbitMQMount {
     let name = try connection.newUsername(displayName: "token", role: "role", now: call.now, random: context.random)
     if name.isEmpty { throw EngineError.invalid("invalid username_template: it generates empty names") }
     if try call[Self.verify] ?? true {
-      do throws(AccountError) { try ManagementAPI(connection, http: context.http).verify() } catch {
+      do throws(AccountError) { try api(connection).verify() } catch {
         throw AccountError("failed to validate the connection: \(error.message)").response
       }
     }
+    api(connection).brake.clear()
     return .none
   }
 }

@@ -27,7 +27,7 @@ extension RabbitMQMount {
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
     let settings = try leaseSettings.get() ?? LeaseSettings()
     return try creations.create([Self.username: .string(username)], now: call.now, delete: deleteUser) {
-      try ManagementAPI(connection, http: context.http).createUser(username, password, role)
+      try api(connection).createUser(username, password, role)
       let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
       var reply = Reply.data([Self.username: .string(username), "password": .string(text)])
       reply.lease = LeaseRequest(

@@ -1,5 +1,6 @@
 internal import HTTPClientAPI
 internal import JSONText
+internal import LoginBrakes
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
@@ -15,8 +16,11 @@ struct ManagementAPI: Sendable {
   private let connection: ConnectionRecord
   private let http: any HTTPClient
   private let end: Deadline
+  /// RabbitMQ can check passwords in a directory that locks accounts.
+  let brake: LoginBrake
 
-  init(_ connection: ConnectionRecord, http: any HTTPClient) {
+  init(_ connection: ConnectionRecord, http: any HTTPClient, refused: RefusedLogins) {
+    brake = refused.brake(for: [connection.url, connection.username], passwords: [connection.password])
     self.connection = connection
     self.http = RetryingClient(http) { request in !request.headers.contains { $0.name == Self.onlyIfNew.name } }
     end = Deadline(after: Self.timeLimit)
@@ -79,8 +83,10 @@ struct ManagementAPI: Sendable {
     do throws(HTTPClientError) { response = try http.send(request) } catch {
       throw AccountError(error, "no response from RabbitMQ: \(error.description)")
     }
-    if (200..<300).contains(response.status) || response.status == accepted { return }
-    throw Self.refusal(response)
+    if (200..<300).contains(response.status) || response.status == accepted { return brake.clear() }
+    let error = Self.refusal(response)
+    if response.status == 401 { brake.noteRefusal(error.message, .checks) }
+    throw error
   }
 
   private static func refusal(_ response: OutboundResponse) -> AccountError {
@@ -89,7 +95,7 @@ struct ManagementAPI: Sendable {
       AccountError(
         "RabbitMQ refuses the username or password of the connection, or this user is not an administrator "
           + "(status \(response.status))", isUnavailable: true)
-    case 412: AccountError("RabbitMQ has a user with this name already")
+    case 412: AccountError("RabbitMQ has a user with this name already", isNameTaken: true)
     default:
       AccountError(
         "RabbitMQ refused the request with status \(response.status): \(reason(response.body))",

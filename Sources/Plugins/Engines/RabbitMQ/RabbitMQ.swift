@@ -1,5 +1,6 @@
 package import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import ManagedAccounts
 internal import Primitives
 internal import StorageAPI
@@ -24,6 +25,7 @@ struct RabbitMQMount: Engine {
 
   let context: MountContext
   let creations: AccountCreations
+  let refused: RefusedLogins
   var storage: StorageView { context.storage }
   var connection: StoredRecord<ConnectionRecord> { StoredRecord(storage, "config/connection") }
   var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
@@ -32,9 +34,12 @@ struct RabbitMQMount: Engine {
   init(context: MountContext) {
     self.context = context
     creations = AccountCreations(context)
+    refused = RefusedLogins(context)
   }
 
   func work(now: Timestamp) throws -> Timestamp? { try creations.cleanUp(now: now, delete: deleteUser) }
+
+  func problems() throws -> [EngineProblem] { creations.problems }
 
   /// The management API of the configured server.
   /// - Throws: `AccountError` if none is configured.
@@ -42,6 +47,10 @@ struct RabbitMQMount: Engine {
     guard let connection = try connection.get() else {
       throw AccountError("the connection to RabbitMQ is not configured: write config/connection", isUnavailable: true)
     }
-    return ManagementAPI(connection, http: context.http)
+    return api(connection)
+  }
+
+  func api(_ connection: ConnectionRecord) -> ManagementAPI {
+    ManagementAPI(connection, http: context.http, refused: refused)
   }
 }

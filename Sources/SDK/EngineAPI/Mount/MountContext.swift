@@ -58,6 +58,8 @@ package struct MountContext: Sendable {
   /// True if another process may still be working on requests for the same data: a former leader that stands still, for
   /// example. Then, unfinished work is not abandoned work.
   package var hasOtherNodes: @Sendable () -> Bool = { false }
+  /// True while the mount is being removed, so that unfinished work has no later chance.
+  package var isLeaving: @Sendable () -> Bool = { false }
   /// The `internalData` of the leases below a folder of the mount. It reads each of them.
   package var leaseData: @Sendable (_ folder: String) throws -> [JSONObject] = { _ in [] }
   /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
@@ -71,6 +73,7 @@ package struct MountContext: Sendable {
     random: RandomSource, settings: @escaping @Sendable () -> MountSettings,
     log: @escaping @Sendable (_ message: StaticString, _ details: StringMap<String>) -> Void,
     requestWork: @escaping @Sendable (_ at: Timestamp) -> Void = { _ in },
+    requestCheck: @escaping @Sendable (_ at: Timestamp) -> Void = { _ in },
     password: @escaping @Sendable (_ policy: String) throws -> SecretBytes = {
       throw EngineError.invalid("there is no password policy \"\($0)\"")
     },
@@ -90,7 +93,7 @@ package struct MountContext: Sendable {
     self.password = password
     self.namespacePath = namespacePath
     self.access = access
-    probes = ProbeRequests(clock: clock, requestWork: requestWork)
+    probes = ProbeRequests(clock: clock, requestCheck: requestCheck)
     self.http = ProbingHTTPClient(http: http.limited(to: access), probes: probes)
     self.report = report
   }

@@ -68,17 +68,15 @@ package final class MountedEngine: Sendable {
 
   package func tuned() throws { try handlers.erased.tuned() }
 
-  package func work(_ now: Timestamp) throws -> Timestamp? {
-    guard let probes else { return try handlers.erased.work(now: now) }
-    // A probe that cannot store its result must not keep the engine from its own work.
-    let probing = Result {
-      try probes.run(now: now)
-      try probes.trials.run(in: self, now: now, hasFailed: probes.hasFailed)
-    }
-    let next = try handlers.erased.work(now: now)
-    try probing.get()
-    return [next, probes.next].compactMap(\.self).min()
-  }
+  package func work(_ now: Timestamp) throws -> Timestamp? { try handlers.erased.work(now: now) }
+
+  package var hasChecks: Bool { probes != nil }
+
+  /// Runs the checks of other systems that are due. Returns when the next one is.
+  package func check(_ now: Timestamp) throws -> Timestamp? { try probes?.check(now: now) }
+
+  /// Repeats the check that has found a problem. Returns false if no check can end it.
+  package func checkAgain(_ problem: EngineProblem) throws -> Bool { try probes?.checkAgain(problem) ?? false }
 
   package func problems() throws -> [EngineProblem] {
     let own = try handlers.erased.problems()
@@ -86,7 +84,10 @@ package final class MountedEngine: Sendable {
   }
 
   package func close() { handlers.erased.close() }
-  package func revoke(_ lease: LeaseRequest) throws { try Blocking.run { try self.handlers.erased.revoke(lease) } }
+  package func revoke(_ lease: LeaseRequest) throws {
+    func run() throws { try Blocking.run { try self.handlers.erased.revoke(lease) } }
+    try probes?.observeRevocation(run) ?? run()
+  }
 
   package func renew(_ lease: LeaseRequest, _ increment: TimeSpan) throws -> LeaseRequest {
     try Blocking.run { try self.handlers.erased.renew(lease, increment: increment) }

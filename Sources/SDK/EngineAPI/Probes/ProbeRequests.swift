@@ -10,17 +10,40 @@ package final class ProbeRequests: Sendable {
   let schedule: Locked<ProbeSchedule> = Locked(ProbeSchedule())
   /// False for an engine without probes.
   let isServed: Atomic<Bool> = Atomic(false)
+  /// While a check runs, a good HTTP response may be its own, and so proves nothing about a client's request.
+  let runningChecks: Atomic<Int> = Atomic(0)
   private let requests: Atomic<UInt64> = Atomic(0)
+  private let goodResponses: Atomic<UInt64> = Atomic(0)
   private let clock: WallClock
-  private let requestWork: @Sendable (Timestamp) -> Void
+  private let requestCheck: @Sendable (Timestamp) -> Void
 
-  init(clock: WallClock, requestWork: @escaping @Sendable (Timestamp) -> Void) {
+  init(clock: WallClock, requestCheck: @escaping @Sendable (Timestamp) -> Void) {
     self.clock = clock
-    self.requestWork = requestWork
+    self.requestCheck = requestCheck
   }
 
-  /// Changes with each request for a probe.
-  var revision: UInt64 { requests.load(ordering: .relaxed) }
+  /// Runs a request, and says whether it has reached another system by HTTP without any failure. A login with cached
+  /// keys has not.
+  func watchingHTTP<R>(_ body: () throws -> R) rethrows -> (result: R, hasReachedSystem: Bool) {
+    let failures = requests.load(ordering: .relaxed)
+    let responses = goodResponses.load(ordering: .relaxed)
+    let result = try body()
+    return (
+      result, requests.load(ordering: .relaxed) == failures && goodResponses.load(ordering: .relaxed) != responses
+    )
+  }
+
+  fileprivate func noteGoodResponse() {
+    if runningChecks.load(ordering: .relaxed) == 0 { goodResponses.wrappingAdd(1, ordering: .relaxed) }
+  }
+
+  package func isFailing(_ system: String) -> Bool { schedule.withLock { $0.isFailing(system) } }
+
+  /// Ends the failure of a system, because real work has succeeded there.
+  package func noteSuccess(_ system: String = onlySystem) {
+    let now = clock.now()
+    if schedule.withLock({ $0.noteSuccess(system, now: now) }) { requestCheck(now) }
+  }
 
   /// Asks for a probe after a call of a system has failed.
   /// - Parameter isUrgent: true for failures that no client can cause at will, such as those of background work.
@@ -37,7 +60,7 @@ package final class ProbeRequests: Sendable {
       change(&schedule, now)
       return (before, schedule.next)
     }
-    if let after, after != before { requestWork(after) }
+    if let after, after != before { requestCheck(after) }
   }
 }
 
@@ -60,7 +83,7 @@ struct ProbingHTTPClient: HTTPClient {
     _ send: () throws(HTTPClientError) -> OutboundResponse
   ) throws(HTTPClientError) -> OutboundResponse {
     var hasFailed = true
-    defer { if hasFailed { probes.request() } }
+    defer { if hasFailed { probes.request() } else { probes.noteGoodResponse() } }
     let response = try send()
     hasFailed = response.status >= 300
     return response

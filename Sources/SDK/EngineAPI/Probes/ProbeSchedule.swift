@@ -9,6 +9,8 @@ struct ProbeSchedule: Sendable {
     var streak: Int = 0
     var isFailing: Bool = false
     var recovery: Timestamp?
+    /// When a real request last succeeded. Nil if none has since the last probe began.
+    var success: Timestamp?
   }
 
   /// A system that drops one connection, as in a restart, gets this long before it is judged.
@@ -36,9 +38,30 @@ struct ProbeSchedule: Sendable {
     systems[name] = system
   }
 
-  /// For a failure that an earlier leader has stored.
-  mutating func resume(failing name: String, now: Timestamp) {
-    if systems[name]?.isFailing != true { systems[name] = System(due: now, isFailing: true) }
+  /// For a stored failure, which an earlier leader may have found.
+  /// - Returns: false if a real request has ended it.
+  mutating func resume(failing name: String, now: Timestamp) -> Bool {
+    if hasSucceeded(name) { return false }
+    if !isFailing(name) { systems[name] = System(due: now, isFailing: true) }
+    return true
+  }
+
+  /// A real request outranks each probe that began before it.
+  /// - Returns: whether that ends a failure.
+  mutating func noteSuccess(_ name: String, now: Timestamp) -> Bool {
+    let wasFailing = isFailing(name)
+    if wasFailing { systems[name] = System(recovery: now) }
+    systems[name, default: System()].success = now
+    return wasFailing
+  }
+
+  func isFailing(_ name: String) -> Bool { systems[name]?.isFailing == true }
+  func hasSucceeded(_ name: String) -> Bool { systems[name]?.success != nil }
+
+  /// Whether a probe or a real request has succeeded after that time.
+  func hasWorked(_ name: String, since time: Timestamp) -> Bool {
+    guard let system = systems[name], !system.isFailing else { return false }
+    return [system.lastProbe, system.success].compactMap(\.self).contains { $0 > time }
   }
 
   /// Probes the failing systems at once, because the mount's settings have changed.
@@ -46,14 +69,18 @@ struct ProbeSchedule: Sendable {
     for (name, system) in systems where system.isFailing { systems[name]?.due = now }
   }
 
-  /// A time that no pause explains comes from a clock that was ahead.
-  func due(at now: Timestamp) -> [String] {
-    systems.filter { $0.value.due.map { $0 <= now || $0 > now + Self.quietTime } == true }.map(\.key).sorted()
+  /// The system that has waited longest. A time that no pause explains comes from a clock that was ahead.
+  func firstDue(at now: Timestamp) -> String? {
+    systems.compactMap { name, system in system.due.map { (name: name, due: $0) } }
+      .filter { $0.due <= now || $0.due > now + Self.quietTime }.min { $0.due < $1.due }?.name
   }
+
+  mutating func begin(_ name: String) { systems[name]?.success = nil }
 
   /// Drops the requests that came during the probe, because the probe's own calls make them, too.
   mutating func finish(_ name: String, isFailing: Bool, now: Timestamp) {
     var system = systems[name] ?? System()
+    let isFailing = isFailing && system.success == nil
     let isRecent = system.lastProbe.map { now - $0 < Self.quietTime } == true
     system.streak = isRecent && system.isFailing == isFailing ? system.streak + 1 : 1
     if system.isFailing, !isFailing { system.recovery = now }
@@ -64,7 +91,7 @@ struct ProbeSchedule: Sendable {
   }
 
   /// Whether the system may be the cause of other failures: it fails, is about to be probed, or has just recovered.
-  /// A probe that is long overdue waits behind work that hangs, and explains nothing.
+  /// A probe that is long overdue waits behind others that hang, and explains nothing.
   func isSuspect(_ name: String, now: Timestamp) -> Bool {
     guard let system = systems[name] else { return false }
     return system.isFailing || system.due.map { $0 <= now + Self.firstPause && now - $0 < Self.catchUpTime } == true

@@ -3,8 +3,10 @@ package import Primitives
 /// An engine or auth method that depends on other systems, and can find out whether they work for it.
 ///
 /// A failed call of another system only asks for a probe, because the client may have caused the failure. The probe
-/// begins the problem, and is repeated until it succeeds. `MountContext.http` asks by itself; other clients call
-/// `MountContext.probes`.
+/// begins the problem, and is repeated until it or a real request succeeds. `MountContext.http` asks by itself; other
+/// clients call `MountContext.probes`.
+///
+/// Checks run beside `Engine.work`, on other threads. They only read, and send no password that was refused.
 package protocol ProbedEngine: Engine {
   var context: MountContext { get }
 
@@ -13,6 +15,23 @@ package protocol ProbedEngine: Engine {
 
   /// Tries what the mount needs from a system, without changing anything there. Every wait needs a time limit.
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult
+
+  /// Lets the next probe send a refused password, because a person has asked for that.
+  func permitOneLogin(to system: String) throws
+
+  /// Tries the stored credentials that are due. Returns when to call it again.
+  func checkCredentials(now: Timestamp) throws -> Timestamp?
+
+  /// Tries the stored credential that has this name in a problem, even if it was refused.
+  func checkCredential(named name: String) throws
+
+  /// Ends the failure of a system in which real work has succeeded.
+  func noteSuccess(_ system: String)
+
+  /// The beginning of the API paths of the roles that issue credentials.
+  var rolePrefix: String { get }
+
+  func system(ofLogin grant: LoginGrant) -> String
 
   /// The system in which a role has its accounts. Nil if there is no such role.
   func system(ofRole name: String) throws -> String?
@@ -23,6 +42,12 @@ package protocol ProbedEngine: Engine {
 
 extension ProbedEngine {
   package func systems() throws -> [String] { [ProbeRequests.onlySystem] }
+  package func permitOneLogin(to system: String) throws {}
+  package func checkCredentials(now: Timestamp) throws -> Timestamp? { nil }
+  package func checkCredential(named name: String) throws {}
+  package func noteSuccess(_ system: String) { context.probes.noteSuccess(system) }
+  package var rolePrefix: String { "roles/" }
+  package func system(ofLogin grant: LoginGrant) -> String { ProbeRequests.onlySystem }
   package func system(ofRole name: String) throws -> String? { nil }
   package func resumeWork(now: Timestamp) {}
 }

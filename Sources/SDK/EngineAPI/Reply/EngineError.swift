@@ -18,6 +18,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package private(set) var reason: String?
   /// Replaces the usual JSON object with the errors, for protocols that have an error format of their own.
   package var body: Body?
+  /// Whether the request was in order as far as the engine can tell, and failed at its connection to another system.
+  package private(set) var isBeyondClient: Bool = false
 
   /// The kinds of errors that other code acts on. Messages are only for clients.
   package enum Code: Sendable, Equatable {
@@ -65,6 +67,12 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package func because(_ reason: String) -> EngineError {
     var error = self
     error.reason = reason
+    return error
+  }
+
+  package func beyondClient(_ isBeyondClient: Bool = true) -> EngineError {
+    var error = self
+    error.isBeyondClient = isBeyondClient
     return error
   }
 

@@ -14,6 +14,10 @@ package struct EngineProblem: Sendable, Equatable {
     case unchecked
     /// The other system has refused a credential in the daily check.
     case refused
+    /// The other system works, but does not tell whether a credential is right.
+    case inconclusive
+    /// An account without a lease could not be deleted.
+    case unleased
     /// A role can no longer issue credentials, although its system works.
     case role
     /// A credential that the mount uses itself expires soon.

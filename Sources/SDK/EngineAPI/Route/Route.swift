@@ -57,7 +57,7 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let dataInPath = RouteTraits(rawValue: 1 << 21)
   /// A write sets the fields that it does not contain to their defaults. Forms therefore send all of them.
   package static let replacesObject: RouteTraits = RouteTraits(rawValue: 1 << 25)
-  /// Issues credentials of the role `{name}` in another system, with a lease. See `RoleTrials`.
+  /// Issues credentials of the role `{name}` in another system, with a lease. See `FailingRoles`.
   package static let issuesCredentials: RouteTraits = RouteTraits(rawValue: 1 << 45)
   /// A route of `sys/` that every namespace has. The others are only for the root.
   package static let everyNamespace: RouteTraits = RouteTraits(rawValue: 1 << 26)

@@ -35,6 +35,8 @@ extension JWTMethod {
     _ tokens: TokenEndpoint.Tokens, _ nonce: String?, _ role: JWTRole, _ configuration: ActiveConfiguration,
     _ endpoint: TokenEndpoint, now: Timestamp
   ) throws -> Claims {
+    // The provider has issued the tokens, so it accepts the client.
+    brake(configuration.settings).clear()
     var claims = try verifiedClaims(tokens, nonce, role, configuration, now: now)
     let subject = claims.object["sub"]?.stringValue ?? ""
     let more = endpoint.userInfo(accessToken: tokens.accessToken, subject: subject)

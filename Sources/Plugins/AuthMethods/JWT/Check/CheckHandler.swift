@@ -52,15 +52,23 @@ extension JWTMethod {
   private func client(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> Finding {
     let name = "client"
     let expected = "the provider accepts oidc_client_id and oidc_client_secret"
-    return switch verifySecret(settings, provider, now: now) {
-    case .accepted: Finding(name, .ok, expected: expected, found: "accepted")
-    case .refused(let reason): Finding(name, .failed, expected: expected, found: reason)
-    case .unknown(let reason): Finding(name, .skipped, expected: expected, found: reason)
+    let brake = brake(settings)
+    if let objection = brake.objectionToCheck { return Finding(name, .failed, expected: expected, found: objection) }
+    switch verifySecret(settings, provider, now: now) {
+    case .accepted:
+      brake.clear()
+      return Finding(name, .ok, expected: expected, found: "accepted")
+    case .refused(let reason):
+      brake.noteRefusal(reason, .checks)
+      return Finding(name, .failed, expected: expected, found: reason)
+    case .unknown(let reason): return Finding(name, .skipped, expected: expected, found: reason)
     }
   }
 }
 
 extension JWTMethod: ProbedEngine {
+  func permitOneLogin(to system: String) throws { try configuration().map { brake($0.settings) }?.permitOneAttempt() }
+
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
     guard let stored = try configuration() else { return .unused }
     let uncached = ActiveConfiguration(stored.settings, index: stored.index, http: context.http, now: now)

@@ -33,6 +33,7 @@ extension JWTMethod {
     let candidate = ActiveConfiguration(settings, index: 0, http: context.http, now: call.now)
     try candidate.check(now: call.now) { context.log("the provider's documents cannot be used", ["reason": $0]) }
     try storage.put(Self.configurationKey, settings.encoded)
+    brake(settings).clear()
     if settings.ignoredCertificateExtensions.isEmpty { return .none }
     return .warning("unsupported_critical_cert_extensions has no effect")
   }

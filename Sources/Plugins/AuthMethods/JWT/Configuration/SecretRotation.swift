@@ -1,5 +1,6 @@
 internal import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import Primitives
 internal import SecretMemory
 internal import TokenIssuers
@@ -13,6 +14,11 @@ enum SecretVerdict {
 }
 
 extension JWTMethod {
+  /// Remembers that the provider refuses the client's secret.
+  func brake(_ settings: Configuration) -> LoginBrake {
+    refused.brake(for: [settings.clientID], passwords: [settings.clientSecret].compactMap(\.self))
+  }
+
   /// Uses a made-up code: a provider first checks the client, and refuses it if the secret is wrong. All other
   /// errors are about the code, or say nothing about the secret.
   func verifySecret(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> SecretVerdict {
@@ -54,6 +60,7 @@ extension JWTMethod {
       latest.clientSecret = secret
       transaction.put(Self.configurationKey, latest.encoded)
     }
+    brake(settings).clear()
     return warning.map { .warning($0) } ?? .none
   }
 }

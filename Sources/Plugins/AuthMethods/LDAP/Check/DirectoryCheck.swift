@@ -44,7 +44,11 @@ extension LDAPMethod {
     guard login.searchesBeforeBind else {
       return [Finding("binddn", .skipped, expected: "an account that searches", found: "none: users search themselves")]
     }
-    let account = Finding("binddn", expected: configuration.account?.name ?? "anonymous") {
+    let name = configuration.account?.name ?? "anonymous"
+    if let objection = try self.account.objectionToCheck() {
+      return [Finding("binddn", .failed, expected: name, found: objection)]
+    }
+    let account = Finding("binddn", expected: name) {
       () throws(DirectoryLoginError) in
       try login.searchAsAccount()
       return "accepted"

@@ -4,8 +4,11 @@ internal import LDAPClient
 internal import Primitives
 
 extension LDAPMethod: ProbedEngine {
+  func permitOneLogin(to system: String) throws { try account.permitOneBind() }
+
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
     guard try storage.get(MethodConfiguration.key) != nil else { return .unused }
+    if let objection = try account.objectionToCheck() { return .fails(objection) }
     let configuration = try configuration()
     do {
       let session = try connect(configuration.directory.connectionSettings(isBackground: true))
@@ -25,7 +28,7 @@ extension LDAPMethod: ProbedEngine {
       }
       return .works
     } catch let error as DirectoryLoginError {
-      return .fails(error.description)
+      return .fails(try account.objectionToCheck() ?? error.description)
     } catch let error as LDAPError {
       return .fails(error.description)
     } catch let error as EngineError { return .fails(error.description) }

@@ -87,6 +87,7 @@ extension LDAPMethod {
     _ username: String, _ password: SecretBytes, _ configuration: MethodConfiguration
   ) throws -> LoginGrant {
     let user = try authenticate(username, password, configuration)
+    context.probes.noteSuccess()
     let mapped = try mappedPolicies(of: user, configuration)
     var grant = LoginGrant(aliasName: user.name, displayName: username, policies: [])
     configuration.token.fill(&grant)

@@ -119,7 +119,8 @@ struct KeyRotation: RotationTarget {
   mutating func publish(unverifiedReason: String?) throws {
     journal.stage = .published
     try mount.storage.transaction { transaction in
-      try report.set([.rotation: nil, .leftover: nil, .outdated: nil, .refused: nil], in: &transaction)
+      try report.set(
+        [.rotation: nil, .leftover: nil, .outdated: nil, .refused: nil, .inconclusive: nil], in: &transaction)
       guard let initial = journal.role else { return try publishRoot(&transaction) }
       var role: StaticRole = try mount.staticRoles[name].get(in: &transaction) ?? initial
       role.previousKeyID = role.keyID

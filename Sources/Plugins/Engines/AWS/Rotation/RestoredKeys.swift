@@ -5,6 +5,8 @@ internal import Rotations
 
 /// Tries the engine's own access key and those of the static roles after a restore, and daily.
 extension AWSMount: StoredCredentials {
+  var canLockAccounts: Bool { false }
+
   func credentialNames() throws -> [String] { try staticRoles.names() + [Self.rootName] }
 
   func report(ofCredential name: String) throws -> RotationReport? {

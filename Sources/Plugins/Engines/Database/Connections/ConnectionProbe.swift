@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import LoginBrakes
 internal import ManagedAccounts
 internal import Primitives
 
@@ -7,12 +8,26 @@ extension DatabaseMount: ProbedEngine {
   func systems() throws -> [String] { try storage.list(Folder.connections) }
 
   func probe(_ name: String, now: Timestamp) throws -> ProbeResult {
-    guard try connection(name) != nil else { return .unused }
+    guard let record = try connections[name].get() else { return .unused }
     do {
-      let database = try database(name)
+      let database = try databaseForCheck(name)
       try database.verify()
-      return try database.isReadOnly() ? .fails("the database accepts logins, but no writes") : .works
-    } catch let error as DatabaseError { return .fails(error.message) }
+      if try database.isReadOnly() { return .fails("the database accepts logins, but no writes") }
+      // Open connections hide a changed password. Other errors of a further one, such as a limit, stop no client.
+      let brake = try brake(record)
+      let fresh = try open(record, brake: brake)
+      defer { fresh.close() }
+      try? fresh.verify()
+      return brake.objectionToCheck.map { .fails($0) } ?? .works
+    } catch let error as DatabaseError { return .fails((try? brake(record))?.objectionToCheck ?? error.message) }
+  }
+
+  func permitOneLogin(to name: String) throws { try? brake(name)?.permitOneAttempt() }
+
+  /// Work on a connection that was open already says nothing about a refused password.
+  func noteSuccess(_ name: String) {
+    if context.probes.isFailing(name), (try? brake(name))?.objectionToCheck != nil { return }
+    context.probes.noteSuccess(name)
   }
 
   func system(ofRole name: String) throws -> String? {

@@ -51,6 +51,7 @@ extension DatabaseMount {
     let name = call.capture("name")
     guard try connection(name) != nil else { throw EngineError.list(status: 400, [Self.connectionNotFound(name)]) }
     databases.close(name)
+    try permitOneLogin(to: name)
     return .none.reporting(Self.event("reset", "reset/", name, dataFolder: "config/", isModified: false))
   }
 
@@ -101,6 +102,7 @@ extension DatabaseMount {
     if call.fields["password"] != nil {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }
+    if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)
     let reply = try Reply.written([Self.rootRotationStatements], call).reporting(event)

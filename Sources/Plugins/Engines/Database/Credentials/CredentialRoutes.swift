@@ -18,11 +18,7 @@ extension DatabaseMount {
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
-    let connection: ConnectionRecord
-    do { connection = try self.connection(role.connection, forRole: name) } catch {
-      context.probes.request(role.connection)
-      throw error
-    }
+    let connection = try connection(role.connection, forRole: name)
     let type = type(connection)
     guard type?.credentialTypes.contains(role.credential.type) == true else {
       throw EngineError.invalid("unsupported credential_type: \"\(role.credential.type.rawValue)\"")
@@ -50,10 +46,7 @@ extension DatabaseMount {
           name: username, credential: credential.stored, expiration: end,
           statements: statements, rollbackStatements: role.rollbackStatements),
         role: role, named: name, in: database, credential: credential, now: call.now)
-    } catch {
-      context.probes.request(role.connection)
-      throw (error as? DatabaseError)?.response ?? error
-    }
+    } catch let error as DatabaseError { throw error.response }
   }
 
   private func create(

@@ -18,7 +18,7 @@ extension DatabaseMount {
     guard try connection(name) != nil else { throw EngineError.invalid(Self.connectionNotFound(name)) }
     let users: [String]?
     // Read the users before the leases, so that a user who is created in between does not seem to lack a lease.
-    do { users = try database(name).generatedUsers() } catch let error as DatabaseError {
+    do { users = try databaseForCheck(name).generatedUsers() } catch let error as DatabaseError {
       context.probes.request(name)
       throw error.response
     }

@@ -43,6 +43,7 @@ extension DatabaseMount {
       context.probes.request(user.connection)
       throw error
     }
+    noteSuccess(user.connection)
   }
 
   /// Deletes the users of interrupted creations. Returns when to check again.

@@ -1,5 +1,6 @@
 internal import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import MongoDB
 internal import Primitives
 internal import Rotations
@@ -11,6 +12,8 @@ extension MongoDBClient: PooledConnection {
   var isClosedByServer: Bool { false }
 
   static func timeout(_ message: String) -> MongoDBError { MongoDBError(.unreachable, message) }
+
+  static func reach(of error: MongoDBError) -> LoginBrake.Reach? { error.kind == .loginRefused ? .checksAndWork : nil }
 }
 
 /// `mongodb-database-plugin`. Each user belongs to a database.
@@ -35,7 +38,7 @@ struct MongoDBPlugin: DatabasePlugin {
     naming = try UsernameTemplate(
       details.usernameTemplate, fallback: Self.defaultTemplate, random: dependencies.random)
     do throws(MongoDBError) { try MongoDBLibrary.load() } catch { throw DatabaseError(error.description) }
-    pool = ConnectionPool(try PoolLimits(dependencies.details)) { () throws(MongoDBError) in
+    pool = ConnectionPool(try PoolLimits(dependencies.details), brake: dependencies.brake) { () throws(MongoDBError) in
       try MongoDBClient(details.settings)
     }
   }
@@ -82,7 +85,7 @@ struct MongoDBPlugin: DatabasePlugin {
   func verify(_ password: SecretBytes, of name: String) -> Verification {
     do throws(MongoDBError) { try Self.ping(MongoDBClient(details.settings(for: name, password))) } catch {
       // A user with a restriction of addresses gets the same error as a wrong password.
-      return .denied(error.description)
+      return error.kind == .loginRefused ? .denied(error.description) : .untried(error.description)
     }
     return .works
   }
@@ -141,6 +144,7 @@ struct MongoDBPlugin: DatabasePlugin {
 /// The codes are in MongoDB's list of error codes.
 extension MongoDBError {
   fileprivate static let userNotFound = 11
+  private static let userExists: Int = 51003
 
   /// The server stops or loses its role as the primary, or the time limit has passed.
   private var isInterrupted: Bool { [50, 91, 189, 11600, 11602].contains(code) }
@@ -150,10 +154,11 @@ extension MongoDBError {
 
   /// - Parameter hasBegun: whether a command was sent that changes something.
   fileprivate func databaseError(hasBegun: Bool) -> DatabaseError {
-    let isUnavailable = [.unreachable, .broken, .notReplicated].contains(kind) || isInterrupted || isBusy
+    let isUnavailable =
+      [.unreachable, .loginRefused, .broken, .notReplicated].contains(kind) || isInterrupted || isBusy
     return DatabaseError(
       description, isUnavailable: isUnavailable,
       isOutcomeUnknown: hasBegun && (kind == .broken || kind == .notReplicated || isInterrupted),
-      isRefusal: hasBegun && code != 0 && !isUnavailable)
+      isRefusal: hasBegun && code != 0 && !isUnavailable, isNameTaken: code == Self.userExists)
   }
 }

@@ -22,7 +22,11 @@ struct MySQLCreation {
     for statement in statements {
       do throws(MySQLError) { try session.run(statement, user) } catch {
         // If the engine's user cannot read the list of users, the name may belong to somebody else.
-        if existing == nil, error.code == Self.cannotCreateUser { throw error.databaseError() }
+        if existing == nil, error.code == Self.cannotCreateUser {
+          var failure = error.databaseError()
+          failure.isNameTaken = true
+          throw failure
+        }
         throw undo(error)
       }
     }

@@ -16,6 +16,9 @@ extension MySQLError {
       ].contains(code)
   }
 
+  /// An account for other hosts gets the same errors.
+  var refusesPassword: Bool { [1045, 1698].contains(code) }
+
   /// A deadlock. The server has undone the statement, and it can be repeated at once.
   var isCollision: Bool { code == 1213 }
 

@@ -38,7 +38,7 @@ struct MySQLPlugin: DatabasePlugin {
     self.details = details
     naming = try UsernameTemplate(details.usernameTemplate, fallback: template, random: dependencies.random)
     do throws(MySQLError) { try MariaDBLibrary.load() } catch { throw DatabaseError(error.description) }
-    pool = ConnectionPool(details.limits) { () throws(MySQLError) in
+    pool = ConnectionPool(details.limits, brake: dependencies.brake) { () throws(MySQLError) in
       guard case .success(let settings) = details.connecting else {
         throw MySQLError(.usage, "connection_url is invalid")
       }
@@ -48,21 +48,24 @@ struct MySQLPlugin: DatabasePlugin {
 
   func verify() throws(DatabaseError) { try session { (_) throws(DatabaseError) in } }
 
-  /// Some accounts may write despite `read_only`, so a statement without an effect decides.
+  /// Some accounts may write despite `read_only`. The right for that differs by version, so any such right counts.
   func isReadOnly() throws(DatabaseError) -> Bool {
-    let preventedByOption = 1290
-    var isRefused = false
+    var isReadOnly = false
     try session { (session) throws(DatabaseError) in
       do throws(MySQLError) {
-        let setting = try session.run("SELECT @@global.read_only").first?.first ?? nil
-        if setting == "0" || setting == "OFF" { return }
-        try session.run("DROP USER IF EXISTS 'coffer-probe'@'host.invalid'")
-      } catch {
-        guard case .server(let code, _) = error.kind else { throw error.databaseError(hasChanged: false) }
-        isRefused = code == preventedByOption
-      }
+        let settings = try session.run(
+          "SHOW GLOBAL VARIABLES WHERE Variable_name LIKE '%read\\_only' AND Value <> 'OFF'")
+        let enabled = StringSet(settings.compactMap { $0.first ?? nil })
+        isReadOnly = enabled.contains("super_read_only") || enabled.contains("innodb_read_only")
+        guard !isReadOnly, enabled.contains("read_only") else { return }
+        isReadOnly = try session.globalRights().isDisjoint(with: [
+          "ALL PRIVILEGES", "SUPER", "CONNECTION_ADMIN", "READ_ONLY ADMIN",
+        ])
+      } catch { throw error.databaseError(hasChanged: false) }
     }
-    return isRefused
+    // The address may lead to a new primary by now.
+    if isReadOnly { pool.closeIdle() }
+    return isReadOnly
   }
 
   /// Names are not cut, so names that differ stay different.
@@ -133,8 +136,7 @@ struct MySQLPlugin: DatabasePlugin {
     settings.server.password = password
     settings.server.database = ""
     do throws(MySQLError) { _ = try MySQLConnection(settings.server, timeout: settings.connectTimeout) } catch {
-      // An account for other hosts gets the same error as a wrong password.
-      return error.code == 1045 ? .denied(error.description) : .untried(error.description)
+      return error.refusesPassword ? .denied(error.description) : .untried(error.description)
     }
     return .works
   }

@@ -1,3 +1,4 @@
+internal import LoginBrakes
 internal import MySQL
 internal import Primitives
 internal import SecretMemory
@@ -7,6 +8,8 @@ extension MySQLConnection: PooledConnection {
   var isIdle: Bool { true }
 
   static func timeout(_ message: String) -> MySQLError { MySQLError(.connection, message) }
+
+  static func reach(of error: MySQLError) -> LoginBrake.Reach? { error.refusesPassword ? .checksAndWork : nil }
 }
 
 /// Runs statements about one user on a connection.
@@ -42,6 +45,13 @@ struct MySQLSession {
   @discardableResult
   func run(_ statement: String, _ values: PlaceholderValues? = nil) throws(MySQLError) -> MySQLConnection.Rows {
     try run(values?.fill(statement) ?? SecretBytes(copying: statement.utf8))
+  }
+
+  /// The rights of the engine's user on the whole server, with those of its roles.
+  func globalRights() throws(MySQLError) -> StringSet {
+    let grants = try run("SHOW GRANTS").compactMap { ($0.first ?? nil)?.after(prefix: "GRANT ") }
+    let lists = grants.map { $0.split(separator: " ON *.* TO ") }.filter { $0.count > 1 }.map { $0[0] }
+    return StringSet(lists.flatMap { $0.split(separator: ",") }.map { String($0).trimmingWhitespace() })
   }
 
   /// The hosts from which the user can log in. Empty if it does not exist. Nil if the engine's user may not know.

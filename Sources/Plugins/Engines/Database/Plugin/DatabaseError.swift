@@ -12,14 +12,20 @@ struct DatabaseError: AccountFailure, Equatable {
   var isOutcomeUnknown = false
   /// The database rejected the operation. Nothing has changed, and a retry will fail too.
   var isRefusal = false
+  /// The new user exists already. Its name can come from the client's, so that says nothing about the role.
+  var isNameTaken: Bool
   /// The setting of the connection that is wrong, if the database tells.
   var field: String?
 
-  init(_ message: String, isUnavailable: Bool = false, isOutcomeUnknown: Bool = false, isRefusal: Bool = false) {
+  init(
+    _ message: String, isUnavailable: Bool = false, isOutcomeUnknown: Bool = false, isRefusal: Bool = false,
+    isNameTaken: Bool = false
+  ) {
     self.message = message
     self.isUnavailable = isUnavailable
     self.isOutcomeUnknown = isOutcomeUnknown
     self.isRefusal = isRefusal
+    self.isNameTaken = isNameTaken
   }
 
   func prefixed(_ prefix: String) -> DatabaseError {
@@ -33,6 +39,6 @@ struct DatabaseError: AccountFailure, Equatable {
   }
 
   /// The error response to a request.
-  var response: EngineError { .list(status: 500, [message]) }
+  var response: EngineError { .list(status: 500, [message]).beyondClient(!isNameTaken) }
   var effect: AccountError.Effect { isOutcomeUnknown ? .unknown : .none }
 }

@@ -1,5 +1,6 @@
 internal import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import Primitives
 internal import Rotations
 internal import SecretMemory
@@ -52,6 +53,8 @@ struct PluginDependencies: Sendable {
   var secrets: StringMap<SecretBytes>
   var random: RandomSource
   let access: OutboundAccess
+  /// For the logins of the engine's user. Nil for an attempt that a person or a rotation makes on purpose.
+  var brake: LoginBrake?
 }
 
 /// A connection of a mount: a database, and the user with which the engine manages other users. Many threads call it at

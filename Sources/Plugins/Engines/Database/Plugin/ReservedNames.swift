@@ -13,6 +13,8 @@ final class ReservedNames: Sendable {
 
   /// The error for a name that is in use.
   static func exists(_ name: String) -> DatabaseError {
-    DatabaseError("the user \(name) exists already; username_template must give each user a new name", isRefusal: true)
+    DatabaseError(
+      "the user \(name) exists already; username_template must give each user a new name", isRefusal: true,
+      isNameTaken: true)
   }
 }

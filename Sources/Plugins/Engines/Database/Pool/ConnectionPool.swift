@@ -1,3 +1,4 @@
+internal import LoginBrakes
 internal import Primitives
 
 /// A pool of connections to one server, with a limit.
@@ -22,12 +23,14 @@ final class ConnectionPool<Connection: PooledConnection>: Sendable {
   private static var maxWaiting: Int { 96 }
 
   private let limits: PoolLimits
+  private let brake: LoginBrake?
   private let open: @Sendable () throws(Failure) -> Connection
   private let state = Locked(State())
 
   /// - Parameter open: connects to the server within a time limit of its own.
-  init(_ limits: PoolLimits, open: @escaping @Sendable () throws(Failure) -> Connection) {
+  init(_ limits: PoolLimits, brake: LoginBrake? = nil, open: @escaping @Sendable () throws(Failure) -> Connection) {
     self.limits = limits
+    self.brake = brake
     self.open = open
   }
 
@@ -49,10 +52,15 @@ final class ConnectionPool<Connection: PooledConnection>: Sendable {
       }
     }
     if let borrowed { return try body(borrowed.connection) }
-    let opened = Idle(connection: try open(), openedAt: WallClock.monotonicNanoseconds())
-    borrowed = opened
-    try begin(opened.connection)
-    return try body(opened.connection)
+    // MongoDB's client logs in with its first command.
+    func logIn() throws(Failure) -> Connection {
+      let opened = Idle(connection: try open(), openedAt: WallClock.monotonicNanoseconds())
+      try begin(opened.connection)
+      borrowed = opened
+      return opened.connection
+    }
+    guard let brake else { return try body(try logIn()) }
+    return try body(try brake.attempt(held: Connection.timeout, reach: Connection.reach, logIn))
   }
 
   /// Waits until the pool allows another connection, and counts the caller's connection as open.
@@ -112,7 +120,7 @@ final class ConnectionPool<Connection: PooledConnection>: Sendable {
     closeIdle()
   }
 
-  private func closeIdle() {
+  func closeIdle() {
     let idle = state.withLock { state in
       defer { state.idle = [] }
       return state.idle

@@ -1,3 +1,4 @@
+internal import LoginBrakes
 internal import Primitives
 
 /// A connection that a `ConnectionPool` can keep for the next caller.
@@ -13,4 +14,7 @@ protocol PooledConnection: Sendable {
 
   /// The error for a caller that gets no connection in time.
   static func timeout(_ message: String) -> Failure
+
+  /// Nil unless the error is a refusal of the password.
+  static func reach(of error: Failure) -> LoginBrake.Reach?
 }

@@ -1,3 +1,4 @@
+internal import LoginBrakes
 internal import PostgreSQL
 internal import Primitives
 
@@ -5,6 +6,14 @@ extension Connection: PooledConnection {
   var isIdle: Bool { !isInTransaction }
 
   static func timeout(_ message: String) -> PostgreSQLError { PostgreSQLError(.timeout, message) }
+
+  static func reach(of error: PostgreSQLError) -> LoginBrake.Reach? {
+    switch error.loginFailure {
+    case .wrongPassword, .unconfirmedPassword: .checksAndWork
+    case .refusedByPooler: .checks
+    case .notAdmitted, .noRightToDatabase, nil: nil
+    }
+  }
 }
 
 extension ConnectionSettings {
@@ -15,7 +24,9 @@ extension ConnectionSettings {
 }
 
 extension ConnectionPool<Connection> {
-  convenience init(_ settings: ConnectionSettings, _ limits: PoolLimits) {
-    self.init(limits) { () throws(PostgreSQLError) in try Connection(settings, timeout: settings.connectTimeout) }
+  convenience init(_ settings: ConnectionSettings, _ limits: PoolLimits, brake: LoginBrake? = nil) {
+    self.init(limits, brake: brake) { () throws(PostgreSQLError) in
+      try Connection(settings, timeout: settings.connectTimeout)
+    }
   }
 }

@@ -13,6 +13,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
   }
 
   private static let statementTimeout = TimeSpan.seconds(60)
+  private static let readOnly: String = "25006"
   /// The maximum number of attempts for a transaction that conflicts with others.
   private static let attempts: Int = 16
   /// `transactions` does not know other connections to the same database. An attempt without a pause would lose against
@@ -30,7 +31,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     details = try PostgreSQLDetails(dependencies)
     naming = try PostgreSQLUsername(template: details.usernameTemplate, random: dependencies.random)
     random = dependencies.random
-    pool = ConnectionPool(details.settings, details.limits)
+    pool = ConnectionPool(details.settings, details.limits, brake: dependencies.brake)
   }
 
   func verify() throws(DatabaseError) {
@@ -42,7 +43,9 @@ struct PostgreSQLPlugin: DatabasePlugin {
       }
     } catch {
       var failure = DatabaseError(error.description, isUnavailable: Self.isUnavailable(error))
-      if error.kind == .connection { failure.field = refusedSetting() }
+      failure.field =
+        Connection.reach(of: error) == .checksAndWork
+        ? "password" : error.loginFailure == .notAdmitted ? "username" : nil
       throw failure
     }
   }
@@ -51,17 +54,11 @@ struct PostgreSQLPlugin: DatabasePlugin {
     var rows: Connection.Rows = []
     try session { (connection) throws(PostgreSQLError) in
       rows = try connection.execute("SHOW transaction_read_only", timeout: Self.statementTimeout)
+      try connection.execute("ROLLBACK", timeout: Self.statementTimeout)
     }
+    // The address may lead to a new primary by now.
+    if rows == [["on"]] { pool.closeIdle() }
     return rows == [["on"]]
-  }
-
-  /// libpq reports either the message of a failed login or its code, so the code takes a second attempt.
-  private func refusedSetting() -> String? {
-    switch LoginAttempt(details.settings, timeout: details.settings.connectTimeout) {
-    case .wrongPassword: "password"
-    case .notAdmitted: "username"
-    case .accepted, .passwordNotUsed, .failed: nil
-    }
   }
 
   func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String {
@@ -118,12 +115,17 @@ struct PostgreSQLPlugin: DatabasePlugin {
     settings["dbname"] = settings["dbname"] ?? settings["user"]
     settings["user"] = name
     settings.password = password
-    switch LoginAttempt(settings, timeout: settings.connectTimeout) {
-    case .accepted: return .works
-    case .wrongPassword: return .wrong("the password is wrong or has expired (SQLSTATE 28P01)")
-    case .passwordNotUsed: return .untried("the database asks this address for no password")
-    case .notAdmitted: return .untried("the user may not log in from this address (SQLSTATE 28000)")
-    case .failed(let error): return .untried(error.description)
+    do throws(PostgreSQLError) {
+      let connection = try Connection(settings, timeout: settings.connectTimeout)
+      return connection.hasUsedPassword ? .works : .untried("the database asks this address for no password")
+    } catch {
+      switch error.loginFailure {
+      case .noRightToDatabase: return .works
+      case .wrongPassword: return .wrong("the password is wrong or has expired (SQLSTATE 28P01)")
+      case .unconfirmedPassword, .refusedByPooler: return .denied(error.description)
+      case .notAdmitted: return .untried("the user may not log in from this address (SQLSTATE 28000)")
+      case nil: return .untried(error.description)
+      }
     }
   }
 
@@ -206,9 +208,13 @@ struct PostgreSQLPlugin: DatabasePlugin {
         }
         let isUnavailable = Self.isUnavailable(error)
         let message = hasBegun && !error.breaksConnection ? "failed to execute query: \(error)" : "\(error)"
-        throw DatabaseError(
+        if error.sqlState == Self.readOnly { pool.closeIdle() }
+        var failure = DatabaseError(
           message, isUnavailable: isUnavailable, isOutcomeUnknown: hasBegun && error.breaksConnection,
           isRefusal: hasBegun && !isUnavailable && !error.isCollision)
+        // A duplicate object, or a duplicate key if two transactions create it at once.
+        failure.isNameTaken = ["42710", "23505"].contains(error.sqlState)
+        throw failure
       }
     }
   }
@@ -219,7 +225,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     if error.breaksConnection { return true }
     let state = error.sqlState
     // Read-only, such as a standby before it takes over; lock not available; query cancelled, for example by a timeout.
-    return ["25006", "55P03", "57014"].contains(state) || state.hasPrefix("53")
+    return [readOnly, "55P03", "57014"].contains(state) || state.hasPrefix("53")
   }
 
   /// Quotes a name as an SQL identifier.

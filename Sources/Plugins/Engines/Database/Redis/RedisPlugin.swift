@@ -1,6 +1,7 @@
 internal import Cryptography
 internal import EngineAPI
 internal import JSONText
+internal import LoginBrakes
 internal import Primitives
 internal import Redis
 internal import Rotations
@@ -10,6 +11,8 @@ extension RedisConnection: PooledConnection {
   var isIdle: Bool { true }
 
   static func timeout(_ message: String) -> RedisError { RedisError(.connection, message) }
+
+  static func reach(of error: RedisError) -> LoginBrake.Reach? { error.code == "WRONGPASS" ? .checksAndWork : nil }
 }
 
 /// `redis-database-plugin`. Its users are those of the access control lists of Redis and Valkey.
@@ -44,7 +47,7 @@ struct RedisPlugin: DatabasePlugin {
     naming = try UsernameTemplate(
       details.usernameTemplate, fallback: Self.defaultTemplate, random: dependencies.random,
       sanitize: { Self.withoutSpaces($0) })
-    pool = ConnectionPool(details.limits) { () throws(RedisError) in
+    pool = ConnectionPool(details.limits, brake: dependencies.brake) { () throws(RedisError) in
       try RedisConnection(
         host: details.host, port: details.port, tls: details.tls, username: details.username,
         password: details.password, access: details.access, timeout: Self.connectTimeout)

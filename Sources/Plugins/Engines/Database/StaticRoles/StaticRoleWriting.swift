@@ -82,7 +82,9 @@ extension DatabaseMount {
         try AccountOwners(self).checkIsFree(role, named: name)
       }
       staticRoles[name].put(role, in: &transaction)
-      if role.password != existing.password { try report(ofRole: name).set([.outdated: nil], in: &transaction) }
+      if role.password != existing.password {
+        try report(ofRole: name).set([.outdated: nil, .refused: nil, .inconclusive: nil], in: &transaction)
+      }
       return role
     }
     if let role { enqueue(name, at: try rotationIntents[name].exists() ? now : role.due) }

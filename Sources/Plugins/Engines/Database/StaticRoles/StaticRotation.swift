@@ -48,6 +48,7 @@ extension DatabaseMount {
     try report(ofRole: name).note(outcome)
     guard let reason = outcome.failure else {
       context.report(Self.event("rotate", "rotate-role/", name, dataFolder: "static-creds/"))
+      if !role.isSelfManaged { noteSuccess(role.connection) }
       return outcome.warnings
     }
     if pending != nil, !outcome.isUnfinished { return try rotate(name, creating: newRole) }
@@ -148,7 +149,8 @@ private struct StaticPassword: RotationTarget {
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.rotationIntents[name].key)
       try mount.report(ofRole: name).set(
-        [.rotation: nil, .outdated: nil, .refused: nil, .unverified: unverifiedReason], in: &transaction)
+        [.rotation: nil, .outdated: nil, .refused: nil, .inconclusive: nil, .unverified: unverifiedReason],
+        in: &transaction)
       return role.due
     }
     mount.restored.settle(name)

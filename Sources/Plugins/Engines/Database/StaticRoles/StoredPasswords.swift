@@ -5,14 +5,7 @@ internal import Rotations
 
 /// Tries the connections after a restore, and the passwords of static roles then and daily.
 extension DatabaseMount: StoredCredentials {
-  func verifyRestoredPasswords(now: Timestamp) throws -> Timestamp? {
-    if try restored.isPending(self), !hasScheduledChecks.withLock({ exchange(&$0, with: true) }) {
-      for name in try systems() { context.probes.request(name, isUrgent: true) }
-    }
-    return try restored.run(self, rotations, now: now)
-  }
-
-  func verifyPasswordsDaily(now: Timestamp) throws -> Timestamp? { try daily.run(self, rotations, now: now) }
+  func noteRestore() throws { for name in try systems() { context.probes.request(name, isUrgent: true) } }
 
   func hasCredentials() throws -> Bool { try !storage.list(Folder.connections).isEmpty }
 
@@ -26,15 +19,13 @@ extension DatabaseMount: StoredCredentials {
 
   func tryCredential(_ name: String) throws -> Verification {
     guard let role = try staticRoles[name].get(), let password = role.password,
-      let connection = try connections[role.connection].get()
+      try connections[role.connection].exists()
     else { return .impossible }
-    let database = try database(role.connection)
-    let verification =
-      role.isSelfManaged
-      ? verifyLogin(connection, username: role.username, password: password)
-      : database.verify(password, of: role.username)
-    if verification == .works || verification.isWrong { return verification }
-    do throws(DatabaseError) { try database.verify() } catch { throw DatabaseError(error.message, isUnavailable: true) }
+    let verification = try database(role.connection).verify(password, of: role.username)
+    guard case .untried = verification else { return verification }
+    do { try databaseForCheck(role.connection).verify() } catch let error as DatabaseError {
+      throw DatabaseError(error.message, isUnavailable: true)
+    }
     return verification
   }
 

@@ -10,7 +10,7 @@ extension KubernetesMount: ProbedEngine {
     group: "authorization.k8s.io", version: "v1", kind: "SelfSubjectAccessReview", plural: "selfsubjectaccessreviews",
     isNamespaced: false)
 
-  /// Checks the way to the API server and the engine's login. The rights differ by role, so trials cover them.
+  /// Checks the way to the API server and the engine's login. The rights differ by role, so only requests show them.
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
     guard let configuration = try configuration.get() else { return .unused }
     var review = KubernetesObject(Self.review, ObjectName(namespace: "", name: ""))
@@ -28,6 +28,6 @@ extension KubernetesMount: ProbedEngine {
 
   func problems() throws -> [EngineProblem] {
     let end = try configuration.get()?.token.flatMap(AccountToken.expiry)
-    return EngineProblem.expiring("service_account_jwt", at: end, now: context.clock.now())
+    return creations.problems + EngineProblem.expiring("service_account_jwt", at: end, now: context.clock.now())
   }
 }

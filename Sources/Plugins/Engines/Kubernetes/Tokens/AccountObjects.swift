@@ -70,6 +70,6 @@ extension AccountError {
     let isUnavailable = [0, 401, 403, 429].contains(error.status) || error.status >= 500
     self.init(
       error.description, effect: isUnknown ? .unknown : isFirstStep ? .none : .partial,
-      isUnavailable: isUnavailable)
+      isUnavailable: isUnavailable, isNameTaken: error.status == 409)
   }
 }

@@ -90,7 +90,7 @@ extension LDAPMount {
       let unknown = all.filter { $0.identity == nil }
       if try all.isEmpty || unknown.isEmpty && configuration()?.bindIdentity != nil { return nil }
       defer { rotations.conflicts.invalidate() }
-      try withSession(isBackground: true) { session, configuration in
+      try withSessionForCheck { session, configuration in
         try identifyEngine(session, configuration)
         for var account in unknown {
           // Skip an account whose entry is missing. Its next rotation reports that.

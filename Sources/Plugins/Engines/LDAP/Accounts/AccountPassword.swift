@@ -49,7 +49,8 @@ struct AccountPassword: RotationTarget {
       stored.rotated(at: now)
       if endsCheckOut { stored.checkOut = nil }
       try mount.report(of: account).set(
-        [.rotation: nil, .outdated: nil, .refused: nil, .unverified: unverifiedReason], in: &transaction)
+        [.rotation: nil, .outdated: nil, .refused: nil, .inconclusive: nil, .unverified: unverifiedReason],
+        in: &transaction)
     }
     mount.restored.settle(account.id)
     mount.schedule(account.id, at: due)

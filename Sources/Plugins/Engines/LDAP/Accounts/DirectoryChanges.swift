@@ -13,6 +13,7 @@ extension AccountError {
     case .tls, .invalidCredentials, .usage: self.init(error.description, isUnavailable: true)
     case .notFound, .alreadyExists, .missingValue, .tooMany, .refused: self.init(error.description)
     }
+    isNameTaken = error.kind == .alreadyExists
   }
 }
 
@@ -21,6 +22,18 @@ extension LDAPMount {
   /// - Throws: `AccountError`. Its effect is `none` if the session did not begin.
   func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R
   {
+    let result = try inSession(isBackground: isBackground, body)
+    context.probes.noteSuccess()
+    return result
+  }
+
+  /// The same for a check, which sends no refused password.
+  func withSessionForCheck<R>(_ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
+    if let objection = try bindAccount.objectionToCheck() { throw AccountError(objection, isUnavailable: true) }
+    return try inSession(isBackground: true, body)
+  }
+
+  private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
     guard let configuration = try configuration(), let account = configuration.directory.account else {
       throw Self.notConfigured
     }

@@ -18,7 +18,7 @@ extension LDAPMount: StoredCredentials {
   }
 
   func tryCredential(_ id: String) throws -> Verification {
-    try withSession(isBackground: true) { session, configuration in
+    try withSessionForCheck { session, configuration in
       guard var account = try account(id), let password = account.password else { return .impossible }
       return session.verify(DirectoryAccount(name: try identify(&account, session, configuration), password: password))
     }

@@ -161,7 +161,8 @@ private final class Pair {
         random: state.random,
         systemDefaultTTL: .hours(1), systemMaxTTL: .hours(1), log: { _, _, _ in },
         password: { _ in throw EngineError.denied },
-        work: state.mountWork, access: .unrestricted, http: pair.leader.node.composition.http, report: { _, _ in },
+        work: state.mountWork, checks: state.mountChecks, access: .unrestricted,
+        http: pair.leader.node.composition.http, report: { _, _ in },
         hasOtherNodes: { true }))
     try mounts.add(BuiltinMounts.entry(.secret, "probe/", "probe", "", random: state.random), probe)
     let context = try #require(contexts.withLock { $0.first })

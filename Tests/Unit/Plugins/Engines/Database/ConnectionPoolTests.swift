@@ -1,3 +1,4 @@
+import LoginBrakes
 import PostgreSQL
 import Primitives
 import Testing
@@ -55,4 +56,6 @@ private final class FakeConnection: PooledConnection {
   var isClosedByServer: Bool { false }
 
   static func timeout(_ message: String) -> PostgreSQLError { PostgreSQLError(.timeout, message) }
+
+  static func reach(of error: PostgreSQLError) -> LoginBrake.Reach? { nil }
 }

@@ -27,6 +27,7 @@ struct EmergencyRevokeCommand: Command {
     The copies that applications declare are included, once "config apply -watch" has updated them.
 
     If a token cannot be revoked, the command goes on, and fails at the end.
+    It waits for the leases of the readers' tokens, and names the access that it could not end.
     Batch tokens cannot be revoked. Copies of the secret in files, pods and other systems remain.
     At the end, the command names the KV secrets of all namespaces whose newest version has the value.
     The server compares them, so you do not become their reader.
@@ -85,12 +86,14 @@ struct EmergencyRevokeCommand: Command {
       call.warn("Batch tokens can read a new value, too, until they expire. Take the path out of their policies.")
     }
     // The secret is replaced in any case: that helps against readers who keep their tokens, too.
-    let failures = call[dryRun] ? 0 : revokeTokens(call, root, tokens)
+    var leases = ReadersLeases()
+    let failures = call[dryRun] ? 0 : revokeTokens(call, root, tokens, &leases)
     let values =
       leaked.value.map { [$0] }
       ?? (try? client.read(target.api("data")))?.data?["data"]?.objectValue?.members.map(\.value)
     // Last, because it can take long.
     defer { showOtherPlaces(of: values, except: places.map { namespace + $0.path.address }, call, root) }
+    defer { for line in leases.remainingAccess(root) { call.warn(PlainText.oneLine(line)) } }
     if call[dryRun] {
       for text in links.failures { call.warn(PlainText.oneLine(text)) }
       return
@@ -167,6 +170,7 @@ struct EmergencyRevokeCommand: Command {
     let isRoot: Bool
     /// Whether this command uses the token. It needs the token until its end, so it never revokes it.
     let isOwn: Bool
+    let details: JSONValue
   }
 
   /// The tokens that still exist, by their hashed accessors.
@@ -188,7 +192,7 @@ struct EmergencyRevokeCommand: Command {
         guard let accessor = member.value["accessor"]?.stringValue else { continue }
         tokens[member.name] = LivingToken(
           accessor: accessor, namespace: member.value["namespace_path"]?.stringValue ?? "",
-          isRoot: member.value["root"] == true, isOwn: accessor == own)
+          isRoot: member.value["root"] == true, isOwn: accessor == own, details: member.value)
       }
     }
     return tokens
@@ -260,7 +264,9 @@ struct EmergencyRevokeCommand: Command {
   }
 
   /// - Returns: how many could not be revoked.
-  private func revokeTokens(_ call: Invocation, _ client: APIClient, _ tokens: StringMap<LivingToken>) -> Int {
+  private func revokeTokens(
+    _ call: Invocation, _ client: APIClient, _ tokens: StringMap<LivingToken>, _ leases: inout ReadersLeases
+  ) -> Int {
     var failures = 0
     for token in tokens.values.sorted(by: { $0.accessor < $1.accessor }) {
       if token.isOwn {
@@ -270,6 +276,7 @@ struct EmergencyRevokeCommand: Command {
       do throws(APIError) {
         _ = try client.put(token.namespace + "auth/token/revoke-accessor", ["accessor": .string(token.accessor)])
         call.print("Revoked the token with the accessor \(token.accessor).")
+        leases.add(of: token.details)
       } catch {
         call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)")
         failures += 1

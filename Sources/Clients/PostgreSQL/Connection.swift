@@ -144,10 +144,12 @@ package final class Connection: @unchecked Sendable {
     func field(_ code: Character) -> String? {
       code.asciiValue.flatMap { PQresultErrorField(result, Int32($0)) }.map { String(cString: $0) }
     }
-    // PG_DIAG_SQLSTATE and PG_DIAG_MESSAGE_PRIMARY.
+    // PG_DIAG_SQLSTATE, PG_DIAG_MESSAGE_PRIMARY and PG_DIAG_MESSAGE_DETAIL.
     guard let state = field("C") else {
       return PostgreSQLError(.connection, libpq: PQresultErrorMessage(result).map { String(cString: $0) } ?? "")
     }
-    return PostgreSQLError(.server(sqlState: state), field("M") ?? "")
+    var error = PostgreSQLError(.server(sqlState: state), field("M") ?? "")
+    error.detail = field("D")
+    return error
   }
 }

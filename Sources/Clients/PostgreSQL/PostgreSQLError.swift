@@ -16,6 +16,8 @@ package struct PostgreSQLError: Error, Sendable, Equatable, CustomStringConverti
 
   package let kind: Kind
   package let message: String
+  /// The server's DETAIL. It can quote the values of a row.
+  package var detail: String?
   package internal(set) var loginFailure: LoginFailure.Reason?
 
   package init(_ kind: Kind, _ message: String) {

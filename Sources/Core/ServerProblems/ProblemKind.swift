@@ -57,6 +57,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case roleFailing = "role_failing"
   case checkInconclusive = "check_inconclusive"
   case accountLeftover = "account_leftover"
+  case sessionsOpen = "sessions_open"
   case emergencyLogin = "emergency_login"
   case deliveryFailing = "delivery_failing"
   case operatorSilent = "operator_silent"

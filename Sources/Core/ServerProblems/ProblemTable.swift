@@ -275,6 +275,13 @@ extension ProblemKind {
         .warning, group: "engines", summary: "an account without a lease cannot be deleted",
         remedy: "save what it owns, and delete it in the other system", runbook: "an-account-without-a-lease",
         end: "the account is deleted")
+    case .sessionsOpen:
+      ProblemDefinition(
+        .warning, [.keepsHeartbeat], group: "engines",
+        summary: "the sessions of a revoked database user may still be open",
+        remedy: "end them, grant the missing right, and call the connection's `reset`",
+        runbook: "sessions-that-stay-open",
+        end: "the open sessions are dealt with")
     case .emergencyLogin:
       ProblemDefinition(
         .failure, [.pages, .toldAtOnce], group: "status", summary: "somebody has logged in with an emergency access",

@@ -27,11 +27,10 @@ package final class AccountCreations: Sendable {
   /// Creates an account and its lease.
   /// - Parameters:
   ///   - account: what `delete` needs.
-  ///   - leaseData: the data of the lease, if it differs from `account`.
-  ///   - create: creates the account and returns the response with a lease.
+  ///   - create: creates the account and returns the response with a lease. One without data gets `account`.
   /// - Throws: an `EngineError` with the message of `create`.
   package func create(
-    _ account: JSONObject, leaseData: JSONObject? = nil, now: Timestamp, delete: Deletion, _ create: () throws -> Reply
+    _ account: JSONObject, now: Timestamp, delete: Deletion, _ create: () throws -> Reply
   ) throws -> Reply {
     let id = context.random.uuid()
     let key = Self.folder + id
@@ -54,7 +53,7 @@ package final class AccountCreations: Sendable {
     running.withLock { $0.finishHandler(id, end) }
     context.requestWork(end + RunningCreations.timeout)
 
-    var data: JSONObject = leaseData ?? account
+    var data = reply.lease.flatMap { $0.internalData.isEmpty ? nil : $0.internalData } ?? account
     data[Self.idMember] = .string(id)
     reply.lease?.internalData = data
     var writes = WriteBatch()

@@ -47,7 +47,7 @@ extension Exchange {
     }
     if isLastUse {
       // If this fails, a worker retries it.
-      try? state.leases.revoke(made.lease.id, now: now)
+      _ = try? state.leases.revoke(made.lease.id, now: now)
       throw EngineError.invalid(
         "Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.")
     }

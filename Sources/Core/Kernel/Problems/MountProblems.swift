@@ -82,6 +82,7 @@ extension ProblemKind {
       case .refused: .credentialRefused
       case .inconclusive: .checkInconclusive
       case .unleased: .accountLeftover
+      case .sessions: .sessionsOpen
       case .role: .roleFailing
       case .expiring: .credentialExpiring
       case .omitted: .problemsOmitted

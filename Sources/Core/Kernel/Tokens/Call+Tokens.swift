@@ -39,6 +39,12 @@ extension Call {
     }
   }
 
+  /// The leases of such a token, which can be in other namespaces than its own.
+  package func leases(ofAudited token: TokenEntry, limit: Int) throws -> [TokenLease] {
+    guard try namespace.id.isRoot else { throw Failures.denied }
+    return try active.state.leases.leases(of: token, limit: limit)
+  }
+
   /// The failed leases of the descendants in which the caller may also make this request. The paths of their mounts are
   /// relative to the request's namespace.
   package func failedLeasesOfDescendants(_ failure: FailureState) throws -> [FailedLease] {

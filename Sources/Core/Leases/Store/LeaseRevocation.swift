@@ -9,20 +9,27 @@ extension LeaseStore {
   /// Revokes one lease or token. Does nothing if the ID does not exist.
   /// - Parameter sync: wait until the engine has revoked the secret. Otherwise a worker does it soon.
   /// - Throws: the engine's error if it could not revoke the secret. A worker retries later.
-  package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws {
+  /// - Returns: the engine's warnings.
+  @discardableResult
+  package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws -> [String] {
     if TokenStore.isTokenLease(id) {
       try revokeToken(id, now: now)
-      return
+      return []
     }
     try markRevoked([id], now: now)
-    if sync { try finish(id, force: false, now: now) } else { revokeSoon([id], now: now) }
+    if sync { return try finish(id, force: false, now: now) }
+    revokeSoon([id], now: now)
+    return []
   }
 
   /// Revokes all leases and tokens below a path. The path can also be the ID of one lease.
   /// - Throws: the first error of an engine. Workers then revoke the rest.
-  func revokePrefix(_ path: String, in namespace: NamespaceID, sync: Bool, now: Timestamp) throws {
+  @discardableResult
+  func revokePrefix(_ path: String, in namespace: NamespaceID, sync: Bool, now: Timestamp) throws -> [String] {
     let ids = try markAllRevoked(path, in: namespace, now: now)
-    if sync { try finishAll(ids, now: now) } else { revokeSoon(ids, now: now) }
+    if sync { return try finishAll(ids, now: now) }
+    revokeSoon(ids, now: now)
+    return []
   }
 
   /// Revokes the tokens of a namespace and the leases of its mounts, whoever owns them.
@@ -30,25 +37,27 @@ extension LeaseStore {
   /// - Throws: like `revokePrefix`.
   package func revokeAll(in namespace: NamespaceID, force: Bool, now: Timestamp) throws {
     try NamespaceTokens(tokens, in: namespace).revokeAll()
-    try finishAll(try markRevoked(below: "", and: [], in: namespace, now: now), force: force, now: now)
+    _ = try finishAll(try markRevoked(below: "", and: [], in: namespace, now: now), force: force, now: now)
   }
 
-  private func finishAll(_ ids: [String], force: Bool = false, now: Timestamp) throws {
+  private func finishAll(_ ids: [String], force: Bool = false, now: Timestamp) throws -> [String] {
+    var warnings: [String] = []
     // Workers help with long lists, in parallel.
     if ids.count >= Self.minimumForWorkers { revokeSoon(ids, now: now) }
     for (number, id) in ids.enumerated() {
-      do { try finish(id, force: force, now: now) } catch {
+      do { warnings += try finish(id, force: force, now: now).prefix(Self.maxWarnings - warnings.count) } catch {
         revokeSoon(Array(ids[(number + 1)...]), now: now)
         guard let error = error as? EngineError else { throw error }
         let reason = error.messages.joined(separator: "; ")
         throw EngineError.invalid("failed to revoke \"\(id)\" (\(number + 1) / \(ids.count)): \(reason)")
       }
     }
+    return warnings
   }
 
   /// Revokes and deletes all leases and tokens below a path, even if engines cannot revoke the secrets.
   func revokeForce(_ path: String, in namespace: NamespaceID, now: Timestamp) throws {
-    for id in try markAllRevoked(path, in: namespace, now: now) { try finish(id, force: true, now: now) }
+    for id in try markAllRevoked(path, in: namespace, now: now) { _ = try finish(id, force: true, now: now) }
   }
 
   /// Revokes the lease of a response that was not sent. Never throws: after an error, the lease is revoked later.
@@ -149,21 +158,23 @@ extension LeaseStore {
   }
 
   /// Revokes the secret of a marked or expired lease and deletes the lease.
-  private func finish(_ id: String, force: Bool, now: Timestamp) throws {
+  private func finish(_ id: String, force: Bool, now: Timestamp) throws -> [String] {
     try withClaim(on: id) {
-      guard let stored = try read(id), !stored.lease.isAlive(now) else { return }
-      try finishClaimed(stored, force: force, now: now)
+      guard let stored = try read(id), !stored.lease.isAlive(now) else { return [] }
+      return try finishClaimed(stored, force: force, now: now)
     }
   }
 
-  func finishClaimed(_ stored: StoredLease, force: Bool, now: Timestamp) throws {
+  @discardableResult
+  func finishClaimed(_ stored: StoredLease, force: Bool, now: Timestamp) throws -> [String] {
+    var warning: String?
     let start = WallClock.monotonicNanoseconds()
     defer { meters.revocation.observe(since: start) }
     do {
       guard let mount = dependencies.mount(stored.lease.mountAccessor, stored.lease.id) else {
         throw EngineError.invalid("the mount of the lease does not exist, or its engine is not available")
       }
-      try mount.engine.revoke(stored.lease.request)
+      warning = try mount.engine.revoke(stored.lease.request)
     } catch {
       meters.failures.increment()
       if !force {
@@ -177,6 +188,10 @@ extension LeaseStore {
     try delete(stored.lease)
     meters.revocations.increment()
     dependencies.changed(stored.lease.expires <= now ? .expired : .revoked, stored.lease)
+    guard let warning else { return [] }
+    dependencies.log(
+      "revoked a lease, but not all access has ended", [("lease_id", stored.lease.id), ("warning", warning)])
+    return [warning]
   }
 
   private func delete(_ lease: Lease) throws {
@@ -225,6 +240,7 @@ extension LeaseStore {
     }
   }
 
+  private static let maxWarnings: Int = 20
   static let marksPerBatch = 64
   private static let workerDelay = TimeSpan.seconds(30)
   /// If a request revokes at least this number of leases, workers help.

@@ -39,8 +39,9 @@ package struct NamespaceLeases: Sendable {
     return try leases.renew(id, increment: increment, now: now)
   }
 
-  package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws {
-    if contains(id) { try leases.revoke(id, sync: sync, now: now) }
+  @discardableResult
+  package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws -> [String] {
+    contains(id) ? try leases.revoke(id, sync: sync, now: now) : []
   }
 
   /// Whether the lease exists, and ends with this token.
@@ -49,7 +50,8 @@ package struct NamespaceLeases: Sendable {
     return try token.type == .service && lease.owner == leases.tokens.ownerID(accessor: token.accessor)
   }
 
-  package func revokePrefix(_ path: String, sync: Bool = true, now: Timestamp) throws {
+  @discardableResult
+  package func revokePrefix(_ path: String, sync: Bool = true, now: Timestamp) throws -> [String] {
     try leases.revokePrefix(path, in: namespace, sync: sync, now: now)
   }
 

@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
+internal import Leases
 internal import Primitives
 
 private enum Fields {
@@ -14,11 +15,15 @@ extension SystemEngine {
       "audit-accessors/{path...}", names: .withoutEmptySegments, traits: .sudo,
       fields: [Fields.path.description, Fields.hashes.description],
       summary: "Find the tokens whose hashed accessors are in the entries of a device",
-      help: "Only tokens that still exist are found. Batch tokens have no accessor.",
+      help: """
+        Only tokens that still exist are found. Batch tokens have no accessor. Each token has up to 100 of its `leases`, \
+        with what `stays_valid` after their revocation.
+        """,
       [.update: { try find($1) }])
   ]
 
   private static let maximumHashes = 10_000
+  private static let maximumLeases: Int = 100
 
   /// An HMAC cannot be reversed, so the accessors of all tokens are hashed and compared.
   private static func find(_ call: Call) throws -> Reply {
@@ -39,6 +44,15 @@ extension SystemEngine {
         "root": .bool(entry.isRoot),
       ]
       if !namespace.isRoot { token["namespace_path"] = namespace.shown }
+      let leases = try call.leases(ofAudited: entry, limit: maximumLeases + 1)
+      let rows: [JSONValue] = leases.prefix(maximumLeases).map { lease in
+        [
+          "lease_id": .string(lease.id), "stays_valid": .string(lease.remainder ?? ""),
+          "namespace_path": .string(state.namespaces.path(of: lease.namespace)?.description ?? ""),
+        ]
+      }
+      if !rows.isEmpty { token["leases"] = .array(rows) }
+      if leases.count > maximumLeases { token["has_more_leases"] = true }
       found[recorded] = .object(token)
     }
     return .data(["tokens": .object(found)])

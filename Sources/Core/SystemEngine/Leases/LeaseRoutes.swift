@@ -146,8 +146,8 @@ extension SystemEngine {
   private static func revoke(_ id: String, _ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
     try refuseNamespacePath(before: id, call)
-    try call.leases.revoke(id, sync: sync, now: call.now)
-    return Reply(.none, status: sync ? 204 : 202)
+    let warnings = try call.leases.revoke(id, sync: sync, now: call.now)
+    return warnings.isEmpty ? Reply(.none, status: sync ? 204 : 202) : .warnings(warnings)
   }
 
   /// The token could end the lease anyway, by revoking itself.
@@ -158,8 +158,7 @@ extension SystemEngine {
   }
 
   private static func revokeOwn(_ id: String, _ call: Call) throws -> Reply {
-    try call.leases.revoke(id, now: call.now)
-    return .none
+    .warnings(try call.leases.revoke(id, now: call.now))
   }
 
   /// Other paths can begin with a namespace, but a lease's ID cannot. The revocation of an unknown ID succeeds, so the
@@ -192,8 +191,8 @@ extension SystemEngine {
     let sync = try call[Fields.sync] ?? true
     try call.subtree.refuseIfInChild(call.capture("prefix"))
     try revokeAccess(below: call.capture("prefix"), call)
-    for prefix in try prefixes(call) { try call.leases.revokePrefix(prefix, sync: sync, now: call.now) }
-    return Reply(.none, status: sync ? 204 : 202)
+    let warnings = try prefixes(call).flatMap { try call.leases.revokePrefix($0, sync: sync, now: call.now) }
+    return warnings.isEmpty ? Reply(.none, status: sync ? 204 : 202) : .warnings(warnings)
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {

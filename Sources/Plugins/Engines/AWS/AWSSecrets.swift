@@ -74,6 +74,10 @@ struct AWSMount: Engine {
       + rotations.conflicts.problems(search: conflicts)
   }
 
+  func remainder(of lease: LeaseRequest) -> String? {
+    lease.kind == Self.userKind ? nil : "the temporary credentials, until they expire"
+  }
+
   func revoke(_ lease: LeaseRequest) throws {
     // Temporary credentials cannot be revoked. They expire with their lease.
     if lease.kind == Self.userKind { try creations.revoke(lease, delete: deleteUser) }

@@ -37,6 +37,10 @@ struct KubernetesMount: Engine {
 
   func work(now: Timestamp) throws -> Timestamp? { try creations.cleanUp(now: now, delete: deleteAccount) }
 
+  func remainder(of lease: LeaseRequest) -> String? {
+    lease.kind == Self.createdAccountKind ? nil : "the token of the ServiceAccount, until it expires"
+  }
+
   func revoke(_ lease: LeaseRequest) throws {
     // The token of an existing ServiceAccount cannot be revoked. It expires with its lease.
     if lease.kind == Self.createdAccountKind { try creations.revoke(lease, delete: deleteAccount) }

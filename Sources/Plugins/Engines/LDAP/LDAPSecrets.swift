@@ -93,6 +93,10 @@ struct LDAPMount: Engine {
     static let checkOut = "check-out"
   }
 
+  func remainder(of lease: LeaseRequest) -> String? {
+    "the connections that are bound as the account, and its Kerberos tickets"
+  }
+
   func revoke(_ lease: LeaseRequest) throws {
     let isCheckOut = lease.kind == LeaseKind.checkOut
     try creations.revoke(lease) { try isCheckOut ? endCheckOut($0) : deleteDynamicAccount($0) }

@@ -82,6 +82,8 @@ final class PKIMount: Engine {
 
   var storage: StorageView { context.storage }
 
+  func remainder(of lease: LeaseRequest) -> String? { "the certificate, for peers that check no revocation list" }
+
   func revoke(_ lease: LeaseRequest) throws {
     guard lease.kind == IssuedCertificate.leaseKind, let serial = lease.internalData["serial_number"]?.stringValue
     else { return }

@@ -34,6 +34,8 @@ final class SSHMount: Engine {
   static func roleKey(_ name: String) -> String { roles + name }
   static func passwordKey(_ digest: String) -> String { "otp/" + digest }
 
+  func remainder(of lease: LeaseRequest) -> String? { "a session that the password has opened" }
+
   func revoke(_ lease: LeaseRequest) throws {
     guard lease.kind == OneTimePassword.leaseKind, let digest = lease.internalData["digest"]?.stringValue else {
       return

@@ -84,10 +84,16 @@ package final class MountedEngine: Sendable {
   }
 
   package func close() { handlers.erased.close() }
-  package func revoke(_ lease: LeaseRequest) throws {
-    func run() throws { try Blocking.run { try self.handlers.erased.revoke(lease) } }
-    try probes?.observeRevocation(run) ?? run()
+
+  /// Returns the engine's warning, if it has one.
+  @discardableResult
+  package func revoke(_ lease: LeaseRequest) throws -> String? {
+    func run() throws -> String? { try Blocking.run { try self.handlers.erased.revokeWithWarning(lease) } }
+    guard let probes else { return try run() }
+    return try probes.observeRevocation(run)
   }
+
+  package func remainder(of lease: LeaseRequest) -> String? { handlers.erased.remainder(of: lease) }
 
   package func renew(_ lease: LeaseRequest, _ increment: TimeSpan) throws -> LeaseRequest {
     try Blocking.run { try self.handlers.erased.renew(lease, increment: increment) }

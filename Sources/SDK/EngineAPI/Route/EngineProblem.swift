@@ -18,6 +18,8 @@ package struct EngineProblem: Sendable, Equatable {
     case inconclusive
     /// An account without a lease could not be deleted.
     case unleased
+    /// A revocation could not end the sessions of its user.
+    case sessions
     /// A role can no longer issue credentials, although its system works.
     case role
     /// A credential that the mount uses itself expires soon.

@@ -199,6 +199,12 @@ package protocol Engine: Sendable {
   ///   irrevocable for an operator.
   func revoke(_ lease: LeaseRequest) throws
 
+  /// The same for engines whose revocation can succeed in part. Returns a warning about the part that has failed.
+  func revokeWithWarning(_ lease: LeaseRequest) throws -> String?
+
+  /// What stays valid even after a successful revocation, as a phrase for people. It must call no other system.
+  func remainder(of lease: LeaseRequest) -> String?
+
   /// Renews a lease by `increment` from now on (zero: the engine chooses). Returns the lease with the requested `ttl`
   /// and the engine's current `maxTTL`. The kernel caps the TTL by `maxTTL` and the mount's limits, and adds a warning.
   /// An engine that needs the capped TTL itself can calculate it with `EffectiveTTL.granted`.
@@ -233,6 +239,11 @@ package protocol Engine: Sendable {
 extension Engine {
   package func tuned() throws {}
   package func revoke(_ lease: LeaseRequest) throws { throw EngineError.invalid("this engine has no leases") }
+  package func revokeWithWarning(_ lease: LeaseRequest) throws -> String? {
+    try revoke(lease)
+    return nil
+  }
+  package func remainder(of lease: LeaseRequest) -> String? { nil }
   package func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
     throw EngineError.invalid("lease is not renewable")
   }

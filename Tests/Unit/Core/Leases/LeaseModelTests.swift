@@ -84,10 +84,10 @@ func leasesMatchAModel(seed: UInt64) throws {
       }
     case 7:
       guard let id else { break }
-      try? f.leases.revoke(id, sync: choices.below(2) == 0, now: now)
+      _ = try? f.leases.revoke(id, sync: choices.below(2) == 0, now: now)
     case 8:
       guard let path = pick(paths + ["database"]) else { break }
-      try? f.rootLeases.revokePrefix(path, sync: choices.below(2) == 0, now: now)
+      _ = try? f.rootLeases.revokePrefix(path, sync: choices.below(2) == 0, now: now)
     case 9:
       guard let token, let entry = texts[token]?.entry else { break }
       try? f.tokens.revoke(entry)

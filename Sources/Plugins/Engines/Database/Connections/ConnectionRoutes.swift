@@ -38,18 +38,24 @@ extension DatabaseMount {
 
   private func deleteConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
+    let leases = try connections[name].exists() ? leasedUsers(of: name).count : 0
     try storage.transaction { transaction in
       transaction.delete(Folder.connections + name)
-      try forgetRootRotation(name, in: &transaction)
+      transaction.delete(Folder.rootRotations + name)
+      report(ofConnection: name).delete(in: &transaction)
     }
     rotations.conflicts.invalidate()
     databases.close(name)
-    return .none.reporting(Self.event("config-delete", "config/", name))
+    let warning =
+      "The connection still has \(leases) lease\(leases == 1 ? "" : "s"). Their users keep their access until you write a "
+      + "connection with this name again, or delete them in the database."
+    return .warnings(leases == 0 ? [] : [warning]).reporting(Self.event("config-delete", "config/", name))
   }
 
   private func resetConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard try connection(name) != nil else { throw EngineError.list(status: 400, [Self.connectionNotFound(name)]) }
+    try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
     databases.close(name)
     try permitOneLogin(to: name)
     return .none.reporting(Self.event("reset", "reset/", name, dataFolder: "config/", isModified: false))
@@ -102,6 +108,7 @@ extension DatabaseMount {
     if call.fields["password"] != nil {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }
+    try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)

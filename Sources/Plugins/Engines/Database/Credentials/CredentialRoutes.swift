@@ -35,9 +35,19 @@ extension DatabaseMount {
     }
     do {
       let database = try database(role.connection)
-      let username = try database.username(
-        for: UsernameSubject(displayName: call.principal?.displayName ?? "", roleName: name, now: call.now),
-        template: role.credential.nameTemplate)
+      func newName(at time: Timestamp) throws(DatabaseError) -> String {
+        try database.username(
+          for: UsernameSubject(displayName: call.principal?.displayName ?? "", roleName: name, now: time),
+          template: role.credential.nameTemplate)
+      }
+      let username = try newName(at: call.now)
+      // A template without a random part or the time gives the client's next lease the same user.
+      let isUnique =
+        try database.account(newName(at: call.now + .seconds(1)), statements: []).name
+        != database.account(username, statements: []).name
+      let leased = LeasedUser(
+        username: username, role: name, connection: role.connection, revocationStatements: role.revocationStatements,
+        isOwn: isUnique)
       let end = call.now + granted.ttl + Self.grace
       let credential = try makeCredential(
         role.credential, username: username, connection: connection, now: call.now, until: end)
@@ -45,35 +55,34 @@ extension DatabaseMount {
         NewUser(
           name: username, credential: credential.stored, expiration: end,
           statements: statements, rollbackStatements: role.rollbackStatements),
-        role: role, named: name, in: database, credential: credential, now: call.now)
+        as: leased, role: role, in: database, credential: credential, now: call.now)
     } catch let error as DatabaseError { throw error.response }
   }
 
   private func create(
-    _ user: NewUser, role: RoleRecord, named name: String, in database: any DatabasePlugin,
+    _ user: NewUser, as leased: LeasedUser, role: RoleRecord, in database: any DatabasePlugin,
     credential: IssuedCredential, now: Timestamp
   ) throws -> Reply {
-    let leased = LeasedUser(
-      username: user.name, role: name, connection: role.connection, revocationStatements: role.revocationStatements)
     let account = LeasedUser.creationSchema.stored(leased)
-    return try creations.create(account, leaseData: leased.storedFields, now: now, delete: deleteNewUser) {
-      try database.createUser(user)
-      try checkTime(since: now, user, role, database)
+    return try creations.create(account, now: now, delete: deleteNewUser) {
+      var created = leased
+      if try !database.createUser(user) { created.isOwn = false }
+      try checkTime(since: now, created, database)
       var reply: Reply = .data(credential.responseData)
       reply.lease = LeaseRequest(
-        kind: Self.leaseKind, internalData: [:], ttl: role.defaultTTL, maxTTL: role.maxTTL,
+        kind: Self.leaseKind, internalData: created.storedFields, ttl: role.defaultTTL, maxTTL: role.maxTTL,
         renewable: credential.isRenewable)
-      return reply.reporting(Self.event("creds-create", "creds/", name, isModified: false))
+      return reply.reporting(Self.event("creds-create", "creds/", leased.role, isModified: false))
     }
   }
 
   /// A process that stood still may have lost its records to another node, which then knows nothing of the user.
   private func checkTime(
-    since begun: Timestamp, _ user: NewUser, _ role: RoleRecord, _ database: any DatabasePlugin
+    since begun: Timestamp, _ user: LeasedUser, _ database: any DatabasePlugin
   ) throws {
     guard context.clock.now() - begun > AccountCreations.timeLimit else { return }
     // If this fails, the creation record has to stay for the cleanup.
-    try? database.deleteUser(user.name, statements: role.revocationStatements)
+    _ = try? database.deleteUser(user.deletion(in: database, hasLease: false))
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
   }
 }

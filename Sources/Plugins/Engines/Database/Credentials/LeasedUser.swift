@@ -2,6 +2,7 @@ internal import EngineAPI
 internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
+internal import Rotations
 internal import StorageAPI
 
 /// The user's data in a lease. It is sufficient to delete the user after its role or connection has changed.
@@ -10,6 +11,8 @@ struct LeasedUser: Record {
   var role: String = ""
   var connection: String = ""
   var revocationStatements: [String] = []
+  /// See `UserDeletion.isOwn`. Nil for leases of Vault and of releases before 0.5.0.
+  var isOwn: Bool?
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -20,30 +23,53 @@ struct LeasedUser: Record {
       user.state(\.username, "username").essential()
       user.state(\.role, "role").essential()
       user.state(\.connection, connectionName)
+      user.state(\.isOwn, "own_user").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
     }
+  }
+
+  func deletion(in database: any DatabasePlugin, hasLease: Bool) -> UserDeletion {
+    UserDeletion(
+      name: username, statements: revocationStatements, isOwn: isOwn ?? database.isDefaultName(username, ofRole: role),
+      hasLease: hasLease)
   }
 }
 
 extension DatabaseMount {
   static let leaseKind = "creds"
 
-  func revoke(_ lease: LeaseRequest) throws {
-    let user = try user(of: lease)
+  func revoke(_ lease: LeaseRequest) throws { _ = try revokeWithWarning(lease) }
+
+  func revokeWithWarning(_ lease: LeaseRequest) throws -> String? {
+    var user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
-    let role = try roles[user.role].get()
+    if let role = try roles[user.role].get() { user.revocationStatements = role.revocationStatements }
+    var sessions = SessionEnd.nothingToEnd
     do {
       try creations.revoke(lease) { _ in
-        try database(user.connection).deleteUser(
-          user.username, statements: role?.revocationStatements ?? user.revocationStatements)
+        let database = try database(user.connection)
+        sessions = try database.deleteUser(user.deletion(in: database, hasLease: lease.issued != nil))
       }
     } catch {
       context.probes.request(user.connection)
       throw error
     }
     noteSuccess(user.connection)
+    if sessions == .nothingToEnd { return nil }
+    var reason: String?
+    if case .mayBeOpen(let text) = sessions { reason = text }
+    // Most revocations have no client that could read a warning.
+    try? storage.transaction { try report(ofConnection: user.connection).set([.sessions: reason], in: &$0) }
+    return reason.map { "The sessions of \(user.username) may still be open: \($0)" }
+  }
+
+  func remainder(of lease: LeaseRequest) -> String? {
+    guard let user = try? user(of: lease), let database = try? database(user.connection),
+      database.keepsSessions(ofOwnUser: user.deletion(in: database, hasLease: true).isOwn)
+    else { return nil }
+    return "the open sessions of \(user.username)"
   }
 
   /// Deletes the users of interrupted creations. Returns when to check again.
@@ -57,7 +83,17 @@ extension DatabaseMount {
     guard LeasedUser.creationSchema.read(account, into: &user) else {
       throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
     }
-    try database(user.connection).deleteUser(user.username, statements: user.revocationStatements)
+    let database = try database(user.connection)
+    let deletion = user.deletion(in: database, hasLease: false)
+    // The creation may have failed because the user of another lease has this name.
+    if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }
+    _ = try database.deleteUser(deletion)
+  }
+
+  /// Reads all leases of the mount.
+  func leasedUsers(of connection: String) throws -> [String] {
+    try context.leaseData("").compactMap { try? LeasedUser(storedFields: $0) }.filter { $0.connection == connection }
+      .map(\.username)
   }
 
   private func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {

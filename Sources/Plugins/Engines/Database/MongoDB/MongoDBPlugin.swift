@@ -57,11 +57,12 @@ struct MongoDBPlugin: DatabasePlugin {
 
   // MARK: Users
 
-  func createUser(_ user: NewUser) throws(DatabaseError) {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let roles = try MongoDBRoles(user.statements)
     try run(
       ["createUser": .string(user.name), "pwd": Self.text(password), "roles": .array(roles.roles)], in: roles.database)
+    return true
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -72,10 +73,12 @@ struct MongoDBPlugin: DatabasePlugin {
     }
   }
 
-  func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
+  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
     try run(
-      ["dropUser": .string(name)], in: MongoDBRoles.database(ofRevocation: statements),
+      ["dropUser": .string(user.name)], in: MongoDBRoles.database(ofRevocation: user.statements),
       ignoring: MongoDBError.userNotFound)
+    // MongoDB refuses the next command of each connection.
+    return .nothingToEnd
   }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {

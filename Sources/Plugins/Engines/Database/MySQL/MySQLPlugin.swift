@@ -29,6 +29,7 @@ struct MySQLPlugin: DatabasePlugin {
   }
 
   private let details: MySQLDetails
+  private let keepsAllSessions: Bool
   private let naming: UsernameTemplate
   private let pool: ConnectionPool<MySQLConnection>
   private let names = ReservedNames()
@@ -36,6 +37,7 @@ struct MySQLPlugin: DatabasePlugin {
   init(_ dependencies: PluginDependencies, template: String) throws(DatabaseError) {
     let details = try MySQLDetails(dependencies)
     self.details = details
+    keepsAllSessions = try dependencies.details.bool("keep_sessions")
     naming = try UsernameTemplate(details.usernameTemplate, fallback: template, random: dependencies.random)
     do throws(MySQLError) { try MariaDBLibrary.load() } catch { throw DatabaseError(error.description) }
     pool = ConnectionPool(details.limits, brake: dependencies.brake) { () throws(MySQLError) in
@@ -85,7 +87,7 @@ struct MySQLPlugin: DatabasePlugin {
     return rows.compactMap { $0.first ?? nil }
   }
 
-  func createUser(_ user: NewUser) throws(DatabaseError) {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let values = PlaceholderValues(
       escaping: .backslash, name: user.name, password: password, expiration: user.expiration)
@@ -97,6 +99,7 @@ struct MySQLPlugin: DatabasePlugin {
         ).run()
       }
     }
+    return true
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -118,13 +121,37 @@ struct MySQLPlugin: DatabasePlugin {
     }
   }
 
-  func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
-    let statements = Self.statements(statements)
+  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+    let statements = Self.statements(user.statements)
     let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
-    try run(
-      statements.isEmpty ? fallback : statements,
-      PlaceholderValues(escaping: .backslash, name: name), isDeletion: true)
+    let values = PlaceholderValues(escaping: .backslash, name: user.name)
+    func shutOut(_ step: (MySQLSession) throws(MySQLError) -> Void) throws(DatabaseError) {
+      try session { (session) throws(DatabaseError) in
+        do throws(MySQLError) { try step(session) } catch { throw error.databaseError() }
+      }
+    }
+    var sessions = SessionEnd.nothingToEnd
+    func endSessions() throws(DatabaseError) {
+      if keepsSessions(ofOwnUser: user.isOwn) || !user.hasLease { return }
+      try shutOut { (session) throws(MySQLError) in
+        sessions = sessions.followed(by: try session.endSessions(of: values))
+      }
+    }
+    if user.isOwn { try shutOut { (session) throws(MySQLError) in try session.lock(values) } }
+    try endSessions()
+    try run(statements.isEmpty ? fallback : statements, values, isDeletion: true)
+    // A login may have been under way, and old servers cannot lock an account.
+    try endSessions()
+    return sessions
   }
+
+  func isDefaultName(_ name: String, ofRole role: String) -> Bool {
+    let length = name.utf8.count
+    guard name.hasPrefix(DatabaseMount.usernamePrefix), length == 32 || length == 16 else { return false }
+    return name.contains("-\(role.prefix(length == 32 ? 10 : 4))-")
+  }
+
+  func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { keepsAllSessions || !isOwn }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {
     try updateUser(details.username, .credential(.password(password)), statements: statements)

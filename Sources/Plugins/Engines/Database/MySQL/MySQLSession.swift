@@ -72,10 +72,47 @@ struct MySQLSession {
 
   /// Drops the user for all its hosts.
   func drop(_ user: PlaceholderValues) throws(MySQLError) {
-    for host in try hosts(of: user) ?? ["%"] {
+    for account in try accounts(of: user) { try run("DROP USER IF EXISTS " + account) }
+  }
+
+  /// Forbids logins, as far as the server and the engine's rights allow.
+  func lock(_ user: PlaceholderValues) throws(MySQLError) {
+    for account in try accounts(of: user) {
+      do throws(MySQLError) { try run("ALTER USER \(account) ACCOUNT LOCK") } catch {
+        if error.isUnavailable { throw error }
+      }
+    }
+  }
+
+  func endSessions(of user: PlaceholderValues) throws(MySQLError) -> SessionEnd {
+    let rights = "the connection's user needs PROCESS, and CONNECTION_ADMIN (in MariaDB: CONNECTION ADMIN)"
+    let unknownSession = 1094
+    func find() throws(MySQLError) -> [Int64] {
+      try run("SELECT ID FROM information_schema.PROCESSLIST WHERE CAST(USER AS BINARY) = '{{name}}'", user)
+        .compactMap { ($0.first ?? nil).flatMap { Int64($0) } }
+    }
+    do throws(MySQLError) {
+      // Without this right, the list of sessions is simply empty.
+      if try globalRights().isDisjoint(with: ["ALL PRIVILEGES", "PROCESS"]) { return .mayBeOpen(rights) }
+      return try .ending(find) { (sessions) throws(MySQLError) in
+        for id in sessions {
+          do throws(MySQLError) { try run("KILL CONNECTION \(id)") } catch {
+            if error.code != unknownSession { throw error }
+          }
+        }
+        return nil
+      }
+    } catch {
+      if error.isUnavailable { throw error }
+      return .mayBeOpen("\(rights): \(error)")
+    }
+  }
+
+  /// The user with each of its hosts, quoted for a statement.
+  private func accounts(of user: PlaceholderValues) throws(MySQLError) -> [String] {
+    (try hosts(of: user) ?? ["%"]).map { host in
       let account = [user.name, host].map { PlaceholderValues(escaping: .backslash, name: $0).fill("'{{name}}'") }
-      let text = account.map { $0.withBytes { String(decoding: $0, as: UTF8.self) } }.joined(separator: "@")
-      try run("DROP USER IF EXISTS " + text)
+      return account.map { $0.withBytes { String(decoding: $0, as: UTF8.self) } }.joined(separator: "@")
     }
   }
 }

@@ -76,14 +76,21 @@ protocol DatabasePlugin: Sendable {
 
   /// Creates the user with the role's statements, completely or not at all.
   /// - Throws: `DatabaseError`. If `isOutcomeUnknown` is set, the user may exist.
-  func createUser(_ user: NewUser) throws(DatabaseError)
+  /// - Returns: false if no user has this name afterwards, because the statements have changed a fixed account instead.
+  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool
 
   /// Changes the user's credential or expiration. An empty list of statements means the database's default ones.
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError)
 
   /// Deletes the user with all its privileges. An empty list of statements means the database's default ones. Succeeds
   /// if the user does not exist.
-  func deleteUser(_ name: String, statements: [String]) throws(DatabaseError)
+  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd
+
+  /// Whether the default template has generated this name, which is then unique.
+  func isDefaultName(_ name: String, ofRole role: String) -> Bool
+
+  /// Whether the open sessions of a user outlast `deleteUser`.
+  func keepsSessions(ofOwnUser isOwn: Bool) -> Bool
 
   /// Sets a new password for the engine's own user. This instance keeps using the old password; the engine replaces it.
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError)
@@ -105,6 +112,8 @@ protocol DatabasePlugin: Sendable {
 }
 
 extension DatabasePlugin {
+  func isDefaultName(_ name: String, ofRole role: String) -> Bool { false }
+  func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { false }
   func isReadOnly() throws(DatabaseError) -> Bool { false }
   func generatedUsers() throws(DatabaseError) -> [String]? { nil }
 }

@@ -5,7 +5,7 @@ internal import Primitives
 /// The fields of all plugins, so that policies know their types. Each plugin checks the values that it reads.
 enum PluginFields {
   static let all: [FieldDescription] = [
-    fields(.bool, ["disable_escaping", "insecure_tls", "self_managed", "tls", "tls_skip_verify"]),
+    fields(.bool, ["disable_escaping", "insecure_tls", "keep_sessions", "self_managed", "tls", "tls_skip_verify"]),
     fields(.int, ["max_idle_connections", "max_open_connections", "port"]),
     fields(.duration, ["connect_timeout", "max_connection_lifetime", "server_selection_timeout", "socket_timeout"]),
     fields(.string, ["auth_type", "host", "password_authentication", "tls_server_name", "username"]),
@@ -30,6 +30,9 @@ enum PluginFields {
     "disable_escaping": "The user name and the password are already escaped for the URL.",
     "host": "Redis: the host name of the server.",
     "insecure_tls": "Redis: do not verify the server's certificate.",
+    "keep_sessions": """
+    PostgreSQL and MySQL: a revocation leaves the user's sessions open, for pools that never reload their credentials.
+    """,
     "max_connection_lifetime": "The maximum age of a connection. By default there is no limit.",
     "max_idle_connections":
       "How many connections stay open without work. Negative for none. The default is the size of the pool.",

@@ -13,11 +13,13 @@ struct PostgreSQLDetails: Sendable {
   var usernameTemplate: String
   /// Whether the server receives SCRAM verifiers instead of passwords.
   var hashesPasswords: Bool
+  var keepsSessions: Bool
 
   init(_ dependencies: PluginDependencies) throws(DatabaseError) {
     let details = dependencies.details
     let url = try details.text("connection_url")
     if url.isEmpty { throw DatabaseError("connection_url cannot be empty") }
+    keepsSessions = try details.bool("keep_sessions")
     limits = try PoolLimits(details)
     username = try details.text("username")
     usernameTemplate = try details.text("username_template")

@@ -12,7 +12,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     (dependencies) throws(DatabaseError) in try PostgreSQLPlugin(dependencies)
   }
 
-  private static let statementTimeout = TimeSpan.seconds(60)
+  static let statementTimeout = TimeSpan.seconds(60)
   private static let readOnly: String = "25006"
   /// The maximum number of attempts for a transaction that conflicts with others.
   private static let attempts: Int = 16
@@ -66,31 +66,66 @@ struct PostgreSQLPlugin: DatabasePlugin {
     return try PostgreSQLUsername(template: template, random: random).username(for: subject)
   }
 
-  func createUser(_ user: NewUser) throws(DatabaseError) {
-    try run(user.statements, name: user.name, credential: user.credential, expiration: user.expiration)
+  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
+    var exists = true
+    try run(user.statements, name: user.name, credential: user.credential, expiration: user.expiration) { connection in
+      // The statements are committed, so a failure here must not fail the creation.
+      let query = "SELECT 1 FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) $1::name"
+      exists = (try? connection.execute(query, [user.name], timeout: Self.statementTimeout))?.isEmpty != true
+    }
+    return exists
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
     let isDefault = StatementText.statements(statements).isEmpty
     switch change {
     case .credential(let credential):
-      let fallback = "ALTER ROLE \(Self.identifier(name)) WITH PASSWORD '{{password}}'"
+      let fallback = "ALTER ROLE \(PostgreSQLText.identifier(name)) WITH PASSWORD '{{password}}'"
       try run(isDefault ? [fallback] : statements, name: name, credential: credential)
     case .expiration(let time):
-      let fallback = "ALTER ROLE \(Self.identifier(name)) VALID UNTIL '{{expiration}}'"
+      let fallback = "ALTER ROLE \(PostgreSQLText.identifier(name)) VALID UNTIL '{{expiration}}'"
       try run(isDefault ? [fallback] : statements, name: name, expiration: time)
     }
   }
 
-  func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
-    if !StatementText.statements(statements).isEmpty { return try run(statements, name: name) }
-    // Each revocation changes the database's list of privileges, so two concurrent ones always conflict.
-    try session(alone: true) { (connection) throws(PostgreSQLError) in
-      try DefaultRevocation(
-        user: PostgreSQLUsername.truncated(name), connection: connection, timeout: Self.statementTimeout
-      ).run()
+  /// Forbids logins, ends the sessions, and runs the statements.
+  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+    let endsSessions = !keepsSessions(ofOwnUser: user.isOwn)
+    var role: RevokedRole?
+    var sessions = SessionEnd.nothingToEnd
+    func endSessions(_ connection: Connection) throws(PostgreSQLError) {
+      if endsSessions, let role { sessions = sessions.followed(by: try role.endSessions(connection)) }
     }
+    if user.isOwn {
+      try session { (connection) throws(PostgreSQLError) in
+        switch try RevokedRole.find(user.name, connection) {
+        case .success(let found): role = found
+        case .failure(let error): if endsSessions { sessions = .mayBeOpen("the catalogue cannot be read: \(error)") }
+        }
+        // A session can hold the row of its own role.
+        if try role?.forbidLogin(connection) == .blocked {
+          try endSessions(connection)
+          if try role?.forbidLogin(connection) == .blocked {
+            throw PostgreSQLError(.timeout, "another transaction holds the user")
+          }
+        }
+        try endSessions(connection)
+      }
+    }
+    let statements = RevocationStatements(user)
+    // The default changes the database's list of privileges, so two concurrent ones always conflict.
+    try session(alone: statements.isDefault, showsDetail: true) { (connection) throws(PostgreSQLError) in
+      // A login that was under way appears only now. After the statements, the right to end it may be gone.
+      try endSessions(connection)
+      try statements.run(connection)
+      try endSessions(connection)
+    }
+    return sessions
   }
+
+  func isDefaultName(_ name: String, ofRole role: String) -> Bool { PostgreSQLUsername.isDefault(name) }
+
+  func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { details.keepsSessions || !isOwn }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {
     try updateUser(details.username, .credential(.password(password)), statements: statements)
@@ -148,7 +183,8 @@ struct PostgreSQLPlugin: DatabasePlugin {
 
   /// Runs the statements in one transaction.
   private func run(
-    _ sent: [String], name: String, credential: UserCredential? = nil, expiration: Timestamp? = nil
+    _ sent: [String], name: String, credential: UserCredential? = nil, expiration: Timestamp? = nil,
+    afterCommit: (Connection) -> Void = { _ in }
   ) throws(DatabaseError) {
     let statements = StatementText.statements(sent)
     let name = PostgreSQLUsername.truncated(name)
@@ -178,14 +214,16 @@ struct PostgreSQLPlugin: DatabasePlugin {
         if connection.isUsable { _ = try? connection.execute("ROLLBACK", timeout: Self.statementTimeout) }
         throw error
       }
+      afterCommit(connection)
     }
   }
 
   /// Runs `body` in a transaction, which `body` ends. Retries if the transaction conflicts with others.
   /// - Parameter alone: whether the first attempt also excludes other transactions of this plugin instance. Retries
   ///   always do.
+  /// - Parameter showsDetail: only for statements without a password, which the DETAIL of an error could quote.
   private func session(
-    alone: Bool = false, _ body: (Connection) throws(PostgreSQLError) -> Void
+    alone: Bool = false, showsDetail: Bool = false, _ body: (Connection) throws(PostgreSQLError) -> Void
   ) throws(DatabaseError) {
     var hasBegun = false
     var attempt = 1
@@ -207,7 +245,8 @@ struct PostgreSQLPlugin: DatabasePlugin {
           continue
         }
         let isUnavailable = Self.isUnavailable(error)
-        let message = hasBegun && !error.breaksConnection ? "failed to execute query: \(error)" : "\(error)"
+        var message = hasBegun && !error.breaksConnection ? "failed to execute query: \(error)" : "\(error)"
+        if showsDetail, let detail = error.detail { message += "; DETAIL: " + detail.replacing("\n", with: ", ") }
         if error.sqlState == Self.readOnly { pool.closeIdle() }
         var failure = DatabaseError(
           message, isUnavailable: isUnavailable, isOutcomeUnknown: hasBegun && error.breaksConnection,
@@ -226,16 +265,6 @@ struct PostgreSQLPlugin: DatabasePlugin {
     let state = error.sqlState
     // Read-only, such as a standby before it takes over; lock not available; query cancelled, for example by a timeout.
     return [readOnly, "55P03", "57014"].contains(state) || state.hasPrefix("53")
-  }
-
-  /// Quotes a name as an SQL identifier.
-  static func identifier(_ name: String) -> String {
-    var out = "\""
-    // Compare scalars: a quote followed by a combining accent is one `Character`, but still a quote for PostgreSQL.
-    for scalar in name.unicodeScalars {
-      out.unicodeScalars.append(contentsOf: scalar == "\"" ? [scalar, scalar] : [scalar])
-    }
-    return out + "\""
   }
 }
 

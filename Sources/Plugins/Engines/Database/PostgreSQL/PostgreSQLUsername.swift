@@ -29,6 +29,14 @@ struct PostgreSQLUsername: Sendable {
 
   func username(for subject: UsernameSubject) throws(DatabaseError) -> String { try template.username(for: subject) }
 
+  /// Whether a name ends like those of the default template, with 20 random characters and a time.
+  static func isDefault(_ name: String) -> Bool {
+    let parts = Array(name.utf8.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false).reversed())
+    return name.hasPrefix(DatabaseMount.usernamePrefix) && parts.count >= 5 && parts[1].count == 20
+      && parts[0].count == 10
+      && UInt64(Substring(parts[0])) != nil
+  }
+
   /// The name as the server stores it. PostgreSQL truncates names in statements and at login in the same way.
   static func truncated(_ name: String) -> String {
     if name.utf8.count <= maxBytes { return name }

@@ -79,13 +79,14 @@ struct RedisPlugin: DatabasePlugin {
 
   // MARK: Users
 
-  func createUser(_ user: NewUser) throws(DatabaseError) {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let rules = try Self.rules(user.statements)
     // The command would also change an existing user.
     try names.reserve(user.name) { () throws(DatabaseError) in
       try change(user.name, mustExist: false, ["on", Self.hashed(password)] + rules)
     }
+    return true
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -97,13 +98,15 @@ struct RedisPlugin: DatabasePlugin {
     }
   }
 
-  func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
+  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
     do throws(RedisError) {
       // Has no effect on a user that does not exist, so it can be repeated.
       try pool.withConnection(begin: { (connection) throws(RedisError) in
-        try connection.send(["ACL", "DELUSER", name], timeout: Self.commandTimeout)
+        try connection.send(["ACL", "DELUSER", user.name], timeout: Self.commandTimeout)
       }) { _ in }
     } catch { throw error.databaseError(hasBegun: true) }
+    // Redis closes the connections itself.
+    return .nothingToEnd
   }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {

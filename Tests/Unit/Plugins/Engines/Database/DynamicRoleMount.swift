@@ -64,19 +64,21 @@ final class FakeDatabase: Sendable {
     func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String {
       "v-\(subject.displayName)-\(database.state.withLock { $0.users.count + $0.deletedWith.count })"
     }
-    func createUser(_ user: NewUser) throws(DatabaseError) {
+    func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
       let whileCreating = database.state.withLock { $0.whileCreating }
       whileCreating()
       try act { $0.users[user.name] = user.expiration }
+      return true
     }
     func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
       try act { if case .expiration(let time) = change { $0.users[name] = time } }
     }
-    func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
+    func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
       try act {
-        $0.users[name] = nil
-        $0.deletedWith.append(statements)
+        $0.users[user.name] = nil
+        $0.deletedWith.append(user.statements)
       }
+      return .nothingToEnd
     }
     func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {
       let text = password.withBytes { String(decoding: $0, as: UTF8.self) }

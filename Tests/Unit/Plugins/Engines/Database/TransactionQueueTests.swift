@@ -84,7 +84,7 @@ import TimeFixture
   func collisions(_ error: PostgreSQLError, _ collides: Bool) { #expect(error.isCollision == collides) }
 
   @Test func quotesInNames() {
-    #expect(PostgreSQLPlugin.identifier("a\"b") == "\"a\"\"b\"")
-    #expect(PostgreSQLPlugin.identifier("\"\u{301}").utf8.filter { $0 == UInt8(ascii: "\"") }.count == 4)
+    #expect(PostgreSQLText.identifier("a\"b") == "\"a\"\"b\"")
+    #expect(PostgreSQLText.identifier("\"\u{301}").utf8.filter { $0 == UInt8(ascii: "\"") }.count == 4)
   }
 }

@@ -22,6 +22,9 @@ def pytest_addoption(parser):
 
 def pytest_configure():
     os.environ["PATH"] = programs.search_path()
+    # The toolchain's openssl looks for its settings where the machine's own would be.
+    if not os.path.exists("/usr/lib/ssl/openssl.cnf"):
+        os.environ.setdefault("OPENSSL_CONF", f"{programs.sysroot()}/etc/ssl/openssl.cnf")
     # The programs of Kubernetes need more processor time than Coffer, and much of it for their garbage collector.
     os.environ.setdefault("GOGC", "400")
     # The settings of whoever runs the tests must not lead a command to a real server.

@@ -29,8 +29,12 @@ def search_path():
 
 
 def _toolchain():
+    return f"{sysroot()}/usr/libexec/swift/bin"
+
+
+def sysroot():
     architecture = {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()]
-    return f"{cache()}/debian13-{architecture}/usr/libexec/swift/bin"
+    return f"{cache()}/debian13-{architecture}"
 
 
 def recent_openssl():

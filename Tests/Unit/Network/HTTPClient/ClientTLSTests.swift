@@ -99,8 +99,7 @@ import TimeFixture
   @Test func aServerWithoutTLS() throws {
     let live = try LiveServer { _ in .text("") }
     #expect(
-      failure { () throws(HTTPClientError) in try client.send(OutboundRequest("GET", "https://127.0.0.1:\(live.port)/"))
-      }
+      failure { () throws(HTTPClientError) in try client.send(request(live, trusting: Identity())) }
         == HTTPClientError(.tls, "http: server gave HTTP response to HTTPS client"))
   }
 

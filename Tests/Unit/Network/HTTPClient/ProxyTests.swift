@@ -36,6 +36,7 @@ import TimeFixture
     }
     let client = CurlHTTPClient(variables: ["HTTPS_PROXY": "http://127.0.0.1:\(proxy.port)"])
     var request = OutboundRequest("GET", "https://a.invalid/", headers: [("Authorization", "secret")])
+    request.tls.authorities = Identity().certificate
     request.tls.authorities = identity.certificate
     #expect(
       failure { () throws(HTTPClientError) in try client.send(request) }
@@ -57,6 +58,7 @@ import TimeFixture
     defer { proxy.stop() }
     let client = CurlHTTPClient(variables: ["HTTPS_PROXY": "http://127.0.0.1:\(proxy.port)"], clock: time.clock)
     var request = OutboundRequest("POST", "https://a.invalid/")
+    request.tls.authorities = Identity().certificate
     request.limits.connect = .milliseconds(500)
     let error = failure { () throws(HTTPClientError) in try client.send(request) }
     #expect(error?.kind == .timeout)

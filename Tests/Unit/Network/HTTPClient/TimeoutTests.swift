@@ -29,6 +29,7 @@ import TimeFixture
   @Test func aServerThatIsSilentInTheHandshake() throws {
     let silent = try SocketServer(nil)
     var request = OutboundRequest("GET", "https://127.0.0.1:\(silent.port)/")
+    request.tls.authorities = Identity().certificate
     request.limits.connect = .milliseconds(50)
     time.start()
     let connecting = failure { () throws(HTTPClientError) in try client.send(request) }

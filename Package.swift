@@ -546,11 +546,18 @@ if Context.environment["COFFER_QUICK_BUILD"] == nil {
     target.swiftSettings?.append(
       .unsafeFlags(["-cross-module-optimization", "-enable-testing"], .when(configuration: .release)))
   }
-  // Optimising takes five to ten times as long as compiling. These commands wait for a server most of their time, and
-  // leave parsing and printing to other modules.
+  // Optimising takes five to ten times as long as compiling. These modules run once, or wait for another system most of
+  // their time, and leave parsing, printing and cryptography to other modules.
   let unoptimised: Set<String> = [
-    "Commands", "ConfigurationCommands", "EmergencyCommands", "EventCommands", "KubernetesCommands", "ManifestCheck",
-    "MigrationCommands",
+    // The command line.
+    "Commands", "CommandTable", "ConfigurationAsCode", "ConfigurationCommands", "EmergencyCommands", "EventCommands",
+    "Handover", "KubernetesCommands", "ManifestCheck", "MigrationCommands", "WorkloadStatus",
+    // The start of a server.
+    "coffer", "PodCertificates", "SelfInitialization", "ServerConfiguration", "ServiceRegistration",
+    // Plugins that call another system.
+    "AWSEngine", "AWSKMSSeal", "AWSMethod", "AzureKeyVaultSeal", "AzureMethod", "DatabaseEngine", "DirectoryAccess",
+    "GCPCKMSSeal", "GCPMethod", "GitHubMethod", "KubernetesEngine", "LDAPEngine", "LDAPMethod", "RabbitMQEngine",
+    "TransitSeal",
   ]
   // In Swift 6.0, that pass ends the compiler when it meets a specialisation from one of the modules above.
   let flags = ["-Onone", "-assert-config", "Release", "-Xllvm", "-sil-disable-pass=use-prespecialized"]

@@ -77,7 +77,8 @@ final class MountWork: Sendable {
       case .stop: return
       case .work(let mount, let namespace): perform(mount, in: namespace, now: now, body)
       case .sleep(let until):
-        let pause = until.map { max(TimeSpan.zero, $0 - now) }
+        // A wait does not notice that the clock is set, or that the machine was suspended.
+        let pause = until.map { min(max(TimeSpan.zero, $0 - now), .seconds(2)) }
         _ = schedule.wait(atMost: pause) { $0.isStopping || $0.requests != seenRequests ? true : nil }
       }
     }

@@ -19,12 +19,12 @@ ROOT = "dc=example,dc=com"
 class Directory:
     """The account `cn=vault` with the password `vault-pw` may change everything."""
 
-    def __init__(self):
+    def __init__(self, log_level="0"):
         find("slapd")
         self.folder = tempfile.mkdtemp(prefix="coffer-directory-")
         self.port = free_port()
         self.url = f"ldap://127.0.0.1:{self.port}"
-        environment = {**os.environ, "PATH": search_path()}
+        environment = {**os.environ, "PATH": search_path(), "SLAPD_LOG_LEVEL": log_level}
         with open(os.path.join(self.folder, "log"), "wb") as log:
             self.process = subprocess.Popen(
                 ["bash", START, str(self.port)], cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,

@@ -12,6 +12,7 @@ import subprocess
 import tempfile
 import threading
 
+from harness.paths import cache
 from harness.ports import free_port
 from harness.programs import Missing
 
@@ -24,14 +25,23 @@ def programs():
     return os.path.dirname(found[-1]) if found else None
 
 
+def programs_of(version):
+    """The same for one major version."""
+    folders = (f"/usr/lib/postgresql/{version}/bin", f"{cache()}/programs/postgresql-{version}/bin")
+    for folder in folders:
+        if os.path.exists(f"{folder}/initdb"):
+            return folder
+    raise Missing(f"PostgreSQL {version} is missing")
+
+
 class Cluster:
     """Superuser `root` with the password `rootpw`, over TCP. Runs as `postgres` where the tests are root's."""
 
-    model = None  # A data folder as initdb makes it, of which each cluster gets a copy.
+    models = {}  # A data folder as each version's initdb makes it, of which each cluster gets a copy.
     addresses = "127.0.0.1"
 
-    def __init__(self):
-        self.bin, self.port = programs(), free_port()
+    def __init__(self, version=None):
+        self.bin, self.port = programs_of(version) if version else programs(), free_port()
         if self.bin is None:
             raise Missing("PostgreSQL is missing")
         self.folder = tempfile.mkdtemp(prefix="coffer-postgresql-")
@@ -44,7 +54,7 @@ class Cluster:
         self.start()
 
     def initialise(self):
-        if Cluster.model is None:
+        if self.bin not in Cluster.models:
             folder = tempfile.mkdtemp(prefix="coffer-postgresql-model-")
             atexit.register(shutil.rmtree, folder, ignore_errors=True)
             if self.user:
@@ -54,12 +64,16 @@ class Cluster:
                 file.write("rootpw")
             os.chmod(password, 0o644)
             self.run("initdb", "-D", model, "-U", "root", "-A", "scram-sha-256", f"--pwfile={password}", "--no-sync")
-            Cluster.model = model
-        subprocess.run(["cp", "-a", Cluster.model, self.data], check=True)
+            Cluster.models[self.bin] = model
+        subprocess.run(["cp", "-a", Cluster.models[self.bin], self.data], check=True)
 
     def run(self, program, *arguments):
-        subprocess.run([os.path.join(self.bin, program), *arguments], check=True, stdout=subprocess.DEVNULL,
-                       stderr=subprocess.DEVNULL, cwd=self.folder, **self.user)
+        command, user = [os.path.join(self.bin, program), *arguments], self.user
+        if user and self.bin.startswith(str(cache())):
+            # Root's cache is closed to `postgres`. This keeps the right to read, also for access(2).
+            command, user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--securebits=+no_setuid_fixup",
+                             "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search", *command], {}
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder, **user)
 
     def start(self):
         self.run("pg_ctl", "-D", self.data, "-w", "-l", os.path.join(self.folder, "log"), "-o",

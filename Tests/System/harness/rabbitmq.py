@@ -47,15 +47,18 @@ class Broker:
             self.remove()
             raise
 
+    def get(self, path):
+        request = urllib.request.Request(
+            f"{self.url}/api/{path}", headers={"Authorization": "Basic " + base64.b64encode(b"admin:admin-pw").decode()})
+        with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
+            return json.load(answer)
+
     def users(self):
         """The names of all users but the administrator."""
-        request = urllib.request.Request(
-            self.url + "/api/users", headers={"Authorization": "Basic " + base64.b64encode(b"admin:admin-pw").decode()})
 
         def listed():
             try:
-                with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
-                    return {user["name"] for user in json.load(answer)}
+                return {user["name"] for user in self.get("users")}
             except urllib.error.HTTPError as error:
                 # RabbitMQ can fail to list its users while one of them is deleted.
                 if error.code != 500:

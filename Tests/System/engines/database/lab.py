@@ -13,9 +13,6 @@ CREATION = [
 ]
 # The connection of each role. All but `direct` lead through the way.
 ROLES = {"app": "lab", "fast": "direct", "managed": "managed"}
-# Two seconds after a failed request, the server tries the role with a login of its own, which never has a lease. Its
-# name lacks the display name of a token.
-TRIAL_PREFIX = "v--"
 
 
 class Credentials(NamedTuple):
@@ -82,8 +79,7 @@ class Lab(API):
         """Every lease is given back, and with them every login."""
         for role in ROLES:
             self.ask("PUT", f"sys/leases/revoke-prefix/db/creds/{role}")
-        assert [name for name in self.database.users() if not name.startswith(TRIAL_PREFIX)] == []
-        eventually(lambda: not self.database.users(), lambda: f"the logins of trials go: {self.database.users()}")
+        assert not self.database.users()
 
     def crashes(self, victim):
         """Yields a context for each statement of an operation, and one for the moment after the last.

@@ -252,6 +252,11 @@ def second_key(team, application):
         team.administrator.write(f"secret/data/{application}/config", data={"key": f"{application}-key"})
 
 
+def with_psql(team, name):
+    text = manifest(name).replace("PROGRAMS", team.postgresql.bin).replace("PORT", str(team.postgresql.port))
+    return text.replace("LOADER", "lib64" if os.path.isdir("/usr/lib64") else "lib")
+
+
 def test_the_operator_brings_secrets_into_the_cluster(team, pods):
     with step("the team of billing declares its login, and which secrets it needs"):
         pods.declare("billing", manifest("secrets.yaml"))
@@ -259,11 +264,7 @@ def test_the_operator_brings_secrets_into_the_cluster(team, pods):
         eventually(lambda: pods.secret("billing", "config").get("key") == "billing-key", "the key arrives", every=0.3)
         username = eventually(lambda: pods.secret("billing", "database"), "the login arrives", every=0.3)["username"]
     with step("a Job reads the orders with that login"):
-        job = (
-            manifest("report.yaml").replace("PROGRAMS", team.postgresql.bin).replace("PORT", str(team.postgresql.port))
-        )
-        loader = "lib64" if os.path.isdir("/usr/lib64") else "lib"
-        pods.kubectl("apply -n billing -f -", input=job.replace("LOADER", loader))
+        pods.kubectl("apply -n billing -f -", input=with_psql(team, "report.yaml"))
         assert pods.output("billing", "report") == f"{username}|0"
     with step("a change arrives without waiting for the next refresh"), second_key(team, "billing"):
         eventually(lambda: pods.secret("billing", "config")["key"] == "second-key", "the change arrives", within=15)
@@ -300,6 +301,24 @@ def test_the_agent_keeps_a_file_current_on_a_virtual_machine(team, tmp_path):
             await_key("billing-key")
         with step("the agent ends when it is told to"):
             assert agent.stop() == 0
+
+
+def test_a_connection_in_the_cluster_outlasts_the_replacement_of_its_login(team, pods, tmp_path):
+    def users():
+        return {file.name for file in tmp_path.glob("v-*") if file.read_text().startswith("0")}
+
+    with step("an application holds a connection to its database"):
+        tmp_path.chmod(0o777)
+        pods.declare("billing", with_psql(team, "ledger.yaml").replace("OUTPUT", str(tmp_path)))
+        (first,) = eventually(users, "it queries", every=0.3)
+    with step("the operator replaces the login, and revokes the old one after the rollout"):
+        pods.kubectl("annotate vaultdynamicsecrets.secrets.hashicorp.com ledger -n billing force-sync=1")
+        eventually(lambda: users() - {first}, "the new pod queries", every=0.3)
+        query = f"select 1 from pg_roles where rolname = '{first}'"
+        eventually(lambda: not team.postgresql.query(query), "the old login ends", every=0.3)
+    with step("no query has failed"):
+        assert (tmp_path / "errors").read_text() == ""
+    pods.kubectl("delete deployment,vaultdynamicsecrets.secrets.hashicorp.com ledger -n billing")
 
 
 def annotated_pod(name, *command, application="shop"):

@@ -5,23 +5,20 @@ import contextlib
 import itertools
 import json
 import re
-import subprocess
 import time
 
 import pytest
 
 from harness import engines, paths
 from harness.api_server import APIServer
-from harness.client import Client
 from harness.databases import PostgreSQL
 from harness.directory import ROOT, Directory
-from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer, encoded
 from harness.server_certificate import ServerCertificate
 from harness.waiting import eventually
 
-from .site import Receiver
+from .lab import Lab, psql, set_bind_password
 
 pytestmark = pytest.mark.independent
 SOURCES = paths.ROOT / "Sources"
@@ -40,47 +37,6 @@ class Service(MockServer):
 
     def __init__(self, status, body="{}"):
         super().__init__(self.Handler, status=status, body=body, requests=0)
-
-
-class Lab:
-    """A server whose owner hears of problems at once."""
-
-    def __init__(self, servers, folder, format="json"):
-        self.servers, self.folder, self.receiver = servers, folder, servers.enter_context(Receiver())
-        self.server = servers.prepare(extra=self.receiver.stanza(format))
-        self.clock = Clock(self.server)
-        self.server.start()
-        self.root = Client(self.server, self.server.root)
-
-    def keep(self, system):
-        self.servers.callback(getattr(system, "remove", None) or getattr(system, "close", None) or system.server_close)
-        return system
-
-    def engine(self, engine):
-        """Returns a request for credentials that has just worked."""
-        self.keep(engine.system)
-        for path, fields in engine.settings.items():
-            self.root.write(path, **fields)
-        self.root.request(engine.method, engine.path)
-        return engine.method, engine.path
-
-    def method(self, type, config="config", **fields):
-        self.root.write(f"sys/auth/{type}", type=type)
-        self.root.write(f"auth/{type}/{config}", **fields)
-
-    def problems(self):
-        return [each["id"] for each in self.root.read("sys/problems")["problems"]]
-
-
-def psql(database, statement):
-    url = f"postgresql://root:rootpw@127.0.0.1:{database.port}/postgres"
-    statements = ["-c", "set default_transaction_read_only = off", "-c", statement, "-c", "select pg_reload_conf()"]
-    subprocess.run([f"{database.bin}/psql", url, "-v", "ON_ERROR_STOP=1", *statements], check=True, capture_output=True)
-
-
-def set_bind_password(directory, password):
-    login = ["-x", "-H", directory.url, "-D", f"cn=admin,{ROOT}", "-w", "admin-pw"]
-    subprocess.run(["ldappasswd", *login, "-s", password, f"cn=vault,{ROOT}"], check=True)
 
 
 def unknown_token(**claims):
@@ -313,13 +269,20 @@ def test_a_fault_of_another_system_stops_the_heartbeat_until_it_is_repaired(serv
     with contextlib.closing(fault(lab)) as steps:
         if request := next(steps):
             eventually(lambda: lab.root.answer(*request).status >= 400, "clients fail", every=0.5)
-        eventually(lambda: lab.receiver.events(problem) == ["begin"], lab.problems)
+
+        def has_sent(*events):
+            # Only clients' requests show the state of a role.
+            if problem.startswith("role_failing"):
+                lab.root.answer(*request)
+            return lab.receiver.events(problem) == list(events)
+
+        eventually(lambda: has_sent("begin"), lab.problems, every=0.5)
         assert lab.problems() == [problem]
         heartbeats = lab.receiver.heartbeats
         lab.root.write("sys/problems/check")
         assert lab.receiver.heartbeats <= heartbeats + 1
         next(steps, None)
-    eventually(lambda: lab.receiver.events(problem) == ["begin", "end"], "a probe finds the repair")
+    eventually(lambda: has_sent("begin", "end"), "the repair is noticed", every=0.5)
     lab.receiver.await_heartbeat()
 
 
@@ -375,3 +338,57 @@ def test_a_database_that_is_down_gives_one_message_for_all_its_roles(servers, tm
         '[failure] connection_failed "postgresql/lab"',
         '[ended] connection_failed "postgresql/lab"',
     ]
+
+
+def test_a_failing_role_can_be_accepted_and_ends_with_its_change(servers, tmp_path):
+    lab, problem = Lab(servers, tmp_path), "role_failing:postgresql/app"
+    request = next(role_without_its_group(lab))
+    lab.root.write("postgresql/roles/never", db_name="lab", creation_statements="nonsense")
+    lab.root.write("postgresql/config/lab", username_template="{{.RoleName}}")
+    lab.root.write("postgresql/roles/taken", db_name="lab", creation_statements='create role "{{name}}"')
+    lab.root.read("postgresql/creds/taken")
+
+    def fail():
+        for path in ("postgresql/creds/never", "postgresql/creds/taken", request[1]):
+            assert lab.root.answer("GET", path).status == 500
+        return lab.problems()
+
+    eventually(fail, "the role is reported", every=0.5)
+    assert fail() == [problem]
+    lab.root.write("sys/problems/accept", id=problem, ttl="24h", reason="Nobody needs it")
+    lab.receiver.await_heartbeat()
+    (finding,) = (each for each in lab.root.read("sys/doctor?quick=true")["findings"] if each.get("id") == problem)
+    assert finding["result"] == "info"
+    lab.root.write("postgresql/roles/app", default_ttl="2h")
+    assert lab.problems() == []
+
+
+def test_a_real_success_ends_an_outage_at_once(servers, tmp_path):
+    lab, engine = Lab(servers, tmp_path), engines.database(PostgreSQL)
+    request = lab.engine(engine)
+    engine.system.kill()
+    lab.root.answer(*request)
+    eventually(lab.problems, "the outage is listed")
+    engine.system.start()
+    lab.root.request(*request)
+    assert lab.problems() == []
+
+
+@pytest.mark.parametrize(("age", "clock"), [("600", "ok"), ("0", "failed")])
+def test_an_old_date_of_an_issuer_is_no_outage(servers, tmp_path, monkeypatch, age, clock):
+    def send_response(handler, status):
+        handler.send_response_only(status)
+        handler.send_header("Date", handler.date_time_string(time.time() - 600))
+        handler.send_header("Age", age)
+
+    monkeypatch.setattr(Service.Handler, "send_response", send_response)
+    lab = Lab(servers, tmp_path)
+    cache = lab.keep(Service(200, lab.keep(Issuer(lab.folder)).key_set))
+    lab.method("jwt", jwks_url=cache.url)
+    cache.status = 503
+    lab.root.write("auth/jwt/config/check")
+    eventually(lab.problems, "the outage is listed")
+    cache.status = 200
+    findings = lab.root.write("auth/jwt/config/check")["findings"]
+    assert [each["result"] for each in findings if each["name"] == "clock"] == [clock]
+    eventually(lambda: not lab.problems(), "the outage ends")

@@ -157,6 +157,12 @@ struct KubeconfigTests {
     #expect(throws: ChildProgram.Failure.timeout) { try program.run(atMost: .milliseconds(20)) }
   }
 
+  @Test func refusesTooMuchOutputOfAProgramThatEndsAtOnce() {
+    var program = ChildProgram(["echo", "too much"], variables: variables)
+    program.maximumBytes = 4
+    #expect(throws: ChildProgram.Failure.tooLong) { try program.run(atMost: nil) }
+  }
+
   @Test func replacesCredentialsBeforeTheyExpire() throws {
     let now = Locked(Timestamp(seconds: 1000))
     let runs = Locked(0)

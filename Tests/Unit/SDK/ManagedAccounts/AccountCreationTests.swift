@@ -97,6 +97,22 @@ struct AccountCreationTests {
     #expect(try trial.accounts.withLock { $0.isEmpty } && trial.records.isEmpty)
   }
 
+  @Test func aRefusedCleanupIsReportedAndBacksOff() throws {
+    let trial = Trial()
+    #expect(throws: EngineError.self) { try trial.create("a", then: AccountError("away", effect: .unknown)) }
+    var attempts = 0
+    for _ in 0..<120 {
+      _ = try trial.creations.cleanUp(now: trial.step(.seconds(30))) { _ in
+        attempts += 1
+        throw AccountError("it owns a table")
+      }
+    }
+    #expect(attempts == 4)
+    #expect(trial.creations.problems == [EngineProblem(.unleased, of: "a", error: "it owns a table")])
+    #expect(try trial.creations.cleanUp(now: trial.step(.hours(1)), delete: trial.delete) == nil)
+    #expect(trial.creations.problems.isEmpty)
+  }
+
   @Test func aRefusedFirstStepDeletesNothing() throws {
     let trial = Trial()
     trial.accounts.withLock { _ = $0.insert("a") }

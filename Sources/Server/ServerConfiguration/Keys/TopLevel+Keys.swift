@@ -48,7 +48,8 @@ extension TopLevel {
       """,
       "raw_storage_endpoint": "Enables `sys/raw`. Default: `false`.",
       "pki_auto_tidy": "New PKI mounts remove their expired certificates regularly. Default: `false`.",
-      "verify_credentials": "Tries the passwords of static roles and connections once a day. Default: `true`.",
+      "verify_credentials":
+        "Probes the systems of mounts hourly, and tries the passwords of static roles daily. Default: `true`.",
       "introspection_endpoint": "Enables `sys/internal/inspect`. Default: `false`.",
       "disable_printable_check": "Accepts paths with unprintable characters. Default: `false`.",
       "allow_audit_log_prefixing": "Allows the option `prefix` of audit devices. Default: `false`.",

@@ -23,14 +23,14 @@ package struct LoginBrake: Sendable {
 
   /// Logs in, unless the pause after a refusal still lasts.
   /// - Parameters:
-  ///   - held: makes the error for a login that is held back.
+  ///   - braked: makes the error for a login that is held back.
   ///   - reach: nil for an error that is no refusal of the password.
   package func attempt<R, Failure: Error>(
-    held: (String) -> Failure, reach: (Failure) -> Reach?, _ logIn: () throws(Failure) -> R
+    braked: (String) -> Failure, reach: (Failure) -> Reach?, _ logIn: () throws(Failure) -> R
   ) throws(Failure) -> R {
     let now = logins.context.clock.now()
     if let reason = try? logins.access(login, { $0?.beginAttempt(now: now) == false ? $0?.reason : nil }) {
-      throw held("\(reason). The next login waits, so that the account is not locked: \(Self.remedy)")
+      throw braked("\(reason). The next login waits, so that the account is not locked: \(Self.remedy)")
     }
     do throws(Failure) {
       let result = try logIn()

@@ -22,13 +22,13 @@ package final class DailyVerification: Sendable {
     /// The credentials of that round that could not be tried yet.
     var pending: [String] = []
     /// Those whose last try has said nothing. One more such try makes that a warning.
-    var doubtful: StringSet = []
+    var inconclusive: StringSet = []
     var nextAttempt: Timestamp?
   }
 
   private static let interval: TimeSpan = .hours(24)
   private static let pauseAfterFailure: TimeSpan = .minutes(15)
-  private static let pauseAfterDoubt: TimeSpan = .seconds(15)
+  private static let pauseBeforeSecondTry: TimeSpan = .seconds(15)
 
   private let context: MountContext
   private let schedule: StoredRecord<Schedule>
@@ -52,17 +52,17 @@ package final class DailyVerification: Sendable {
     state.last = last
     if let next = state.nextAttempt, next <= now {
       var failures: StringSet = []
-      var doubtful = state.doubtful
+      var inconclusive = state.inconclusive
       state.pending.removeAll { name in
         credentials.rotations.withExclusiveAccess(to: name, timeout: .zero) {
-          verify(name, credentials, &failures, &doubtful)
+          verify(name, credentials, &failures, &inconclusive)
         } ?? true
       }
-      let hasNewDoubt = doubtful.contains { !state.doubtful.contains($0) }
-      state.doubtful = doubtful
+      let needsSecondTry = inconclusive.contains { !state.inconclusive.contains($0) }
+      state.inconclusive = inconclusive
       state.nextAttempt =
         state.pending.isEmpty
-        ? nil : context.clock.now() + (hasNewDoubt ? Self.pauseAfterDoubt : Self.pauseAfterFailure)
+        ? nil : context.clock.now() + (needsSecondTry ? Self.pauseBeforeSecondTry : Self.pauseAfterFailure)
     }
     self.state.withLock { [state] in $0 = state }
     return min(state.nextAttempt ?? last + Self.interval, last + Self.interval)
@@ -88,7 +88,7 @@ package final class DailyVerification: Sendable {
   /// Returns false if the credential has to be tried again.
   /// - Parameter failures: the systems that have failed in this attempt.
   private func verify(
-    _ name: String, _ credentials: some StoredCredentials, _ failures: inout StringSet, _ doubtful: inout StringSet
+    _ name: String, _ credentials: some StoredCredentials, _ failures: inout StringSet, _ inconclusive: inout StringSet
   ) -> Bool {
     // These problems are reported already. An unproven password could not be tried at its rotation either.
     let known: [EngineProblem.Kind] =
@@ -106,9 +106,9 @@ package final class DailyVerification: Sendable {
         return false
       }
       if case .untried = verification {
-        if doubtful.insert(name).inserted { return false }
+        if inconclusive.insert(name).inserted { return false }
       } else {
-        _ = doubtful.remove(name)
+        _ = inconclusive.remove(name)
       }
       // If the result cannot be stored, another try would repeat a refused password.
       try? record(verification, in: report)

@@ -11,7 +11,7 @@ struct RoleHistory: Sendable {
 
   private(set) var hasWorked: Bool = false
   /// The fields of the last requests that have succeeded. Other fields may be the client's own mistake.
-  private var provenRequests: [[UInt8]] = []
+  private var successfulRequests: [[UInt8]] = []
   private var failures: (count: Int, since: Timestamp)?
 
   mutating func noteSuccess(of fields: JSONObject) {
@@ -20,13 +20,13 @@ struct RoleHistory: Sendable {
     // A one-time code proves nothing about its next use.
     if fields.isEmpty || fields["mfa_code"] != nil { return }
     let request = Self.request(fields)
-    if request.count > Self.maxRequestBytes || provenRequests.contains(request) { return }
-    provenRequests = provenRequests.suffix(Self.maxRequests - 1) + [request]
+    if request.count > Self.maxRequestBytes || successfulRequests.contains(request) { return }
+    successfulRequests = successfulRequests.suffix(Self.maxRequests - 1) + [request]
   }
 
   /// - Returns: the time of the first failure, if the role keeps failing.
   mutating func noteFailure(of fields: JSONObject, now: Timestamp) -> Timestamp? {
-    guard fields.isEmpty || provenRequests.contains(Self.request(fields)) else { return nil }
+    guard fields.isEmpty || successfulRequests.contains(Self.request(fields)) else { return nil }
     let count = (failures?.count ?? 0) + 1
     let since = min(failures?.since ?? now, now)
     failures = (count, since)

@@ -6,7 +6,7 @@ import SecretMemory
 import Testing
 
 struct LoginBrakeTests {
-  private enum Failure: Error { case refused, unreachable, held }
+  private enum Failure: Error { case refused, unreachable, braked }
 
   private let now = Locked(Timestamp(seconds: 1_800_000_000))
   private let context: MountContext
@@ -27,7 +27,7 @@ struct LoginBrakeTests {
       meanwhile()
       if let failure { throw failure }
     }
-    try? brake.attempt(held: { _ in Failure.held }, reach: { $0 == .refused ? .checksAndWork : nil }, send)
+    try? brake.attempt(braked: { _ in Failure.braked }, reach: { $0 == .refused ? .checksAndWork : nil }, send)
     return isSent
   }
 

@@ -122,7 +122,9 @@ extension Node {
     let isSettling = isTakenOver && now >= state.since && now - state.since < Self.settlingTime
     let cutMounts = problems.filter { $0.kind == .problemsOmitted }.map(\.subject)
     return .limited(problems) { problem in
-      tenants.isComplete && !isSettling && !cutMounts.contains { problem.subject.hasPrefix($0) }
+      // Engines store these kinds, so their absence is certain.
+      let isCertain = !isSettling || [.connectionFailed, .roleFailing, .credentialRefused].contains(problem.kind)
+      return tenants.isComplete && isCertain && !cutMounts.contains { problem.subject.hasPrefix($0) }
     }
   }
 }

@@ -48,6 +48,9 @@ final class FailingRoles: Sendable {
     try endFailure(of: role)
   }
 
+  /// Failures from before or during an outage must not add up with those of the next one.
+  func noteEndOfOutage() { histories.withLock { for role in $0.keys { $0[role]?.forgetFailures() } } }
+
   func problems() throws -> [EngineProblem] {
     try failures.names().compactMap { try failures[$0].get() }.map {
       EngineProblem(.role, of: $0.role, error: $0.error)

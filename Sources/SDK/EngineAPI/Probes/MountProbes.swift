@@ -121,6 +121,7 @@ final class MountProbes: Sendable {
   private func endFailure(of name: String) throws {
     try context.storage.delete(Self.folder + name)
     let now = context.clock.now()
+    roles.noteEndOfOutage()
     engine.resumeWork(now: now)
     context.requestWork(now)
   }

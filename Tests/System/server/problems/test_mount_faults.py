@@ -368,10 +368,27 @@ def test_a_real_success_ends_an_outage_at_once(servers, tmp_path):
     request = lab.engine(engine)
     engine.system.kill()
     lab.root.answer(*request)
-    eventually(lab.problems, "the outage is listed")
+    eventually(lambda: lab.receiver.messages, "the outage is sent")
+    lab.server.stop()
+    lab.server.start()
     engine.system.start()
     lab.root.request(*request)
     assert lab.problems() == []
+
+
+def test_the_failures_of_two_outages_make_no_role_fail(servers, tmp_path):
+    lab, engine = Lab(servers, tmp_path), engines.database(PostgreSQL)
+    request = lab.engine(engine)
+    engine.system.kill()
+    for _ in range(2):
+        lab.root.answer(*request)
+    eventually(lab.problems, "the outage is listed")
+    engine.system.start()
+    lab.clock.shift(60)
+    eventually(lambda: not lab.problems(), "a probe finds the repair")
+    engine.system.kill()
+    lab.root.answer(*request)
+    assert "role_failing:postgresql/app" not in lab.problems()
 
 
 @pytest.mark.parametrize(("age", "clock"), [("600", "ok"), ("0", "failed")])

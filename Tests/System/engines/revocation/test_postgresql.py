@@ -151,6 +151,26 @@ def test_an_undefined_object_is_a_success_only_if_the_user_is_gone(mount):
     mount.end(user)
 
 
+@pytest.mark.parametrize("is_superuser", [True, False])
+def test_the_session_of_a_user_who_was_dropped_by_hand_ends_or_is_reported(mount, is_superuser):
+    if is_superuser:
+        mount.configure(username="root", password="rootpw")
+    user = mount.user()
+    session = mount.session(user)
+    mount.database.query(f'drop role "{user.username}"')
+    mount.end(user, 204 if is_superuser else 200)
+    assert session.works() != is_superuser
+
+
+def test_a_name_without_quotes_is_revoked_in_lower_case(mount):
+    mount.configure(username_template="V_{{random 20}}")
+    user = mount.user(CREATE.replace('"', ""))
+    user = user._replace(username=user.username.lower())
+    session = mount.session(user)
+    mount.end(user)
+    assert (session.works(), mount.state(user)) == (False, [])
+
+
 @pytest.mark.parametrize("is_named_by_template", [True, False])
 def test_a_shared_account_gets_only_its_statements(mount, is_named_by_template):
     mount.database.query(f"create role {mount.path} login", "coffer", "first-password")

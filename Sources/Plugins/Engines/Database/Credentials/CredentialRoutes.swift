@@ -66,7 +66,12 @@ extension DatabaseMount {
     let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, now: now, delete: deleteNewUser) {
       var created = leased
-      if try !database.createUser(user) { created.isOwn = false }
+      if let actual = try database.createUser(user), leased.isOwn == true {
+        created.username = actual.name
+        created.number = actual.number
+      } else {
+        created.isOwn = false
+      }
       try checkTime(since: now, created, database)
       var reply: Reply = .data(credential.responseData)
       reply.lease = LeaseRequest(
@@ -82,7 +87,7 @@ extension DatabaseMount {
   ) throws {
     guard context.clock.now() - begun > AccountCreations.timeLimit else { return }
     // If this fails, the creation record has to stay for the cleanup.
-    _ = try? database.deleteUser(user.deletion(in: database, hasLease: false))
+    _ = try? database.deleteUser(user.deletion(in: database, leasedAt: nil))
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
   }
 }

@@ -13,6 +13,8 @@ struct LeasedUser: Record {
   var revocationStatements: [String] = []
   /// See `UserDeletion.isOwn`. Nil for leases of Vault and of releases before 0.5.0.
   var isOwn: Bool?
+  /// See `CreatedUser.number`.
+  var number: Int64?
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -24,16 +26,26 @@ struct LeasedUser: Record {
       user.state(\.role, "role").essential()
       user.state(\.connection, connectionName)
       user.state(\.isOwn, "own_user").stored(.unlessDefault)
+      user.state(\.number, "user_number").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
     }
   }
 
-  func deletion(in database: any DatabasePlugin, hasLease: Bool) -> UserDeletion {
+  /// - Parameter issued: nil for a user without a lease.
+  func deletion(in database: any DatabasePlugin, leasedAt issued: Timestamp?) -> UserDeletion {
     UserDeletion(
-      name: username, statements: revocationStatements, isOwn: isOwn ?? database.isDefaultName(username, ofRole: role),
-      hasLease: hasLease)
+      name: username, number: number, statements: revocationStatements,
+      isOwn: isOwn ?? (database.isDefaultName(username, ofRole: role) || issued.map(isNamed) == true),
+      hasLease: issued != nil)
+  }
+
+  /// A name with the time of its lease was generated for that lease.
+  private func isNamed(after issued: Timestamp) -> Bool {
+    let times = (issued - AccountCreations.timeLimit).seconds...issued.seconds
+    return username.utf8.split { !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+      .compactMap { Int64(Substring($0)) }.contains { times.contains($0) }
   }
 }
 
@@ -50,7 +62,7 @@ extension DatabaseMount {
     do {
       try creations.revoke(lease) { _ in
         let database = try database(user.connection)
-        sessions = try database.deleteUser(user.deletion(in: database, hasLease: lease.issued != nil))
+        sessions = try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued))
       }
     } catch {
       context.probes.request(user.connection)
@@ -67,7 +79,7 @@ extension DatabaseMount {
 
   func remainder(of lease: LeaseRequest) -> String? {
     guard let user = try? user(of: lease), let database = try? database(user.connection),
-      database.keepsSessions(ofOwnUser: user.deletion(in: database, hasLease: true).isOwn)
+      database.keepsSessions(ofOwnUser: user.deletion(in: database, leasedAt: lease.issued).isOwn)
     else { return nil }
     return "the open sessions of \(user.username)"
   }
@@ -84,7 +96,7 @@ extension DatabaseMount {
       throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
     }
     let database = try database(user.connection)
-    let deletion = user.deletion(in: database, hasLease: false)
+    let deletion = user.deletion(in: database, leasedAt: nil)
     // The creation may have failed because the user of another lease has this name.
     if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }
     _ = try database.deleteUser(deletion)

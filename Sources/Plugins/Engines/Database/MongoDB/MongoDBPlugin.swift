@@ -57,12 +57,12 @@ struct MongoDBPlugin: DatabasePlugin {
 
   // MARK: Users
 
-  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let roles = try MongoDBRoles(user.statements)
     try run(
       ["createUser": .string(user.name), "pwd": Self.text(password), "roles": .array(roles.roles)], in: roles.database)
-    return true
+    return CreatedUser(name: user.name)
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {

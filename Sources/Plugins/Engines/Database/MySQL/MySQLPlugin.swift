@@ -87,7 +87,7 @@ struct MySQLPlugin: DatabasePlugin {
     return rows.compactMap { $0.first ?? nil }
   }
 
-  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let values = PlaceholderValues(
       escaping: .backslash, name: user.name, password: password, expiration: user.expiration)
@@ -99,7 +99,7 @@ struct MySQLPlugin: DatabasePlugin {
         ).run()
       }
     }
-    return true
+    return CreatedUser(name: user.name)
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {

@@ -76,8 +76,8 @@ protocol DatabasePlugin: Sendable {
 
   /// Creates the user with the role's statements, completely or not at all.
   /// - Throws: `DatabaseError`. If `isOutcomeUnknown` is set, the user may exist.
-  /// - Returns: false if no user has this name afterwards, because the statements have changed a fixed account instead.
-  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool
+  /// - Returns: nil if no user has this name afterwards, because the statements have changed a fixed account instead.
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser?
 
   /// Changes the user's credential or expiration. An empty list of statements means the database's default ones.
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError)
@@ -142,6 +142,13 @@ struct NewUser: Sendable {
   var statements: [String]
   /// For databases that cannot roll back after a failed statement.
   var rollbackStatements: [String]
+}
+
+struct CreatedUser: Sendable {
+  /// PostgreSQL turns a name without quotes into lower case.
+  var name: String
+  /// The number by which sessions still refer to the user after somebody has dropped it.
+  var number: Int64?
 }
 
 enum UserChange: Sendable {

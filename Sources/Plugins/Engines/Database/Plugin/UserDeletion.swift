@@ -2,6 +2,8 @@ internal import Primitives
 
 struct UserDeletion: Sendable {
   var name: String
+  /// See `CreatedUser.number`.
+  var number: Int64?
   var statements: [String]
   /// Whether the engine has created the user under a unique name. Any other may be a shared account, so only the
   /// statements may touch it.

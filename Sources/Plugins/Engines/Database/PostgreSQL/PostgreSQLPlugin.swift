@@ -66,14 +66,18 @@ struct PostgreSQLPlugin: DatabasePlugin {
     return try PostgreSQLUsername(template: template, random: random).username(for: subject)
   }
 
-  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
-    var exists = true
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
+    var created: CreatedUser? = CreatedUser(name: user.name)
     try run(user.statements, name: user.name, credential: user.credential, expiration: user.expiration) { connection in
       // The statements are committed, so a failure here must not fail the creation.
-      let query = "SELECT 1 FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) $1::name"
-      exists = (try? connection.execute(query, [user.name], timeout: Self.statementTimeout))?.isEmpty != true
+      for name in [user.name, user.name.lowercased()] {
+        let query = "SELECT oid FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) $1::name"
+        guard let rows = try? connection.execute(query, [name], timeout: Self.statementTimeout) else { return }
+        created = rows.first?.first.map { CreatedUser(name: name, number: $0.flatMap { Int64($0) }) }
+        if created != nil { return }
+      }
     }
-    return exists
+    return created
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -99,7 +103,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     if user.isOwn {
       try session { (connection) throws(PostgreSQLError) in
         switch try RevokedRole.find(user.name, connection) {
-        case .success(let found): role = found
+        case .success(let found): role = found ?? user.number.flatMap(RevokedRole.dropped)
         case .failure(let error): if endsSessions { sessions = .mayBeOpen("the catalogue cannot be read: \(error)") }
         }
         // A session can hold the row of its own role.

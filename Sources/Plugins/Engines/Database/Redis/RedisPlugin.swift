@@ -79,14 +79,14 @@ struct RedisPlugin: DatabasePlugin {
 
   // MARK: Users
 
-  func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let rules = try Self.rules(user.statements)
     // The command would also change an existing user.
     try names.reserve(user.name) { () throws(DatabaseError) in
       try change(user.name, mustExist: false, ["on", Self.hashed(password)] + rules)
     }
-    return true
+    return CreatedUser(name: user.name)
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {

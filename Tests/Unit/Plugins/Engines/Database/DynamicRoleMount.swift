@@ -64,11 +64,11 @@ final class FakeDatabase: Sendable {
     func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String {
       "v-\(subject.displayName)-\(database.state.withLock { $0.users.count + $0.deletedWith.count })"
     }
-    func createUser(_ user: NewUser) throws(DatabaseError) -> Bool {
+    func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
       let whileCreating = database.state.withLock { $0.whileCreating }
       whileCreating()
       try act { $0.users[user.name] = user.expiration }
-      return true
+      return CreatedUser(name: user.name)
     }
     func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
       try act { if case .expiration(let time) = change { $0.users[name] = time } }

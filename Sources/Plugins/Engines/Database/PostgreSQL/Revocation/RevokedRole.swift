@@ -9,6 +9,7 @@ struct RevokedRole {
   enum LoginChange { case done, refused, blocked }
 
   let oid: UInt32
+  /// Empty for a user that is dropped already.
   let identifier: String
   /// The engine's own role, quoted.
   let engine: String
@@ -44,8 +45,14 @@ struct RevokedRole {
     }
   }
 
+  /// A user that somebody else has dropped. Its sessions go on.
+  static func dropped(oid: Int64) -> RevokedRole? {
+    UInt32(exactly: oid).map { RevokedRole(oid: $0, identifier: "", engine: "", grant: nil, objects: "") }
+  }
+
   /// It is committed, so that the password stops working even if the statements fail.
   func forbidLogin(_ connection: Connection) throws(PostgreSQLError) -> LoginChange {
+    if identifier.isEmpty { return .done }
     let lockNotAvailable = "55P03"
     do throws(PostgreSQLError) {
       let result = try connection.attempt("SET LOCAL lock_timeout = '2s'; ALTER ROLE \(identifier) NOLOGIN; COMMIT")
@@ -57,7 +64,8 @@ struct RevokedRole {
   }
 
   func endSessions(_ connection: Connection) throws(PostgreSQLError) -> SessionEnd {
-    let sessions = "FROM pg_stat_activity WHERE usesysid = \(oid)"
+    // After a dump was restored, the OID of a dropped user can be that of another.
+    let sessions = "FROM pg_stat_activity WHERE usesysid = \(oid)" + (identifier.isEmpty ? " AND usename IS NULL" : "")
     // An engine's role with NOINHERIT has to become the user. If the grant is refused, another right may do.
     let preparations = grant.map { ["\($0); ", "\($0); SET LOCAL ROLE \(identifier); ", ""] } ?? [""]
     var refusal: PostgreSQLError?

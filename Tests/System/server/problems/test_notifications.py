@@ -42,7 +42,11 @@ def test_a_message_waits_for_its_receiver_and_a_restart_repeats_nothing(servers,
     assert "private-folder" not in text and "private-folder" in listed(root)["snapshot_failed:nightly"]["cause"]
     since = listed(root)["snapshot_failed:nightly"]["since"]
 
-    eventually(lambda: root.answer("GET", "sys/raw/core/raft/problems").status == 200, "the list is stored")
+    eventually(
+        lambda: '"told":true' in root.read("sys/raw/core/raft/problems")["value"],
+        "the delivery is stored",
+        tolerate=AssertionError,
+    )
     server.kill()
     server.start()
     assert listed(root)["snapshot_failed:nightly"]["since"] == since

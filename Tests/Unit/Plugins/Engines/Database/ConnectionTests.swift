@@ -37,17 +37,17 @@ import Testing
 
   @Test func aDatabaseIsOpenedOnceAndAgainWhenItsConnectionChanges() throws {
     let m = try DynamicRoleMount()
-    let openCount = { m.database.state.withLock { $0.openCount } }
+    let openCount = { m.database.state.withLock { $0.connectedCount } }
     let before = openCount()
     _ = try m.call(.read, "creds/app")
     _ = try m.call(.read, "creds/app")
     #expect(openCount() == before + 1)
     try m.call(.update, "config/lab", ["verify_connection": false])
     _ = try m.call(.read, "creds/app")
-    #expect(openCount() == before + 3)
+    #expect(openCount() == before + 2)
     try m.call(.update, "reset/lab")
     _ = try m.call(.read, "creds/app")
-    #expect(openCount() == before + 4)
+    #expect(openCount() == before + 3)
     try m.mount.close()
     #expect(m.database.state.withLock { $0.openCount == $0.closeCount })
   }

@@ -18,6 +18,8 @@ final class FakeDatabase: Sendable {
     /// The results of the next calls, in order. Nil for success.
     var failures: [Failure?] = []
     var openCount = 0
+    /// The instances that have connected. Others are opened only to read their settings.
+    var connectedCount = 0
     var closeCount = 0
     var deletedWith: [[String]] = []
     var whileCreating: @Sendable () -> Void = {}
@@ -38,8 +40,10 @@ final class FakeDatabase: Sendable {
   private struct Session: DatabasePlugin {
     let database: FakeDatabase
     let password: String?
+    let hasConnected = Locked(false)
 
     private func act(_ body: (inout State) -> Void) throws(DatabaseError) {
+      if !hasConnected.withLock({ exchange(&$0, with: true) }) { database.state.withLock { $0.connectedCount += 1 } }
       let failure = database.state.withLock { state -> Failure? in
         let failure = state.failures.isEmpty ? nil : state.failures.removeFirst()
         if state.passwords["root"] != password { return .unavailable }

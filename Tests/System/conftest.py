@@ -25,6 +25,13 @@ def pytest_configure():
     # The toolchain's openssl looks for its settings where the machine's own would be.
     if not os.path.exists("/usr/lib/ssl/openssl.cnf"):
         os.environ.setdefault("OPENSSL_CONF", f"{programs.sysroot()}/etc/ssl/openssl.cnf")
+    if not os.path.exists("/etc/ssl/certs/ca-certificates.crt"):
+        os.environ.setdefault(
+            "SSL_CERT_FILE", f"{programs.sysroot()}/usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt"
+        )
+    # `login` takes the name from these if it gets none.
+    for name in ("USER", "LOGNAME"):
+        os.environ.pop(name, None)
     # The programs of Kubernetes need more processor time than Coffer, and much of it for their garbage collector.
     os.environ.setdefault("GOGC", "400")
     # The settings of whoever runs the tests must not lead a command to a real server.

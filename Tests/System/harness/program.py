@@ -11,9 +11,11 @@ import socket
 import subprocess
 import tempfile
 import time
+from pathlib import Path
 
 from harness import server_logs
 from harness.ports import free_port
+from harness.programs import require_root
 from harness.server_process import launch
 from harness.waiting import HANG_LIMIT, eventually
 
@@ -280,8 +282,13 @@ disable_mlock = true
         with open(f"/proc/{self.process.pid}/status") as file:
             return int(re.search(r"Threads:\s+(\d+)", file.read()).group(1))
 
+    def private(self, name):
+        """An entry of /proc that the server hides from its own user."""
+        require_root("looking into a process that forbids debuggers")
+        return Path(f"/proc/{self.process.pid}/{name}")
+
     def descriptors(self):
-        return len(os.listdir(f"/proc/{self.process.pid}/fd"))
+        return len(os.listdir(self.private("fd")))
 
     def log_tail(self, lines=15):
         with open(self.log_path, "rb") as file:

@@ -79,6 +79,7 @@ def differences(path, binary, start=None, shared=None):
 def _require_programs(path):
     text = path.read_text()
     scripts = [file for file in path.parent.iterdir() if file.suffix in ("", ".sh") and file.is_file()]
+    scripts.append(TRANSCRIPTS / "cluster/nodes.sh")
     commands = "\n".join([text, *(file.read_text() for file in scripts if file.name in text)])
     for program in sorted(set(CLIENTS.findall(commands))):
         find(program)

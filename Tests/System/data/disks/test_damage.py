@@ -52,7 +52,7 @@ def forget_checksum(server):
 
 
 def open_files(server):
-    return [os.path.realpath(link) for link in Path(f"/proc/{server.process.pid}/fd").iterdir()]
+    return [os.path.realpath(link) for link in server.private("fd").iterdir()]
 
 
 @pytest.fixture(scope="module")

@@ -60,5 +60,5 @@ def test_three_nodes_through_a_standby(servers, megabytes):
 
 
 def mappings(node):
-    with open(f"/proc/{node.process.pid}/maps") as file:
+    with open(node.private("maps")) as file:
         return file.read()

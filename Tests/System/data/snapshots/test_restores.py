@@ -151,7 +151,7 @@ def test_a_stranger_gets_no_file_on_the_data_volume(servers, token):
     server = servers.start()
 
     def has_file():
-        folder = f"/proc/{server.process.pid}/fd"
+        folder = server.private("fd")
         return any("/spool-" in os.path.realpath(f"{folder}/{name}") for name in os.listdir(folder))
 
     def begin_upload(token):

@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness.programs import find
 from harness.waiting import eventually
 
 ROTATE = "kv rotate -field=key -check=./check -revoke=./revoke -grace=0s secret/app -- ./new"
@@ -9,6 +10,7 @@ ROTATE = "kv rotate -field=key -check=./check -revoke=./revoke -grace=0s secret/
 
 @pytest.fixture(autouse=True)
 def keys(owner):
+    find("jq")
     owner.save("keys/old", "")
     owner.write("secret/data/app", data={"key": "old", "user": "shop"})
     owner.write("secret/metadata/app", custom_metadata={"rotation_due_version": "1"})
@@ -38,6 +40,13 @@ def test_a_failing_command_changes_nothing(owner):
     }.items():
         owner.run(f"kv rotate secret/app -- {command}", status=1, says=[error])
     assert owner.version("app") == 1 and owner.problems() == []
+
+
+def test_a_key_that_a_failing_command_may_have_created_stays_reported(owner):
+    owner.script("broken", "./new; false")
+    owner.run(ROTATE.replace("./new", "./broken"), status=1)
+    owner.run(ROTATE)
+    assert owner.problems() == ["rotation_leftover:secret/app"]
 
 
 def test_a_write_in_between_is_kept(owner, keys):

@@ -6,6 +6,7 @@ import pytest
 
 from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
+from harness.programs import find
 from harness.waiting import HANG_LIMIT, eventually
 
 from ..database.lab import connection
@@ -143,6 +144,7 @@ def test_a_failure_in_a_namespace_reaches_both_doctors(owner):
 
 
 def test_a_password_rotation_outlasts_a_restart_of_the_server(servers, tmp_path):
+    find("jq")
     server = servers.start()
     owner = Owner(server, tmp_path)
     owner.write("sys/mounts/secret", type="kv-v2")

@@ -102,7 +102,7 @@ def transit(module_servers, tmp_path_factory):
 @pytest.fixture(scope="module")
 def ml_dsa(transit):
     """Skips the test unless both sides have OpenSSL 3.5. A server without it must say so."""
-    libraries = re.findall(r"/.*/libcrypto\.so.*", Path(f"/proc/{transit.server.process.pid}/maps").read_text())
+    libraries = re.findall(r"/.*/libcrypto\.so.*", transit.server.private("maps").read_text())
     if b"ML-DSA-65" not in Path(libraries[0] if libraries else transit.server.binary).read_bytes():
         answer = transit.ask("POST", "t/keys/x", {"type": "ml-dsa", "parameter_set": "65"}, expected=[400])
         assert b"OpenSSL 3.5" in answer.body

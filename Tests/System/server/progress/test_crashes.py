@@ -12,6 +12,7 @@ import pytest
 
 from harness.client import Client
 from harness.paths import ROOT
+from harness.programs import find
 from harness.waiting import HANG_LIMIT
 
 pytestmark = [pytest.mark.independent, pytest.mark.optimised, pytest.mark.logs("the server has crashed")]
@@ -42,6 +43,7 @@ def test_the_addresses_name_the_programs_functions(servers):
     server = servers.start()
     crash(server, signal.SIGILL)
     addresses = re.search(r'the stack of the crash: version="[^"]+" addresses="([^"]+)"', server.log_tail(1))[1]
+    find("addr2line")
     command = re.search(r"^ +(addr2line .*?) \S+\.debug ", Path(ROOT, "docs/operate/runbooks.md").read_text(), re.M)[1]
     frames = subprocess.check_output([*command.split(), server.binary, *addresses.split()], text=True)
     assert "ServerProcess" in frames

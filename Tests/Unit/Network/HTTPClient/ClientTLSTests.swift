@@ -16,7 +16,7 @@ import TimeFixture
     return request
   }
 
-  @Test func onlyKnownAuthoritiesAreTrusted() throws {
+  @Test(.needsSystemAuthorities) func onlyKnownAuthoritiesAreTrusted() throws {
     let (own, other) = (Identity(), Identity())
     let live = try LiveServer(tls: own.server) { _ in .text("") }
     var request = request(live, trusting: own)

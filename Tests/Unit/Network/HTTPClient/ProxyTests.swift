@@ -65,7 +65,7 @@ import TimeFixture
     #expect(error?.mayHaveArrived == false)
   }
 
-  @Test func proxiesWithTLS() throws {
+  @Test(.needsSystemAuthorities) func proxiesWithTLS() throws {
     let identity = Identity()
     let proxy = try LiveServer(tls: identity.server) { .text($0.headers["host"] ?? "") }
     let trusting = CurlHTTPClient(variables: ["SSL_CERT_FILE": identity.certificateFile])

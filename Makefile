@@ -2,6 +2,7 @@
 
 SHELL := /bin/bash
 FILTER ?=
+only = --only='$(subst ','\'',$(FILTER))'
 SECONDS ?= 300
 HISTORIES ?= 100000
 ARCH ?=
@@ -42,28 +43,28 @@ check: ## lint, and the unit tests that your changes concern
 # With a filter, Scripts/test installs the servers only if it comes to system tests.
 test: ## lint, unit tests and the core system tests
 	$(if $(FILTER),,@Scripts/test-programs lint core)
-	@exec Scripts/test test --only='$(FILTER)'
+	@exec Scripts/test test $(only)
 
 test-extended: ## the other system tests: Kubernetes, web UI, further databases, migrations and the manual
 	$(if $(FILTER),,@Scripts/test-programs extended)
-	@exec Scripts/test extended --only='$(FILTER)'
+	@exec Scripts/test extended $(only)
 
 test-optimised: ## transcripts, crashes and three nodes with the optimised program
 	@Scripts/test-programs extended
-	@exec Scripts/test long --part=optimised --only='$(FILTER)'
+	@exec Scripts/test long --part=optimised $(only)
 
 # The static file must have the Swift runtime of the compiler that made its objects.
 test-static test-long bench: export COFFER_TOOLCHAIN := cache
 
 test-static: ## transcripts, databases, LDAP and three nodes with the static file
 	@Scripts/test-programs extended
-	@exec Scripts/test long --part=static --only='$(FILTER)'
+	@exec Scripts/test long --part=static $(only)
 
 # A wrong PART is refused before anything is installed.
 test-long: ## long loads, upgrades, packages, arm64 and sanitizers, for some hours. PART=NAME: one of its parts
 	$(if $(PART),@! command -v python3 > /dev/null || Scripts/test long --part='$(PART)' --help > /dev/null)
 	@Scripts/test-programs extended long
-	@exec Scripts/test long $(if $(PART),--part='$(PART)') --only='$(FILTER)'
+	@exec Scripts/test long $(if $(PART),--part='$(PART)') $(only)
 
 simulate: ## HISTORIES (100000) clusters in virtual time, with crashes, partitions and broken disks
 	@COFFER_TEST_TARGET=RaftStoreTests Scripts/toolchain swift build -c release --scratch-path .build/simulation \

@@ -33,6 +33,13 @@ class SystemTests:
         return any(map(suites.is_extended, paths))
 
 
+def normalized(text: str) -> str:
+    """Takes a pasted path, too. The name of a transcript's test has only the part after its folder."""
+    text = text.strip().removeprefix(f"{ROOT}/").removeprefix("./")
+    transcript = text.removeprefix(f"{TRANSCRIPTS.relative_to(ROOT)}/")
+    return text if transcript == text else f"test_transcript[{transcript}"
+
+
 def system_tests(text: str) -> SystemTests:
     def names(file: Path) -> bool:
         if text.partition("::")[0] in str(file.relative_to(ROOT)):

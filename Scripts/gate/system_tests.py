@@ -40,7 +40,13 @@ def run(
     with summary.step(name), tempfile.TemporaryDirectory() as folder:
         results = Path(folder, "results.xml")
         command = [PYTHON, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
-        status = subprocess.run(command, cwd=ROOT, env=environment()).returncode
+        with subprocess.Popen(command, cwd=ROOT, env=environment()) as pytest:
+            try:
+                status = pytest.wait()
+            except KeyboardInterrupt:
+                # pytest has got the signal, too. It still stops its servers, and reports the failures so far.
+                pytest.wait(timeout=120)
+                raise
         if results.exists():
             count(summary, name, ElementTree.parse(results).getroot())
     if status not in (0, NO_TESTS_SELECTED) and len(summary.failures) == failures:

@@ -44,11 +44,13 @@ def test_ci_runs_both_suites():
         ("kv2/", [selection.REPLAY], False),
         ("test_transcript[vso/pki.wire]", [selection.REPLAY], True),
         ("42dc0df-users", [""], False),
+        (f"{ROOT}/Tests/System/release/test_version.py ", ["release/test_version.py"], True),
+        ("Tests/Conformance/vso/pki.wire", [selection.REPLAY], True),
     ],
-    ids=["file", "test", "function", "transcripts", "one transcript", "parameter"],
+    ids=["file", "test", "function", "transcripts", "one transcript", "parameter", "full path", "path of a transcript"],
 )
 def test_a_filter_collects_only_what_it_names(text, paths, has_extended):
-    selected = selection.system_tests(text)
+    selected = selection.system_tests(selection.normalized(text))
     assert (selected.paths, selected.has_extended) == (paths, has_extended)
 
 

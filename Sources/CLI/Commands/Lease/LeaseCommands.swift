@@ -78,16 +78,14 @@ struct LeaseRevokeCommand: Command {
       return call.print("Success! Force revoked any leases with prefix: \(id)")
     }
     if call[prefix] {
-      let response = try call.attempt("Error revoking leases with prefix \(id)") { () throws(APIError) in
+      _ = try call.attempt("Error revoking leases with prefix \(id)") { () throws(APIError) in
         try client.put("sys/leases/revoke-prefix/\(id)", ["sync": .bool(call[sync])])
       }
-      for warning in response?.warnings ?? [] { call.warn(PlainText.oneLine(warning)) }
       return call.print(call[sync] ? "Success! Revoked any leases with prefix: \(id)" : queued)
     }
-    let response = try call.attempt("Error revoking lease \(id)") { () throws(APIError) in
+    _ = try call.attempt("Error revoking lease \(id)") { () throws(APIError) in
       try client.put("sys/leases/revoke", ["lease_id": .string(id), "sync": .bool(call[sync])])
     }
-    for warning in response?.warnings ?? [] { call.warn(PlainText.oneLine(warning)) }
     call.print(call[sync] ? "Success! Revoked lease: \(id)" : queued)
   }
 }

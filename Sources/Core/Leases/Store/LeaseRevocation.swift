@@ -240,7 +240,8 @@ extension LeaseStore {
     }
   }
 
-  private static let maxWarnings: Int = 20
+  /// They travel in headers, for which proxies have little room.
+  private static let maxWarnings: Int = 3
   static let marksPerBatch = 64
   private static let workerDelay = TimeSpan.seconds(30)
   /// If a request revokes at least this number of leases, workers help.

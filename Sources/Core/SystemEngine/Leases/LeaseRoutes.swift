@@ -147,7 +147,7 @@ extension SystemEngine {
     let sync = try call[Fields.sync] ?? true
     try refuseNamespacePath(before: id, call)
     let warnings = try call.leases.revoke(id, sync: sync, now: call.now)
-    return warnings.isEmpty ? Reply(.none, status: sync ? 204 : 202) : .warnings(warnings)
+    return Reply(.none, warnings: warnings, status: sync ? 204 : 202)
   }
 
   /// The token could end the lease anyway, by revoking itself.
@@ -158,7 +158,7 @@ extension SystemEngine {
   }
 
   private static func revokeOwn(_ id: String, _ call: Call) throws -> Reply {
-    .warnings(try call.leases.revoke(id, now: call.now))
+    Reply(.none, warnings: try call.leases.revoke(id, now: call.now), status: 204)
   }
 
   /// Other paths can begin with a namespace, but a lease's ID cannot. The revocation of an unknown ID succeeds, so the
@@ -192,7 +192,7 @@ extension SystemEngine {
     try call.subtree.refuseIfInChild(call.capture("prefix"))
     try revokeAccess(below: call.capture("prefix"), call)
     let warnings = try prefixes(call).flatMap { try call.leases.revokePrefix($0, sync: sync, now: call.now) }
-    return warnings.isEmpty ? Reply(.none, status: sync ? 204 : 202) : .warnings(warnings)
+    return Reply(.none, warnings: warnings, status: sync ? 204 : 202)
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {

@@ -53,8 +53,8 @@ def test_mariadb_sessions_end_if_the_engine_has_the_rights(servers):
         return lease, shell
 
     def revoke(lease, shell):
-        response = mount.ask("PUT", "sys/leases/revoke", {"lease_id": lease}).json
-        return shell.works(), bool(response) and "PROCESS, and CONNECTION_ADMIN" in response["warnings"][0]
+        response = mount.ask("PUT", "sys/leases/revoke", {"lease_id": lease}, expected=[204])
+        return shell.works(), "PROCESS, and CONNECTION_ADMIN" in response.headers.get("x-coffer-warning", "")
 
     other = session()
     assert revoke(*session()) == (False, False)

@@ -65,13 +65,19 @@ class Mount(API):
         return session
 
     def end(self, user, status=204):
-        return self.ask("PUT", "sys/leases/revoke", {"lease_id": user.lease}, expected=[status]).json
+        return self.ask("PUT", "sys/leases/revoke", {"lease_id": user.lease}, expected=[status])
 
     def state(self, user):
         """Whether it may log in, and whether the engine has its privileges. Empty if it is gone."""
         return self.database.query(
             f"select rolcanlogin, pg_has_role('coffer', oid, 'USAGE') from pg_roles where rolname = '{user.username}'"
         )
+
+    def warnings_of(self, *words):
+        variables = os.environ | {"VAULT_ADDR": self.server.url, "VAULT_TOKEN": self.server.root}
+        return subprocess.run(
+            [self.server.binary, *words], env=variables, capture_output=True, text=True, check=True
+        ).stderr
 
     def problems(self):
         return [each["id"] for each in self.read("sys/problems/mounts")["problems"] if f":{self.path}/" in each["id"]]
@@ -122,7 +128,7 @@ def test_a_table_of_the_user_is_kept_until_it_is_reassigned(mount, revocation):
     user = mount.user(revocation=revocation)
     session = mount.session(user)
     session.ask(f"create table {mount.path} as select 7; select 1")
-    (error,) = mount.end(user, 400)["errors"]
+    (error,) = mount.end(user, 400).json["errors"]
     assert ("REASSIGN OWNED" if revocation else f"DETAIL: owner of table public.{mount.path}") in error
     assert (session.works(), mount.state(user)) == (False, ["f|f"])
     mount.write(f"{mount.path}/roles/app", revocation_statements=REASSIGN)
@@ -158,7 +164,7 @@ def test_the_session_of_a_user_who_was_dropped_by_hand_ends_or_is_reported(mount
     user = mount.user()
     session = mount.session(user)
     mount.database.query(f'drop role "{user.username}"')
-    mount.end(user, 204 if is_superuser else 200)
+    assert bool(mount.end(user).headers.get("x-coffer-warning")) != is_superuser
     assert session.works() != is_superuser
 
 
@@ -201,7 +207,7 @@ def test_sessions_that_cannot_be_ended_give_a_warning(mount):
 
     user, session = member_of_the_engine()
     mount.write(f"{mount.path}/roles/app", revocation_statements="SELECT 1")
-    assert "pg_signal_backend" in mount.end(user, 200)["warnings"][0]
+    assert "pg_signal_backend" in mount.warnings_of("lease", "revoke", "-sync", user.lease)
     assert mount.problems() == [f"sessions_open:{mount.path}/config/main"]
     mount.database.query("grant pg_signal_backend to coffer")
     mount.closing.callback(mount.database.query, "revoke pg_signal_backend from coffer")
@@ -222,9 +228,7 @@ def test_a_connection_can_keep_sessions_and_an_emergency_says_so(mount, tmp_path
     user, owner = mount.user(token=reader), mount.user(token=reader)
     session = mount.session(user)
     mount.session(owner).ask(f"create table {mount.path} (); select 1")
-    variables = os.environ | {"VAULT_ADDR": mount.server.url, "VAULT_TOKEN": mount.server.root}
-    command = [mount.server.binary, "emergency", "revoke", f"kv-{mount.path}/key"]
-    said = subprocess.run(command, env=variables, capture_output=True, text=True).stderr
+    said = mount.warnings_of("emergency", "revoke", f"kv-{mount.path}/key")
     assert f"Not ended with {user.lease}: the open sessions of {user.username}" in said
     assert f"Not ended: {owner.lease}" in said
     assert (session.works(), mount.state(user)) == (True, [])
@@ -240,7 +244,7 @@ def test_a_rotation_ends_no_session(mount):
 
 def test_deleting_a_connection_with_leases_warns(mount):
     mount.user()
-    assert "still has 1 lease" in mount.ask("DELETE", f"{mount.path}/config/main").json["warnings"][0]
+    assert "still has 1 lease" in mount.warnings_of("delete", f"{mount.path}/config/main")
     mount.ask("GET", f"{mount.path}/config/main", expected=[404])
 
 

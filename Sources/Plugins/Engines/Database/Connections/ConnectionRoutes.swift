@@ -49,7 +49,8 @@ extension DatabaseMount {
     let warning =
       "The connection still has \(leases) lease\(leases == 1 ? "" : "s"). Their users keep their access until you write a "
       + "connection with this name again, or delete them in the database."
-    return .warnings(leases == 0 ? [] : [warning]).reporting(Self.event("config-delete", "config/", name))
+    return Reply(.none, warnings: leases == 0 ? [] : [warning], status: 204).reporting(
+      Self.event("config-delete", "config/", name))
   }
 
   private func resetConnection(_ call: Call) throws -> Reply {

@@ -117,7 +117,7 @@ def test_two_runs_create_one_key_and_a_rollback_keeps_its_key(owner, keys):
         assert len(keys()) == 2
     owner.run("kv rollback -version=1 secret/app")
     owner.await_free_journal("app")
-    owner.run(ROTATE.replace("./new", "false"), status=1)
+    owner.run(ROTATE.replace("./new", "./absent"), status=1)
     assert "old" in keys()
     owner.run(ROTATE)
     assert keys() == [owner.value("app")["key"]] and owner.problems() == []

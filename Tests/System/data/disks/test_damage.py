@@ -15,6 +15,8 @@ from .folder import copy_of, database, diagnose, log, operator, refusal
 NAMES = [f"key{number:04}" for number in range(60)]
 # The node of the state's header with its checksum. With a size of 24 bytes, it is that of an older version.
 HEADER = bytes([52, 0, 0, 0, 0, 0, 1, 0, 2])
+# In the header of one of LMDB's pages.
+PAGE_FLAGS, LEAF = 10, 2
 
 
 def fill(server):
@@ -29,12 +31,15 @@ def wait_for_state(server):
     eventually(lambda: NAMES[-1].encode() in database(server).read_bytes(), "the state has all secrets")
 
 
-def overwrite(server, marker, offset, change):
+def overwrite(server, marker, offset, change, only_leaves=False):
     """Changes one byte after each `marker`. Free pages can have copies."""
     with database(server).open("r+b") as file:
         data = file.read()
         assert marker in data
         for match in re.finditer(re.escape(marker), data):
+            page = match.start() - match.start() % os.sysconf("SC_PAGE_SIZE")
+            if only_leaves and not data[page + PAGE_FLAGS] & LEAF:
+                continue
             file.seek(match.start() + offset)
             file.write(bytes([change(data[match.start() + offset])]))
 
@@ -44,7 +49,8 @@ def flip_key(server):
 
 
 def flip_value(server):
-    overwrite(server, b"key0040", 40, lambda byte: byte ^ 1)
+    # If the key begins a leaf, a branch page has it, too. There, another key follows it instead of its value.
+    overwrite(server, b"key0040", 40, lambda byte: byte ^ 1, only_leaves=True)
 
 
 def forget_checksum(server):

@@ -137,8 +137,16 @@ class Shop:
             assert held["config"]["key"] == key
             assert self.root.read("pki/cert/" + held["tls"]["serial_number"])["revocation_time"] == 0
             for login in (held["login"], held["static"]):
-                assert self.database.query("select 1", user=login["username"], password=login["password"]) == ["1"]
+                assert self.login_error(login) is None
         return True
+
+    def login_error(self, login):
+        """Credentials are replaced in any order, so a dead login can be the last sign that a fault is not over."""
+        try:
+            assert self.database.query("select 1", user=login["username"], password=login["password"]) == ["1"]
+        except RuntimeError as refusal:
+            return refusal
+        return None
 
     def restarts(self):
         """Also ends the rollouts, because nothing else does."""

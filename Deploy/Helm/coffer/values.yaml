@@ -40,10 +40,12 @@ preset:
     # As for cron, in UTC.
     schedule: "0 3 * * *"
     retain: 14
-    # Also saves each change within ten seconds.
+    # Also saves a snapshot soon after each change, and keeps two days of them.
     followChanges: true
     # Do that even if the bucket has Object Lock, which keeps each of these files until its lock ends.
     followChangesIfLocked: false
+    # The schedule's follow_max_bytes_per_day, follow_max_time_percent, follow_retain_files and follow_retain_bytes.
+    limits: {}
 
 # Tells you of each new and each ended problem (docs/operate/problems.md).
 notifications:
@@ -148,6 +150,8 @@ server:
   restore:
     # s3://BUCKET/NAME, an https URL, or a file in the pod. In a folder, such as s3://BUCKET/FOLDER/, the newest.
     url: ""
+    # In a folder, the last snapshot until this time instead, such as 2027-01-15T09:30:00Z. Remove it after the restore.
+    at: ""
     # An empty server that has seen the earlier cluster alive shows a code. With it, it restores when that one has stopped.
     confirm: ""
     # true: rehearse in a second cluster. One pod serves a copy of the newest snapshot from memory. It calls no other

@@ -221,9 +221,9 @@ extension ProblemKind {
         end: "the backup is up to date")
     case .secondCluster:
       ProblemDefinition(
-        .failure, [.pages], group: "snapshots", summary: "two servers of one cluster use the same snapshot folder",
-        remedy: "stop the one that should not run", runbook: "two-servers-of-one-cluster",
-        end: "the snapshot folder has one server again")
+        .failure, [.pages], group: "snapshots", summary: "the server is paused, because its cluster has a second one",
+        remedy: "stop the one that should not run, and resume the other", runbook: "two-servers-of-one-cluster",
+        end: "the server is resumed")
     case .restored:
       ProblemDefinition(
         .warning, summary: "the server was restored from a snapshot, and has lost all later changes",

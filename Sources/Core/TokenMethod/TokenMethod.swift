@@ -138,7 +138,14 @@ struct TokenEndpoints: Engine {
     let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
       identityPolicies: try state.identityPolicies(of: parent))
+    if Self.isLasting(issued.entry) { state.snapshotScheduler.hurry() }
     return Self.reply(issued)
+  }
+
+  /// Whether the token is made to outlast its maker's session. Its holder cannot get another by logging in, so it
+  /// belongs in the backup at once.
+  private static func isLasting(_ token: TokenEntry) -> Bool {
+    token.type == .service && (token.isRoot || token.period > .zero || token.orphan || token.expireTime == nil)
   }
 
   private static func reply(_ issued: IssuedToken) -> Reply {
@@ -254,6 +261,8 @@ struct TokenEndpoints: Engine {
     let entry = try callerToken(call)
     if entry.type == .batch { throw Self.batchRevocation }
     try call.tokens.revoke(entry)
+    // Workloads end their logins all the time. A token that somebody has created must be dead in the backup, too.
+    if entry.isRoot || entry.path.hasPrefix(call.mountPoint) { try call.active.state.snapshotScheduler.hurry() }
     return .none
   }
 

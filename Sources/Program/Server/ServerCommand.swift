@@ -74,7 +74,7 @@ struct ServerCommand: Command {
   let flags: [any AnyFlag] = [
     config, test, logLevel, logFormat, logFile, logRotateBytes, logRotateDuration, logRotateMaxFiles, disableGatedLogs,
     experiments, exitOnCoreShutdown, recovery, restore, drill, dev, devRootToken, devAddress, devNoStoreToken, devNoKV,
-    devPlainKV, restoreDamaged, restoreConfirm, SnapshotSource.region, SnapshotSource.endpoint,
+    devPlainKV, restoreDamaged, restoreConfirm, SnapshotTime.serverFlag, SnapshotSource.region, SnapshotSource.endpoint,
     devPluginFolder, devTLS, devCertificateFolder, devNames,
   ]
 
@@ -116,9 +116,12 @@ struct ServerCommand: Command {
       ).plan()
     }
     if call.isSet(Self.restore) {
+      var source = SnapshotSource(call[Self.restore], call, http: http)
+      source.until = try SnapshotTime.of(SnapshotTime.serverFlag, call)
       plan.restore = RestoreAtStart(
-        source: SnapshotSource(call[Self.restore], call, http: http), verifies: !call[Self.restoreDamaged],
-        confirmation: call[Self.restoreConfirm])
+        source: source, verifies: !call[Self.restoreDamaged], confirmation: call[Self.restoreConfirm])
+    } else if call.isSet(SnapshotTime.serverFlag) {
+      throw CommandFailure.local("-restore-at needs -restore")
     }
     if call[Self.drill] {
       guard plan.restore != nil else { throw CommandFailure.local("-drill needs -restore") }

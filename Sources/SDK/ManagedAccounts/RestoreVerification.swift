@@ -141,7 +141,11 @@ package final class RestoreVerification: Sendable {
           report.announce(.outdated)
         }
       }
-      if restore.isOriginalGone { try credentials.replaceCredential(name) }
+      if restore.isOriginalGone {
+        // The credential stays pending, so a later round replaces it.
+        if context.withholdsWork() { return }
+        try credentials.replaceCredential(name)
+      }
       settle(name)
     } catch {
       postpone(name, title, (error as? any AccountFailure)?.message ?? (error as? EngineError)?.description ?? "")

@@ -1,5 +1,5 @@
 package import JSONText
-package import Primitives
+internal import Primitives
 
 /// A place outside of the server that keeps snapshots: a folder or a bucket.
 ///
@@ -26,21 +26,10 @@ package protocol SnapshotStorage: Sendable {
   /// Whether the storage is an object store, from which a server on another machine could restore.
   var isBucket: Bool { get }
 
-  /// For small files. Nil if there is no such file, or if the storage does not tell the time.
-  func modification(of name: String) throws -> FileModification?
+  /// How many more bytes fit. Nil if there is no known limit.
+  var freeBytes: Int? { get }
 
   func objectLock() throws -> ObjectLock
-}
-
-/// When a file was last written, by the clock of its storage.
-package struct FileModification: Sendable, Equatable {
-  package let time: Timestamp
-  package let age: TimeSpan
-
-  package init(time: Timestamp, age: TimeSpan) {
-    self.time = time
-    self.age = age
-  }
 }
 
 /// Whether a bucket keeps deleted files for a time that nobody can shorten.
@@ -53,9 +42,23 @@ package enum ObjectLock: String, Sendable {
 extension SnapshotStorage {
   package func place(of name: String) -> String { url(of: name) }
   package var isBucket: Bool { false }
-  package func modification(of name: String) throws -> FileModification? { nil }
+  package var freeBytes: Int? { nil }
   package func objectLock() throws -> ObjectLock { .disabled }
+
+  /// Returns the content of a small file. Nil if there is no such file, or if it is larger than `limit`.
+  package func content(of name: String, upTo limit: Int) throws -> [UInt8]? {
+    var bytes: [UInt8] = []
+    do {
+      try read(name) { piece in
+        bytes += piece
+        if bytes.count > limit { throw FileTooLarge() }
+      }
+    } catch let error as SnapshotStorageError where error.isMissing { return nil } catch is FileTooLarge { return nil }
+    return bytes
+  }
 }
+
+private struct FileTooLarge: Error {}
 
 /// Why a storage failed. Messages are for operators and contain no secrets.
 package struct SnapshotStorageError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -63,9 +66,20 @@ package struct SnapshotStorageError: Error, Sendable, Equatable, CustomStringCon
   /// The storage has responded that it has no such thing.
   package let isMissing: Bool
 
+  /// The storage works, but will not do this: the credentials lack the right, or it is full.
+  package let isRefusal: Bool
+
   package init(_ description: String, isMissing: Bool = false) {
     self.description = description
     self.isMissing = isMissing
+    isRefusal = false
+  }
+
+  /// - Parameter status: of the storage's HTTP response.
+  package init(_ description: String, status: Int) {
+    self.description = description
+    isMissing = status == 404
+    isRefusal = [400, 401, 403, 405, 507].contains(status)
   }
 }
 

@@ -84,6 +84,9 @@ struct APIKeysMount: Engine {
 
   func revoke(_ lease: LeaseRequest) throws { try creations.revoke(lease, delete: deleteKey) }
 
+  /// So a paused server withholds the work.
+  var workChangesOtherSystems: Bool { true }
+
   /// Deletes the keys of requests that ended before their lease was stored.
   func work(now: Timestamp) throws -> Timestamp? { try creations.cleanUp(now: now, delete: deleteKey) }
 

@@ -2,7 +2,6 @@
 
 import time
 import urllib.parse
-from email.utils import formatdate
 from xml.sax.saxutils import escape
 
 from harness.http_mock import MockHandler, MockServer
@@ -13,8 +12,6 @@ class Bucket:
         self.objects, self.parts = {}, {}
         # When each object was stored, and the method and key of each request.
         self.times, self.requests = {}, []
-        # How far the bucket's clock is ahead.
-        self.lead = 0
         self.has_object_lock = False
         # Tells by a request's method and key whether it gets status 403.
         self.refuses = lambda method, key: False
@@ -27,9 +24,6 @@ class Bucket:
 
             def do_PUT(self):
                 outer.answer(self)
-
-            def date_time_string(self, timestamp=None):
-                return formatdate(time.time() + outer.lead, usegmt=True)
 
             do_GET = do_POST = do_DELETE = do_PUT
 
@@ -45,17 +39,17 @@ class Bucket:
             return request.reply(403, b"<Error><Code>AccessDenied</Code></Error>")
         status, answer = self.perform(request.command, key, query, body)
         if request.command in ("PUT", "POST"):
-            self.times[key] = time.time() + self.lead
+            self.times[key] = time.time()
         if not request.headers.get("Authorization", "").startswith("AWS4-HMAC-SHA256 "):
             status, answer = 403, b"<Error><Code>AccessDenied</Code></Error>"
         else:
             scope = request.headers["Authorization"].partition("Credential=")[2].split("/")
             self.signers.append((scope[0], scope[2]))
-        request.reply(status, answer, {"ETag": '"tag"', "Last-Modified": formatdate(self.times.get(key, 0), usegmt=True)})
+        request.reply(status, answer, {"ETag": '"tag"'})
 
-    def let_time_pass(self, seconds):
-        """By the bucket's clock."""
-        self.lead += seconds
+    def refuse_claims(self):
+        """As for credentials that may only read. A restore does not wait then."""
+        self.refuses = lambda method, key: method == "PUT" and "/claims/" in key
 
     def perform(self, method, key, query, body):
         if "object-lock" in query:

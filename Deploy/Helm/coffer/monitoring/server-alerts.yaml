@@ -47,7 +47,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Another server has the data of {{ $labels.instance }}, and may rotate the same passwords"
+          summary: "{{ $labels.instance }} is paused, because its cluster has a second server"
           runbook: "docs/operate/runbooks.md#two-servers-of-one-cluster"
       - alert: CofferNodeFails
         expr: vault_core_problem{job="coffer",kind=~"stopped|stalled|damaged"} == 1

@@ -10,6 +10,9 @@ snapshot_schedule "preset" {
 
   follow_changes           = true
   follow_changes_if_locked = {{ .followChangesIfLocked | default false }}
+  {{- range $name, $limit := .limits }}
+  {{ $name }} = {{ int64 $limit }}
+  {{- end }}
   {{- end }}
   {{- with .endpoint }}
 

@@ -8,6 +8,9 @@ If all volumes are empty, {{ include "coffer.fullname" . }}-0 starts from the sn
 {{- if not (hasSuffix "/" .Values.server.restore.url) }}
 
 Afterwards, remove server.restore.url from your values.
+{{- else if .Values.server.restore.at }}
+
+Afterwards, remove server.restore.at from your values.
 {{- end }}
 {{- end }}
 

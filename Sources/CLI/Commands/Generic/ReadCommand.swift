@@ -1,5 +1,6 @@
 internal import Client
 internal import CommandFramework
+internal import JSONText
 internal import Primitives
 
 struct ReadCommand: Command, SupportsRawFormat {
@@ -33,6 +34,11 @@ struct ReadCommand: Command, SupportsRawFormat {
       try client.read(path, query: query)
     }
     guard let secret else { throw .remote("No value found at \(path)") }
+    if output.isTable, output.field.isEmpty, path.hasPrefix(SnapshotTable.route),
+      let files = secret.data?["files"]?.arrayValue
+    {
+      return SnapshotTable.print(files, call, output)
+    }
     try output.secret(secret)
   }
 }

@@ -70,7 +70,10 @@ package struct KVCopier {
   }
 
   /// False if the secret exists and must not be overwritten.
-  package func writeIfAllowed(_ content: Content, to key: String) throws(CommandFailure) -> Bool {
+  /// - Parameter version: the newest one that the secret may have.
+  package func writeIfAllowed(
+    _ content: Content, to key: String, after version: Int64 = 0
+  ) throws(CommandFailure) -> Bool {
     let path = destination.api("data", key)
     guard destination.isVersioned else {
       guard content.versions.count == 1, let data = content.versions.first else {
@@ -84,7 +87,7 @@ package struct KVCopier {
     }
     // Check-and-set: the first write fails if the secret exists, and each later write fails if another client wrote in
     // between.
-    var last: Int64? = overwrites ? nil : 0
+    var last: Int64? = overwrites ? nil : version
     for (index, data) in content.versions.enumerated() {
       let options: JSONObject = last.map { ["cas": .int($0)] } ?? [:]
       let body: JSONObject = ["data": .object(data), "options": .object(options)]

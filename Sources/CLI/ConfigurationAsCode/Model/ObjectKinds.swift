@@ -102,6 +102,7 @@ package enum ObjectKinds {
     number retain=1
     flag follow_changes follow_changes_if_locked
     number follow_max_time_percent=5 follow_max_bytes_per_day=1000000000
+    number follow_retain_files=100 follow_retain_bytes=1000000000
     text storage_type path_prefix file_prefix=coffer-snapshot
     text aws_s3_bucket aws_s3_region aws_s3_endpoint aws_s3_kms_key aws_access_key_id
     secret aws_secret_access_key=aws_access_key_id aws_session_token=aws_session_token_set

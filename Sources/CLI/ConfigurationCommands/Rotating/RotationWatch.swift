@@ -21,6 +21,7 @@ struct RotationWatch {
   /// The longest time between two checks of a secret's rotation status, because a killed CLI command can leave a
   /// rotation unfinished at any time.
   private static let longestPause: TimeSpan = .hours(1)
+  /// While another client rotates the secret, or the server is paused.
   private static let pauseWhileBusy: TimeSpan = .seconds(30)
 
   private var files: [SourceFile] = []
@@ -53,6 +54,9 @@ struct RotationWatch {
     var isRecorded = false
     do throws(CommandFailure) {
       let (next, published): (Timestamp, Int64?) = try login.session { client throws(CommandFailure) in
+        if try call.attempt("", { () throws(APIError) in try client.withholdsWork() }) {
+          return (call.environment.clock.now() + Self.pauseWhileBusy, nil)
+        }
         var (session, vendor) = try rotation.session(call, client, copies: visits[index].copies)
         session.warn = { warnings.append($0) }
         let watch = RotationMode.Watch(

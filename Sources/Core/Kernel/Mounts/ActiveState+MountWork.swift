@@ -7,6 +7,7 @@ extension ActiveState {
   /// The time between two namespaces in a sweep. Loading all at once would slow down requests after a failover.
   static let sweepStep: TimeSpan = .milliseconds(2)
   private static let pauseWithoutThread: TimeSpan = .seconds(1)
+  private static let pauseWhileWithheld: TimeSpan = .seconds(1)
 
   func startMountWork(log: Logger) {
     sweep(from: since)
@@ -29,7 +30,11 @@ extension ActiveState {
   }
 
   private func perform(_ job: String, in namespace: Namespace, now: Timestamp, log: Logger) throws -> Timestamp? {
-    guard job == namespace.id.description else { return try namespace.mounts.engine(job)?.work(now) }
+    guard job == namespace.id.description else {
+      let engine = namespace.mounts.engine(job)
+      if engine?.workChangesOtherSystems == true, claims.withholdsWork { return now + Self.pauseWhileWithheld }
+      return try engine?.work(now)
+    }
     if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }
     namespace.mounts.requestAllWork()
     return nil

@@ -22,6 +22,7 @@ struct EngineDependencies: Sendable {
   let report: @Sendable (ChangeEvent, MountEntry) -> Void
   let hasOtherNodes: @Sendable () -> Bool
   var lastRestore: @Sendable () throws -> LastRestore? = { nil }
+  var withholdsWork: @Sendable () -> Bool = { false }
   var verifiesCredentials: Bool = false
   /// Called after a mount was added, changed, moved or removed.
   var mountsChanged: @Sendable () -> Void = {}

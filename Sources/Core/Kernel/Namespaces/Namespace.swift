@@ -31,7 +31,7 @@ package final class Namespace: Sendable {
 
   init(
     id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
-    work: MountWork, checks: MountWork, events: EventPublisher
+    work: MountWork, checks: MountWork, events: EventPublisher, claims: LeaderClaims
   ) throws {
     let store =
       id.isRoot ? barrier : MountStore(store: PrefixedStore(barrier, prefix: id.storagePrefix), writes: writes)
@@ -63,6 +63,7 @@ package final class Namespace: Sendable {
         lastRestore: {
           try RestoreRecord.stored(in: barrier).get().map { LastRestore(id: $0.id, isOriginalGone: $0.isOriginalGone) }
         },
+        withholdsWork: { claims.withholdsWork },
         verifiesCredentials: context.settings.verifiesCredentials, mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()
     policies = PolicyStore(

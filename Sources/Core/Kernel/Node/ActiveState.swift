@@ -38,6 +38,7 @@ package final class ActiveState: Sendable {
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
+  package let claims: LeaderClaims
   package let snapshots: SnapshotWriter
   package let snapshotScheduler: SnapshotScheduler
   package let watchers: ConfigurationWatchers
@@ -69,6 +70,9 @@ package final class ActiveState: Sendable {
     since = calendar.now()
     watchers = ConfigurationWatchers(store: barrier, since: since, random: random)
     frozenSecrets = FrozenSecrets(since: since)
+    cluster = try ClusterIdentity.load(from: barrier)
+    let claims = try LeaderClaims(context: context, barrier: barrier, clusterID: cluster.id)
+    self.claims = claims
     let mountLog = context.log.named("mount")
     let events = EventPublisher(context: context)
     self.events = events
@@ -77,14 +81,13 @@ package final class ActiveState: Sendable {
     mountChecks = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     rootNamespace = try Namespace(
       id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, checks: mountChecks,
-      events: events)
+      events: events, claims: claims)
     namespaces = try NamespaceTree(
       root: rootNamespace, store: barrier, maximumMounts: context.settings.namespaceLimits.mounts
     ) { [mountWork, mountChecks] record, parent in
       try Namespace(
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
-        checks: mountChecks,
-        events: events)
+        checks: mountChecks, events: events, claims: claims)
     }
     let mounts = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
@@ -107,8 +110,7 @@ package final class ActiveState: Sendable {
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { [namespaces] change, lease in
           events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }
-        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }))
-    cluster = try ClusterIdentity.load(from: barrier)
+        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { claims.withholdsWork }))
     history = DataHistory(store: barrier, cluster: cluster.id, context: context)
     format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
     namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, format: format, context: context)
@@ -119,8 +121,8 @@ package final class ActiveState: Sendable {
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
-    snapshots = SnapshotWriter(context: context, barrier: barrier, clusterID: cluster.id)
-    snapshotScheduler = try SnapshotScheduler(
+    snapshots = SnapshotWriter(context: context, barrier: barrier, clusterID: cluster.id, claims: claims)
+    snapshotScheduler = SnapshotScheduler(
       context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
     audit = try AuditTable(store: barrier, context: context)
     tokens.onRevoked({ ApprovalStore.removal(with: $0) }, committed: { events.bus.recheck(holder: $0.accessor) })
@@ -172,10 +174,10 @@ package final class ActiveState: Sendable {
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])
     }
+    try snapshotScheduler.start()
     tokens.startExpiry()
     leases.start()
     startMountWork(log: context.log)
-    snapshotScheduler.start()
   }
 
   /// Returns the memory that a burst of different clients has left. Tokens in use keep their compiled policies.

@@ -13,6 +13,8 @@ final class BackgroundJob: Sendable {
       }
       if let thread { thread.detach() } else { isRunning.update { $0 = false } }
     }
-    _ = isRunning.wait(atMost: limit) { $0 ? nil : true }
+    awaitEnd(atMost: limit)
   }
+
+  func awaitEnd(atMost limit: TimeSpan) { _ = isRunning.wait(atMost: limit) { $0 ? nil : true } }
 }

@@ -59,7 +59,9 @@ enum StoragePaths {
   static let configurationOwners: String = "core/raft/owners/"
   static let snapshotSchedules = "core/snapshots/schedules/"
   static let snapshotStatus = "core/snapshots/status/"
-  /// The schedules that have stopped, because a second server of this cluster uses their folder.
+  /// See `StoredStanding`.
+  static let standing: String = "core/snapshots/server/"
+  /// The schedules that Coffer 0.4 has stopped, because a second server of this cluster used their folder.
   static let stoppedSchedules: String = "core/snapshots/stopped/"
   static let lastRestore: String = "core/snapshots/restore"
   static let quotas = "core/quotas/rate-limit/"

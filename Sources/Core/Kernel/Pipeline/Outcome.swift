@@ -40,6 +40,12 @@ package struct Outcome {
     self.headers = headers
   }
 
+  /// Adds a warning without changing the status. A response without an envelope carries it in a header.
+  mutating func warn(_ text: String) {
+    guard case .envelope(let envelope) = body else { return headers.append((WireResponse.warningHeader, text)) }
+    envelope.warnings.append(text)
+  }
+
   func response(log: Logger) -> WireResponse {
     var response: WireResponse
     switch body {

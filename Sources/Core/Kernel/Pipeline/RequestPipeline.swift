@@ -413,10 +413,10 @@ final class Exchange {
     }
   }
 
+  private var writes: Bool { operation.isWrite || operation == .patch || operation == .delete }
+
   private var mayChangeConfiguration: Bool {
-    guard operation.isWrite || operation == .patch || operation == .delete, let traits = route?.traits else {
-      return false
-    }
+    guard writes, let traits = route?.traits else { return false }
     return ![.login, .pureUpdates, .finishesLogin, .keepsConfiguration].contains(where: traits.isSuperset)
   }
 
@@ -506,11 +506,22 @@ final class Exchange {
   }
 
   func performAndFinish() throws -> Outcome {
+    guard writes else { return try performAndPublish() }
+    let unsaved = state.snapshotScheduler.unsaved
+    let commits = mayChangeConfiguration || route?.traits.contains(.revokes) == true ? unsaved.commits : nil
+    var hasIssued = false
     // Also after a failure, which can have done a part.
     defer {
       if mayChangeConfiguration { state.watchers.noteWrite() }
-      if mayChangeConfiguration || route?.traits.contains(.revokes) == true { state.snapshotScheduler.unsaved.hurry() }
+      if let commits, commits != unsaved.commits, !hasIssued { unsaved.hurry() }
     }
+    var outcome = try performAndPublish()
+    hasIssued = outcome.hasNewLease
+    if !isPure, state.claims.isPaused { outcome.warn(LeaderClaims.warning) }
+    return outcome
+  }
+
+  private func performAndPublish() throws -> Outcome {
     let reply: Reply
     do { reply = try perform() } catch let need as ApprovalNeeded { return try hold(need) }
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {

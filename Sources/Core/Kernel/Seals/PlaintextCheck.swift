@@ -48,7 +48,9 @@ struct PlaintextCheck: NodePart {
   private func restore(_ receipt: RestoreReceipt?) -> RestoreRecord? {
     let circumstances =
       context.restore.withLock { $0 }
-      ?? receipt.map { RestoreCircumstances(snapshotTime: $0.time, isOriginalGone: false) }
+      ?? receipt.map {
+        RestoreCircumstances(snapshotTime: $0.time, isOriginalGone: false, originalSeesClaims: $0.author != nil)
+      }
     guard let circumstances, !settings.isDrill else { return nil }
     return RestoreRecord(id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), circumstances)
   }

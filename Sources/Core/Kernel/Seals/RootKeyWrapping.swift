@@ -100,7 +100,7 @@ final class RootKeyWrapping: NodePart {
       let batch = stored.replacing(with: next)
       if next.bytes != stored.bytes {
         _ = try state.barrier.commit(batch)
-        state.snapshotScheduler.timer.wake()
+        state.snapshotScheduler.workers.wake()
         for seal in next.seals where !stored.value.seals.contains(seal) {
           log.info("wrapped the root key again", [("seal", seal.name), ("key", seal.key.keyID)])
         }

@@ -15,6 +15,8 @@ struct SnapshotContents: StoreContents {
   let time: Timestamp?
   /// Nil in snapshots of Coffer 0.2.
   let clusterID: String?
+  /// Nil in snapshots of Coffer 0.4 and earlier.
+  let author: SnapshotAuthor?
   /// See `DataHistory.restoreMark`.
   private let mark: [UInt8]?
   private let source: ByteSource
@@ -53,6 +55,7 @@ struct SnapshotContents: StoreContents {
     meta = parts.metaText
     time = parts.meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     clusterID = parts.meta["ClusterID"]?.stringValue
+    author = SnapshotAuthor(meta: parts.meta)
     mark = hasHistory && !hasMark ? DataHistory.restoreMark(index: parts.meta["Index"]?.int64Value ?? 0) : nil
     self.count = count
     self.keyring = keyring

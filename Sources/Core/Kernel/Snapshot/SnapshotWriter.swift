@@ -9,6 +9,7 @@ package struct SnapshotWriter: NodePart {
   let context: NodeContext
   let barrier: Barrier
   let clusterID: String
+  let claims: LeaderClaims
 
   /// The current content of the storage, as a file that is generated while it is sent.
   package func take() throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
@@ -16,14 +17,15 @@ package struct SnapshotWriter: NodePart {
     let snapshot = try composition.store.snapshot()
     let now = composition.clock.now()
     let measure = try checkedMeasure(of: snapshot)
-    let meta = JSONText(
-      [
-        "Version": 1, "ID": .string("\(status.term)-\(snapshot.index)-\(now.nanoseconds / 1_000_000)"),
-        "Index": .int(snapshot.index), "Term": .int(status.term), "Size": .int(measure.stateBytes),
-        "Keys": .int(measure.keys), "Time": .string(now.rfc3339), "ClusterID": .string(clusterID),
-        "Configuration": .strings(composition.cluster?.status.members.map(\.name) ?? []),
-      ] as JSONObject
-    ).bytes
+    var fields: JSONObject = [
+      "Version": 1, "ID": .string("\(status.term)-\(snapshot.index)-\(now.nanoseconds / 1_000_000)"),
+      "Index": .int(snapshot.index), "Term": .int(status.term), "Size": .int(measure.stateBytes),
+      "Keys": .int(measure.keys), "Time": .string(now.rfc3339), "ClusterID": .string(clusterID),
+      "Configuration": .strings(composition.cluster?.status.members.map(\.name) ?? []),
+    ]
+    let standing = claims.standing
+    SnapshotAuthor(id: standing.id, isOwner: standing.role == .owner).add(to: &fields)
+    let meta = JSONText(fields).bytes
     let sums = SnapshotArchive.sumsText(meta: meta, stateDigest: measure.stateDigest)
     let sealedSums = try SnapshotSums.seal(sums, with: barrier.currentRootKey, random: composition.random)
     log.info("creating a snapshot", [("keys", "\(measure.keys)"), ("bytes", "\(measure.stateBytes)")])

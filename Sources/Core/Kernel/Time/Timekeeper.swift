@@ -172,6 +172,6 @@ package final class Timekeeper: NodePart {
     state.tokens.timeHasChanged()
     state.leases.timeHasChanged()
     state.requestAllMountWork(now: now)
-    state.snapshotScheduler.timer.wake()
+    state.snapshotScheduler.workers.wake()
   }
 }

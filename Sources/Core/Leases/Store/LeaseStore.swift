@@ -35,6 +35,8 @@ package struct LeaseDependencies: Sendable {
   /// Called after a change of a lease has been committed.
   package var changed: @Sendable (LeaseChange, Lease) -> Void
   package var namespacePath: @Sendable (NamespaceID) -> NamespacePath?
+  /// While this is true, workers revoke nothing. Due leases stay queued, and requests can still revoke them.
+  package var withholdsWork: @Sendable () -> Bool
 
   package init(
     store: any LogicalStore, tokens: TokenStore, clock: WallClock, random: RandomSource, metrics: MetricsRegistry,
@@ -42,7 +44,8 @@ package struct LeaseDependencies: Sendable {
     log: @escaping @Sendable (_ message: String, _ details: [(String, String)]) -> Void,
     deleted: @escaping @Sendable (_ id: String) -> Void = { _ in },
     changed: @escaping @Sendable (LeaseChange, Lease) -> Void = { _, _ in },
-    namespacePath: @escaping @Sendable (NamespaceID) -> NamespacePath? = { _ in nil }
+    namespacePath: @escaping @Sendable (NamespaceID) -> NamespacePath? = { _ in nil },
+    withholdsWork: @escaping @Sendable () -> Bool = { false }
   ) {
     self.store = store
     self.tokens = tokens
@@ -54,6 +57,7 @@ package struct LeaseDependencies: Sendable {
     self.deleted = deleted
     self.changed = changed
     self.namespacePath = namespacePath
+    self.withholdsWork = withholdsWork
   }
 }
 

@@ -55,10 +55,11 @@ struct LeaseWork: Sendable {
 
   // MARK: Choosing a task
 
-  mutating func next(_ now: Timestamp) -> Step {
+  /// - Parameter isWithheld: no lease may be revoked now. Nothing announces the end of that, so workers ask again.
+  mutating func next(_ now: Timestamp, isWithheld: Bool = false) -> Step {
     if isStopping { return .stop }
     if let task = upkeep(now) { return .task(task) }
-    if let id = queue.takeDue(now, limit: 1).first { return .task(.revoke(id)) }
+    if !isWithheld, let id = queue.takeDue(now, limit: 1).first { return .task(.revoke(id)) }
     if countNotBefore <= now {
       countNotBefore = now + Self.countingPeriod
       return .task(.count)
@@ -68,7 +69,7 @@ struct LeaseWork: Sendable {
       return .task(.retryIrrevocable)
     }
     var times = [countNotBefore, irrevocableNotBefore]
-    if let time = queue.next() { times.append(time) }
+    if let time = queue.next() { times.append(isWithheld ? max(time, now + .seconds(1)) : time) }
     if !isLoading { times.append(max(loadNotBefore, HourlyIndex.start(ofHour: loadedThrough))) }
     if mayHaveOrphaned && !isRevokingOrphaned { times.append(orphanedNotBefore) }
     return .sleep(until: times.min() ?? countNotBefore)

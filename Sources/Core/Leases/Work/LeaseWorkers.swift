@@ -36,8 +36,9 @@ extension LeaseStore {
   private func run() {
     while true {
       let now = dependencies.clock.now()
+      let isWithheld = dependencies.withholdsWork()
       let (step, seen) = work.withLock { work in
-        let step = work.next(now)
+        let step = work.next(now, isWithheld: isWithheld)
         return (step, work.wakeUps)
       }
       switch step {
@@ -53,7 +54,8 @@ extension LeaseStore {
   /// Does all work that is due at `now` in the calling thread. Returns the time of the next check.
   package func sweep(now: Timestamp) -> Timestamp {
     while true {
-      switch work.withLock({ $0.next(now) }) {
+      let isWithheld = dependencies.withholdsWork()
+      switch work.withLock({ $0.next(now, isWithheld: isWithheld) }) {
       case .stop: return now
       case .sleep(let until): return until
       case .task(let task): perform(task, now: now)
@@ -92,6 +94,8 @@ extension LeaseStore {
   }
 
   private func revokeClaimedIfDue(_ id: String, now: Timestamp) throws {
+    // A pause can begin while leases wait for a worker of their mount.
+    if dependencies.withholdsWork() { return revokeSoon([id], now: now) }
     // Read the lease again: the previous holder of the claim may have changed or revoked it.
     guard let stored = try read(id) else { return }
     if let due = stored.lease.due, due > now {

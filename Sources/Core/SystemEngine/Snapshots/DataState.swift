@@ -14,7 +14,7 @@ extension SystemEngine {
       fields: [Fields.since.description], summary: "The state of the data, and which earlier states it includes",
       help:
         "Every token may ask. A state is not included if it is of another cluster, or newer than a restored backup. "
-        + "restore_id differs after each restore.",
+        + "restore_id differs after each restore. withholds_work is true while the server must not change other systems.",
       [.read: { try dataState($1) }])
   ]
 
@@ -26,6 +26,7 @@ extension SystemEngine {
       "state": .string(try history.state() ?? ""), "included": .strings(try asked.filter(history.includes)),
     ]
     data["restore_id"] = try call.active.state.lastRestore.get().map { .string($0.id) }
+    if try call.active.state.claims.withholdsWork { data["withholds_work"] = true }
     return .data(data)
   }
 }

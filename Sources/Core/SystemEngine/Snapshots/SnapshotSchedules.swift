@@ -23,8 +23,8 @@ private enum Fields {
     .int(
       "follow_max_time_percent",
       """
-      The share of the time that following changes may take. 5 by default. This budget pays for a burst of 15 \
-      seconds of work.
+      The share of the time that the server may work on following changes. Waiting for the storage does not count. \
+      5 by default. This budget pays for a burst of 15 seconds of work.
       """),
     .int(
       "follow_max_bytes_per_day",
@@ -32,8 +32,12 @@ private enum Fields {
       The bytes that following changes may upload: at least 1000000, by default 1000000000. This budget pays for \
       a burst of 100 MB.
       """),
+    .int("follow_retain_files", "How many snapshots recent/ keeps at most: from 3 to 1000, by default 100."),
+    .int(
+      "follow_retain_bytes",
+      "How many bytes recent/ keeps at most: at least 1000000, by default 1000000000. The newest three files stay."),
   ]
-  static let resume: Field<Bool> = .bool("resume", "Go on after the schedule has stopped because of a second server.")
+  static let resume: Field<Bool> = .bool("resume", "End a pause first, like `snapshot-auto/resume`.")
   static let texts = [
     Field.string(
       "storage_type", "Where to store the snapshots: \"local\", \"aws-s3\", \"google-gcs\" or \"azure-blob\"."),
@@ -112,6 +116,16 @@ extension SystemEngine {
       fields: [Fields.resume.description], summary: "Take a schedule's next snapshot now",
       help: "It responds when the snapshot is stored and tested. The snapshot counts towards retain.",
       [.update: { try saveSnapshot($1) }]),
+    Route(
+      "storage/raft/snapshot-auto/resume", traits: [.sudo, .keepsConfiguration],
+      summary: "Let a paused server go on, and pause all others of its cluster",
+      help: "It needs no bucket. Withheld revocations and rotations run at once, so stop the other server first.",
+      [
+        .update: { _, call in
+          try call.active.state.snapshotScheduler.resume()
+          return .none
+        }
+      ]),
   ]
 
   private static func snapshotSchedules(_ call: Call) throws -> Reply {
@@ -152,9 +166,9 @@ extension SystemEngine {
 
   private static func saveSnapshot(_ call: Call) throws -> Reply {
     let scheduler = try call.active.state.snapshotScheduler
-    guard let saved = try scheduler.saveNow(call.capture("name"), resumes: try call[Fields.resume] ?? false) else {
-      throw EngineError.invalid("there is no such schedule")
-    }
+    let name = call.capture("name")
+    if try call[Fields.resume] == true, try scheduler.schedule(name) != nil { try scheduler.resume() }
+    guard let saved = try scheduler.saveNow(name) else { throw EngineError.invalid("there is no such schedule") }
     return .data(["url": .string(saved.url), "size": .int(saved.bytes), "sha256": .string(saved.sha256)])
   }
 

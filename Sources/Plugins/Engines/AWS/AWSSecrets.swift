@@ -52,6 +52,8 @@ struct AWSMount: Engine {
     daily = DailyVerification(context)
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [

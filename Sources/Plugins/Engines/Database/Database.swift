@@ -53,6 +53,8 @@ struct DatabaseMount: Engine {
     static let staticRotations = "static-rotations/"
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
     let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles]

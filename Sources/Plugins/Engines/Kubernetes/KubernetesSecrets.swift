@@ -35,6 +35,8 @@ struct KubernetesMount: Engine {
     creations = AccountCreations(context)
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? { try creations.cleanUp(now: now, delete: deleteAccount) }
 
   func remainder(of lease: LeaseRequest) -> String? {

@@ -60,6 +60,8 @@ struct LDAPMount: Engine {
     static let dynamicRoles = "roles/"
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the other.
     let tasks: [() throws -> Timestamp?] = [

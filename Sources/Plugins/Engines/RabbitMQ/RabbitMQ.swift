@@ -37,6 +37,8 @@ struct RabbitMQMount: Engine {
     refused = RefusedLogins(context)
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? { try creations.cleanUp(now: now, delete: deleteUser) }
 
   func problems() throws -> [EngineProblem] { creations.problems }

@@ -93,6 +93,6 @@ package struct AzureAccount: Sendable {
     if (200..<300).contains(response.status) { return }
     throw SnapshotStorageError(
       "the storage account refused: status \(response.status) \(response[header: "x-ms-error-code"] ?? "")"
-        .trimmingWhitespace(), isMissing: response.status == 404)
+        .trimmingWhitespace(), status: response.status)
   }
 }

@@ -1,6 +1,6 @@
 internal import HTTPClientAPI
 internal import Primitives
-internal import SnapshotStorageAPI
+package import SnapshotStorageAPI
 internal import XMLText
 
 /// Keeps snapshots in a container of Azure Blob Storage.
@@ -62,5 +62,13 @@ package struct AzureSnapshots: SnapshotStorage {
 
   package func delete(_ name: String) throws {
     _ = try account.send(account.request("DELETE", path(name)), alsoAccepting: 404)
+  }
+
+  package func objectLock() throws -> ObjectLock {
+    let request = account.request("GET", container, query: [("restype", "container")])
+    let response = try account.send(request, alsoAccepting: 403)
+    if response.status == 403 { return .unknown }
+    let locks = ["x-ms-has-immutability-policy", "x-ms-has-legal-hold"]
+    return locks.contains { response[header: $0] == "true" } ? .enabled : .disabled
   }
 }

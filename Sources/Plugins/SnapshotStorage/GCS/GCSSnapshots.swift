@@ -3,7 +3,7 @@ package import HTTPClientAPI
 internal import JSONText
 internal import Primitives
 internal import RequestRetries
-internal import SnapshotStorageAPI
+package import SnapshotStorageAPI
 
 /// Keeps snapshots in a bucket of Google Cloud Storage.
 package struct GCSSnapshots: SnapshotStorage {
@@ -45,14 +45,21 @@ package struct GCSSnapshots: SnapshotStorage {
     }
     var parts = UploadParts(size: Self.partBytes)
     var sent = 0
-    func upload(_ bytes: [UInt8], isLast: Bool) throws {
-      let total = isLast ? String(sent + bytes.count) : "*"
-      let range = bytes.isEmpty ? "*" : "\(sent)-\(sent + bytes.count - 1)"
-      var request = try request("PUT", session, body: bytes)
-      request.headers.append(("Content-Range", "bytes \(range)/\(total)"))
-      // Status 308 asks for the next part.
-      try send(request, alsoAccepting: isLast ? nil : 308)
-      sent += bytes.count
+    func upload(_ part: [UInt8], isLast: Bool) throws {
+      let end = sent + part.count
+      repeat {
+        let rest = Array(part.suffix(end - sent))
+        var request = try request("PUT", session, body: rest)
+        let range = rest.isEmpty ? "*" : "\(sent)-\(end - 1)"
+        request.headers.append(("Content-Range", "bytes \(range)/\(isLast ? String(end) : "*")"))
+        let response = try send(request, alsoAccepting: 308)
+        if response.status != 308 { return }
+        // Status 308 asks for more, and its range says how much the service has kept.
+        guard let last = response[header: "Range"]?.after(prefix: "bytes=0-").flatMap({ Int($0) }),
+          last >= sent, last < (isLast ? end - 1 : end)
+        else { throw SnapshotStorageError("the bucket \(bucket) has not kept the uploaded bytes") }
+        sent = last + 1
+      } while sent < end
     }
     do {
       try write { bytes in try parts.add(bytes) { try upload($0, isLast: false) } }
@@ -89,6 +96,13 @@ package struct GCSSnapshots: SnapshotStorage {
     try send(try request("DELETE", endpoint + object(name)), alsoAccepting: 404)
   }
 
+  package func objectLock() throws -> ObjectLock {
+    let url = "\(endpoint)/storage/v1/b/\(PercentEncoding.encode(bucket))?fields=retentionPolicy"
+    let response = try send(try request("GET", url), alsoAccepting: 403)
+    if response.status == 403 { return .unknown }
+    return try JSONParser.parse(response.body)["retentionPolicy"] == nil ? .disabled : .enabled
+  }
+
   // MARK: Requests
 
   private func request(_ method: String, _ url: String, body: [UInt8]? = nil) throws -> OutboundRequest {
@@ -111,6 +125,6 @@ package struct GCSSnapshots: SnapshotStorage {
     let reason = (try? JSONParser.parse(response.body))?["error"]?["message"]?.stringValue ?? ""
     throw SnapshotStorageError(
       "the bucket \(bucket) refused: status \(response.status) \(reason)".trimmingWhitespace(),
-      isMissing: response.status == 404)
+      status: response.status)
   }
 }

@@ -64,6 +64,12 @@ package struct LocalSnapshots: SnapshotStorage {
 
   package func delete(_ name: String) throws { try Self.reporting { try File.remove(path(name)) } }
 
+  package var freeBytes: Int? {
+    var volume = statvfs()
+    guard statvfs(folder, &volume) == 0, volume.f_blocks > 0 else { return nil }
+    return Int(clamping: UInt64(volume.f_bavail) &* UInt64(volume.f_frsize))
+  }
+
   private static func reporting<Value>(_ body: () throws -> Value) throws -> Value {
     do { return try body() } catch let failure as FileFailure {
       throw SnapshotStorageError(failure.description, isMissing: failure.isMissing)

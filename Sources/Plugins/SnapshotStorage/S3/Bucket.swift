@@ -81,6 +81,6 @@ package struct Bucket: Sendable {
     }
     throw SnapshotStorageError(
       "the bucket \(name) at \(service.endpoint) refused: status \(response.status)"
-        + (reason.isEmpty ? "" : ", \(reason)"), isMissing: response.status == 404)
+        + (reason.isEmpty ? "" : ", \(reason)"), status: response.status)
   }
 }

@@ -65,14 +65,6 @@ package struct S3Snapshots: SnapshotStorage {
 
   package func delete(_ name: String) throws { _ = try bucket.send("DELETE", folder + name) }
 
-  package func modification(of name: String) throws -> FileModification? {
-    let response = try bucket.send("GET", folder + name, alsoAccepting: [404])
-    guard response.status != 404, let time = response[header: "Last-Modified"].flatMap({ Timestamp(httpDate: $0) }),
-      let now = response[header: "Date"].flatMap({ Timestamp(httpDate: $0) })
-    else { return nil }
-    return FileModification(time: time, age: now - time)
-  }
-
   package func objectLock() throws -> ObjectLock {
     // Services without Object Lock do not agree on the status.
     let response = try bucket.send("GET", "", query: "object-lock=", alsoAccepting: [400, 403, 404, 405, 501])

@@ -120,13 +120,14 @@ final class LostCluster: DisasterRecovery {
     do {
       guard let folder = try source.folder() else { throw SnapshotStorageError("the URL is not that of a folder") }
       let confirmation = plan.settings.confirmRestore
-      try original.requireGone(from: folder, confirmation: confirmation)
+      try original.requireGone(
+        from: folder, keys: SnapshotKeys(seals: node.composition.seals), confirmation: confirmation)
       try local.fill {
         try RestoreAtStart(source: source, confirmation: confirmation).restoreNewest(
           in: folder, node, after: original, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
       }
     } catch let obstacle as OriginalServer.Obstacle {
-      failedRestore.withLock { $0 = (Deadline(after: Self.pause), obstacle) }
+      failedRestore.withLock { $0 = (Deadline(after: RestoreClaim.interval), obstacle) }
       throw obstacle
     } catch {
       let hasOtherKey = (error as? SnapshotSource.NoGoodSnapshot)?.hasOtherKey == true

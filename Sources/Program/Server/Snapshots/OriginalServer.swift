@@ -3,8 +3,8 @@ internal import Primitives
 internal import SelfInitialization
 internal import SnapshotStorageAPI
 
-/// Keeps an empty server from restoring a folder whose cluster still runs. Both would revoke the same leases, rotate
-/// the same passwords, and delete each other's snapshots.
+/// Keeps an empty server from restoring a folder whose cluster still runs. Both would revoke the same leases, and rotate
+/// the same passwords.
 final class OriginalServer: Sendable {
   enum Obstacle: Error, CustomStringConvertible {
     case mayLive
@@ -14,7 +14,7 @@ final class OriginalServer: Sendable {
     var description: String {
       switch self {
       case .mayLive:
-        "this node restores when the earlier cluster's marker in the bucket is \(LeaderMarker.timeout.seconds) seconds old"
+        "this node restores if the earlier cluster does not object within \(RestoreClaim.wait.seconds) seconds"
       case .lives(let code, let isOtherCodeSet):
         (isOtherCodeSet ? "the given code is not this node's: " : "")
           + "the cluster of these snapshots was running while this node waited, so it does not restore by itself. For a "
@@ -27,39 +27,50 @@ final class OriginalServer: Sendable {
   /// Exists once the original was seen alive, and has the code. A seal or an outage there must not start a restore here.
   private let sighting: ClaimFile?
   private let random: RandomSource
-  /// The first times that this process has seen, by the name of the marker.
-  private let firstSeen: Locked<StringMap<Timestamp>> = Locked([:])
+  /// The claim that stands, and the place of its folder.
+  private let pending: Locked<(place: String, claim: RestoreClaim)?> = Locked(nil)
 
   init(dataFolder: String?, random: RandomSource) {
     sighting = dataFolder.map { ClaimFile(path: $0 + "/original-lives") }
     self.random = random
   }
 
-  /// Throws an `Obstacle` unless all markers in the folder have expired. A folder without one is no obstacle.
-  /// - Returns: when each marker was last renewed, by its name.
+  /// Throws an `Obstacle` until a claim in the folder has stood without an objection. Call it every few seconds.
+  /// - Returns: that claim. Nil if none can be written there, so that the server must claim through its schedule.
   @discardableResult
-  func requireGone(from folder: any SnapshotStorage, confirmation: String) throws -> StringMap<Timestamp> {
-    var times: StringMap<Timestamp> = [:]
-    var code = try sighting?.read()?.text
-    var isFresh = false
-    for name in folder.isBucket ? try LeaderMarker.names(in: folder) : [] {
-      guard let marker = try LeaderMarker.renewal(of: name, in: folder) else { continue }
-      times[name] = marker.time
-      if marker.age < LeaderMarker.timeout { isFresh = true }
-      let first = firstSeen.withLock { seen in
-        seen[name] = seen[name] ?? marker.time
-        return seen[name]
-      }
-      if marker.time <= first ?? marker.time || code != nil { continue }
-      let new = "restore-" + Hex.encode(random.bytes(4))
-      try sighting?.create(Claim(new))
-      code = new
+  func requireGone(from folder: any SnapshotStorage, keys: SnapshotKeys, confirmation: String) throws -> RestoreClaim? {
+    try requireConfirmation(confirmation)
+    guard var claim = try claim(in: folder, keys) else { return nil }
+    let outcome = Result { try claim.look(in: folder) }
+    pending.withLock { [claim] in $0 = (folder.place(of: ""), claim) }
+    switch try outcome.get() {
+    case .unopposed: return claim
+    case .impossible: return nil
+    case .waiting: throw Obstacle.mayLive
+    case .opposed:
+      if try sighting?.read() == nil { try sighting?.create(Claim("restore-" + Hex.encode(random.bytes(4)))) }
+      withdraw(from: folder)
+      try requireConfirmation(confirmation)
+      // A person has allowed the restore, so the next claim waits for the original to stop.
+      throw Obstacle.mayLive
     }
-    if let code, code != confirmation { throw Obstacle.lives(code: code, isOtherCodeSet: !confirmation.isEmpty) }
-    if isFresh { throw Obstacle.mayLive }
-    return times
   }
+
+  /// Call it if the restore does not happen.
+  func withdraw(from folder: any SnapshotStorage) { pending.withLock { $0.take() }?.claim.withdraw(from: folder) }
 
   /// Lets the code work only once.
   func forgetSighting() throws { if try sighting?.read() != nil { try sighting?.remove() } }
+
+  private func requireConfirmation(_ confirmation: String) throws {
+    guard let code = try sighting?.read()?.text, code != confirmation else { return }
+    throw Obstacle.lives(code: code, isOtherCodeSet: !confirmation.isEmpty)
+  }
+
+  private func claim(in folder: any SnapshotStorage, _ keys: SnapshotKeys) throws -> RestoreClaim? {
+    guard folder.isBucket else { return nil }
+    if let known = pending.withLock({ $0 }), known.place == folder.place(of: "") { return known.claim }
+    let tag = try SnapshotFolder(folder).clusterTag(keys)
+    return tag.map { RestoreClaim(ofCluster: $0, clock: .system, random: random) }
+  }
 }

@@ -16,8 +16,6 @@ struct RestoreAtStart {
   /// The code with which a person allows a restore although the original was seen alive.
   var confirmation: String = ""
 
-  private static let pauseBetweenLooks: TimeSpan = .seconds(5)
-
   /// Writes the snapshot into the storage. Does nothing if the storage or the node's cluster has data, so `-restore`
   /// can stay in the command line of a service.
   func fill(_ node: Node, _ plan: ServerPlan, log: Logger) throws {
@@ -32,11 +30,16 @@ struct RestoreAtStart {
       guard verifies else { throw SnapshotStorageError("-restore-damaged needs one snapshot, not a folder") }
       // A drill acts on no other system, so the original may run.
       let original = plan.settings.isDrill ? nil : OriginalServer(dataFolder: plan.dataFolder, random: .system)
+      var isRestored = false
+      defer { if !isRestored { original?.withdraw(from: folder) } }
       // Another node may have restored meanwhile.
-      if let original, try awaitEnd(of: original, in: folder, log: log), try !isFirstNode(plan, log: log) { return }
+      if let original, try awaitEnd(of: original, in: folder, node, log: log), try !isFirstNode(plan, log: log) {
+        return
+      }
       // Whoever can write to the folder could bring a snapshot with unseal keys of their own.
       let needsKey = node.composition.seals.isAutomatic
       try restoreNewest(in: folder, node, after: original, spool: plan.spool, needsKey: needsKey, log: log)
+      isRestored = true
     } catch let failure as CommandFailure { throw failure } catch {
       throw CommandFailure.local("Error restoring \(source.shown): \(error)")
     }
@@ -57,17 +60,22 @@ struct RestoreAtStart {
   }
 
   /// - Returns: whether it had to wait.
-  private func awaitEnd(of original: OriginalServer, in folder: any SnapshotStorage, log: Logger) throws -> Bool {
+  private func awaitEnd(
+    of original: OriginalServer, in folder: any SnapshotStorage, _ node: Node, log: Logger
+  ) throws -> Bool {
+    let keys = SnapshotKeys(seals: node.composition.seals)
+    // A time that no snapshot fits is refused before the wait.
+    if source.until != nil { _ = try SnapshotFolder(folder).survey(keys, until: source.until) { _, _ in } }
     var hasWaited = false
     while true {
       do {
-        try original.requireGone(from: folder, confirmation: confirmation)
+        try original.requireGone(from: folder, keys: keys, confirmation: confirmation)
         return hasWaited
       } catch OriginalServer.Obstacle.mayLive {
         if !hasWaited { log.info(OriginalServer.Obstacle.mayLive.description) }
         hasWaited = true
         try source.progress("waiting for the end of the earlier cluster")
-        WallClock.sleep(Self.pauseBetweenLooks)
+        WallClock.sleep(RestoreClaim.interval)
       }
     }
   }
@@ -80,13 +88,15 @@ struct RestoreAtStart {
     let choice = try source.newest(in: folder, keys: keys, needsKey: needsKey, spool: spool) {
       log.warn("passed over a snapshot", [("reason", $0)])
     }
+    for note in choice.notes { log.warn("passed over a snapshot", [("reason", note)]) }
     // The download can have taken long.
-    let markers = try original?.requireGone(from: folder, confirmation: confirmation) ?? [:]
-    let renewal = choice.snapshot.clusterTag.flatMap { markers[LeaderMarker.name(ofCluster: $0)] }
-    // A cluster that took snapshots long after its last renewal did not keep its marker, which then proves nothing.
-    let isGone = renewal.map { choice.snapshot.time ?? $0 < $0 + LeaderMarker.timeout } ?? false
-    log.info("restoring the newest good snapshot", [("url", choice.url)])
-    try node.restorer.start(from: choice.snapshot, isOriginalGone: isGone)
+    let claim = try original?.requireGone(from: folder, keys: keys, confirmation: confirmation)
+    if original != nil, folder.isBucket, claim == nil {
+      log.warn("cannot write a claim into the folder, so this server will claim through its schedule")
+    }
+    let limit = source.until.map { [("until", Timestamp(seconds: $0.seconds).rfc3339)] } ?? []
+    log.info("restoring the newest good snapshot", [("url", choice.url)] + limit)
+    try node.restorer.start(from: choice.snapshot, after: claim)
     try? original?.forgetSighting()
   }
 }

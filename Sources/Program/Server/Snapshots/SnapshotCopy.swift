@@ -33,13 +33,19 @@ struct SnapshotCopy {
   var clusterID: String { node.state?.cluster.id ?? "" }
   private var tokenText: String { token.withBytes { String(decoding: $0, as: UTF8.self) } }
 
-  /// The mounts of the root namespace: path, type, and the number of secrets in a KV engine.
-  func mounts(_ environment: CommandEnvironment) throws -> [(path: String, type: String, secrets: Int?)] {
+  /// A client of the copy, with a root token.
+  func client(_ environment: CommandEnvironment, namespace: String = "") throws -> APIClient {
     var configuration = ClientConfiguration(address: try ServerAddress(InProcessClient.address))
     configuration.token = tokenText
+    configuration.namespace = namespace
     configuration.retries.limit = 0
-    let client = APIClient(
+    return APIClient(
       configuration, http: InProcessClient(node) { false }, random: environment.random, sleep: environment.sleep)
+  }
+
+  /// The mounts of the root namespace: path, type, and the number of secrets in a KV engine.
+  func mounts(_ environment: CommandEnvironment) throws -> [(path: String, type: String, secrets: Int?)] {
+    let client = try client(environment)
     func count(_ folder: String) throws -> Int {
       let names = try client.list(folder)?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
       return try names.reduce(0) { $0 + ($1.hasSuffix("/") ? try count(folder + $1) : 1) }

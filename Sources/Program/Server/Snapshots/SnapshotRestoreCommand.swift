@@ -4,7 +4,9 @@ internal import Glibc
 internal import HTTPClient
 internal import HTTPClientAPI
 internal import HTTPServer
+internal import Kernel
 internal import Primitives
+internal import SnapshotStorageAPI
 
 /// `coffer operator raft snapshot restore`: sends a snapshot to a server. It often runs in the server's container, so
 /// it does not read a large file into memory.
@@ -21,18 +23,20 @@ struct SnapshotRestoreCommand: Command {
 
     FILE can also be s3://BUCKET/NAME. The keys for the bucket are in COFFER_RESTORE_S3_ACCESS_KEY_ID
     and COFFER_RESTORE_S3_SECRET_ACCESS_KEY, or else those of the environment, pod or machine.
+    With -at, FILE is a folder of snapshots.
 
         $ coffer operator raft snapshot restore backup.snap
         $ coffer operator raft snapshot restore -s3-region=eu-central-1 s3://backups/backup.snap
+        $ coffer operator raft snapshot restore -at=2h s3://backups/coffer/
     """
   let arity = Arity.custom(
     1...1, few: "Incorrect arguments (expected 1, got %)", many: "Incorrect arguments (expected 1, got %)")
   let argumentKinds: [ArgumentKind] = [.file]
-  let flags: [any AnyFlag] = [Self.force, SnapshotSource.region, SnapshotSource.endpoint]
+  let flags: [any AnyFlag] = [Self.force, SnapshotTime.flag, SnapshotSource.region, SnapshotSource.endpoint]
 
   func run(_ call: Invocation) throws(CommandFailure) {
     var request = APIRequest("POST", "sys/storage/raft/snapshot\(call[Self.force] ? "-force" : "")")
-    let path = call.environment.expanded(call.argument(0))
+    let path = try file(call)
     let upload = path.hasPrefix("s3://") ? try download(path, call) : Self.largeFile(path)
     do throws(FileError) { request.body = upload == nil ? try call.environment.files.read(path).get() : [] } catch {
       throw .remote("Error opening source file: \(error)")
@@ -46,6 +50,25 @@ struct SnapshotRestoreCommand: Command {
     }
     // Scripts expect no output.
     _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
+  }
+
+  /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.
+  private func file(_ call: Invocation) throws(CommandFailure) -> String {
+    var source = SnapshotSource(call.environment.expanded(call.argument(0)), call, http: call.environment.http)
+    source.until = try SnapshotTime.of(SnapshotTime.flag, call)
+    do {
+      try source.refuseOtherClouds()
+      guard source.until != nil, let folder = try source.folder() else { return source.url }
+      let survey = try SnapshotFolder(folder).survey(SnapshotKeys(seals: SealParts.shamir), until: source.until) {
+        call.warn("Passed over \($0): \($1)")
+      }
+      guard let chosen = survey.candidates.first else { return source.url }
+      try survey.requireNothingNewerUnavailable(than: chosen)
+      for note in survey.notes(on: chosen) { call.warn(note) }
+      let url = folder.url(of: chosen.name)
+      call.warn(SnapshotSource.Choice.describe(url, takenAt: chosen.time))
+      return String(url.after(prefix: "file://") ?? url[...])
+    } catch { throw .remote("Error reading \(source.shown): \(error)") }
   }
 
   private static func largeFile(_ path: String) -> UploadedFile? {

@@ -14,9 +14,17 @@ internal import SnapshotStorageAPI
 struct SnapshotSource: Sendable {
   typealias Read = (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void
 
-  struct Choice {
+  struct Choice: CustomStringConvertible {
     let snapshot: VerifiedSnapshot
     let url: String
+    /// About other files of the folder that are no fault of the backup.
+    var notes: [String] = []
+
+    var description: String { Self.describe(url, takenAt: snapshot.time) }
+
+    static func describe(_ url: String, takenAt time: Timestamp?) -> String {
+      "Using \(url)" + (time.map { ", taken at \(Timestamp(seconds: $0.seconds).rfc3339)" } ?? "")
+    }
   }
 
   struct NoGoodSnapshot: Error, CustomStringConvertible {
@@ -37,6 +45,8 @@ struct SnapshotSource: Sendable {
   let storages: SnapshotStorages
   let region: String
   let endpoint: String
+  /// Later snapshots of a folder are left out.
+  var until: Timestamp?
   /// Is called often while a snapshot is downloaded or restored, with a description of the current step. If it throws,
   /// the download or restore is aborted.
   var progress: @Sendable (String) throws -> Void = { _ in }
@@ -52,6 +62,20 @@ struct SnapshotSource: Sendable {
 
   /// Returns the storage of the folder that the URL names, or nil if the URL names a single snapshot.
   func folder() throws -> (any SnapshotStorage)? {
+    try refuseOtherClouds()
+    let storage = try storage()
+    if storage == nil, until != nil {
+      throw SnapshotStorageError("a time needs a folder of snapshots, not a single one")
+    }
+    return storage
+  }
+
+  func refuseOtherClouds() throws {
+    guard url.hasPrefix("gs://") else { return }
+    throw SnapshotStorageError("only S3 can be read directly: download the folder with its subfolders, and name that")
+  }
+
+  private func storage() throws -> (any SnapshotStorage)? {
     if let parts = pathInS3 {
       if url.hasSuffix(SnapshotName.ending) { return nil }
       let storage = try storages.folder(parts, region: region, endpoint: endpoint)
@@ -66,23 +90,25 @@ struct SnapshotSource: Sendable {
     return try LocalSnapshots.type.make(["path_prefix": .string(folder)])
   }
 
-  /// Returns the newest snapshot in a folder that passes verification. A failed download is an error, and does not fall
-  /// back to an older snapshot.
-  /// - Parameter skipped: is called with the name of each file that is passed over, and the reason.
+  /// Returns the first snapshot in the order of `SnapshotFolder.survey` that passes verification. A failed download is
+  /// an error, and does not fall back to an older snapshot.
+  /// - Parameter skipped: is called with the name of each bad file that is passed over, and the reason.
   func newest(
     in storage: any SnapshotStorage, keys: SnapshotKeys, needsKey: Bool, spool: SpoolFolder?, skipped: (String) -> Void
   ) throws -> Choice {
     var first: NoGoodSnapshot?
     try progress("listing \(storage.url(of: ""))")
-    for candidate in try SnapshotFolder(storage).candidates(keys, unreadable: { skipped("\($0): \($1)") }) {
+    let survey = try SnapshotFolder(storage).survey(keys, until: until) { skipped("\($0): \($1)") }
+    for candidate in survey.candidates {
+      try survey.requireNothingNewerUnavailable(than: candidate)
       let name = candidate.name
       do {
         let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
         let snapshot = try VerifiedSnapshot(file, keys: keys, needsKey: needsKey)
-        guard snapshot.time == candidate.time else {
+        guard candidate.describes(snapshot) else {
           throw SnapshotStorageError("\(name) was replaced while it was read")
         }
-        return Choice(snapshot: snapshot, url: storage.url(of: name))
+        return Choice(snapshot: snapshot, url: storage.url(of: name), notes: survey.notes(on: candidate))
       } catch  where error is DamagedSnapshot || error is WrongSnapshotKey {
         skipped("\(name): \(error)")
         first = first ?? NoGoodSnapshot(newest: "\(name): \(error)", hasOtherKey: error is WrongSnapshotKey)

@@ -64,6 +64,8 @@ package struct MountContext: Sendable {
   package var leaseData: @Sendable (_ folder: String) throws -> [JSONObject] = { _ in [] }
   /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
   package var lastRestore: @Sendable () throws -> LastRestore? = { nil }
+  /// True while another server of this cluster may be the one that manages other systems. Checks must change nothing then.
+  package var withholdsWork: @Sendable () -> Bool = { false }
   /// Whether the engine tries its stored credentials once a day, and its systems once an hour.
   package var verifiesCredentials: Bool = false
 

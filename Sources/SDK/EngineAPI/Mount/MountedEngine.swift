@@ -70,6 +70,8 @@ package final class MountedEngine: Sendable {
 
   package func work(_ now: Timestamp) throws -> Timestamp? { try handlers.erased.work(now: now) }
 
+  package var workChangesOtherSystems: Bool { handlers.erased.workChangesOtherSystems }
+
   package var hasChecks: Bool { probes != nil }
 
   /// Runs the checks of other systems that are due. Returns when the next one is.

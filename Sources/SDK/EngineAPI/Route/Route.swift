@@ -228,6 +228,9 @@ package protocol Engine: Sendable {
   /// - Throws: if the work failed as a whole. The kernel retries later.
   func work(now: Timestamp) throws -> Timestamp?
 
+  /// Whether `work` changes another system. The kernel withholds such work while the server is paused.
+  var workChangesOtherSystems: Bool { get }
+
   /// What has failed in the background, and is not repaired yet. It must call no other system.
   func problems() throws -> [EngineProblem]
 
@@ -250,6 +253,7 @@ extension Engine {
   package func renew(_ login: LoginGrant) throws -> LoginGrant { login }
   package func renew(_ login: LoginGrant, for call: Call?) throws -> LoginGrant { try renew(login) }
   package func work(now: Timestamp) throws -> Timestamp? { nil }
+  package var workChangesOtherSystems: Bool { false }
   package func problems() throws -> [EngineProblem] { [] }
   package func close() {}
 }

@@ -5,6 +5,7 @@ import os
 import re
 import subprocess
 import threading
+from pathlib import Path
 
 SNAPSHOT = "/v1/sys/storage/raft/snapshot"
 
@@ -37,6 +38,20 @@ def fill(node, megabytes=0):
 def value(node):
     answer = ask(node, "GET", "kv/a")
     return answer.json["data"]["v"] if answer.status == 200 else answer.status
+
+
+def key_of(node):
+    return f"-key-file={node.folder}/seal.key"
+
+
+def successor(servers, lost, source, flags=(), **options):
+    """An empty server with the seal of another one."""
+    node = servers.prepare()
+    Path(node.folder, "seal.key").write_bytes(Path(lost.folder, "seal.key").read_bytes())
+    node.root = lost.root
+    node.environment = options.pop("environment", {})
+    node.start(flags=[f"-restore={source}", *flags], **options)
+    return node
 
 
 def private_memory(node):

@@ -9,6 +9,7 @@ from harness.waiting import eventually
 from ..command_line import CommandLine
 
 FOLDER = "s3://backups/prod/"
+RESUME = "sys/storage/raft/snapshot-auto/resume"
 OPEN = ["operator", "raft", "snapshot", "open"]
 
 
@@ -52,6 +53,11 @@ class Backup:
 
 def status(node):
     return Client(node, node.root).read("sys/storage/raft/snapshot-auto/status/nightly")
+
+
+def write_and_save(node, text):
+    Client(node, node.root).write("kv/a", v=text)
+    eventually(lambda: status(node).get("has_unsaved_changes") is False, "the change is saved", every=0.1)
 
 
 def problems(node):

@@ -18,7 +18,7 @@ from harness.http_mock import MockHandler, MockServer
 from harness.waiting import HANG_LIMIT, eventually
 
 from ..command_line import CommandLine
-from .nodes import SNAPSHOT, ask, fill, value
+from .nodes import SNAPSHOT, ask, fill, key_of, successor, value
 
 pytestmark = pytest.mark.independent
 
@@ -36,20 +36,6 @@ def schedule(node, **settings):
 
 def cluster_tag(node):
     return ask(node, "GET", "sys/health").json["cluster_id"][:8]
-
-
-def key_of(node):
-    return f"-key-file={node.folder}/seal.key"
-
-
-def successor(servers, lost, source, **options):
-    """An empty server with the seal of another one."""
-    node = servers.prepare()
-    Path(node.folder, "seal.key").write_bytes(Path(lost.folder, "seal.key").read_bytes())
-    node.root = lost.root
-    node.environment = options.pop("environment", {})
-    node.start(flags=[f"-restore={source}"], **options)
-    return node
 
 
 @pytest.fixture
@@ -202,7 +188,7 @@ def test_an_endpoint_may_end_with_its_bucket(servers, node):
         variables = {"ENDPOINT": bucket.address, "ACCESS_KEY_ID": "a", "SECRET_ACCESS_KEY": "b"}
         environment = {f"COFFER_RESTORE_S3_{name}": text for name, text in variables.items()}
         node.kill()
-        bucket.let_time_pass(90)
+        bucket.refuse_claims()
         assert value(successor(servers, node, "s3://backups/lab", environment=environment)) == "newer"
 
 

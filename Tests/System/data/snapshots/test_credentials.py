@@ -7,19 +7,11 @@ import pytest
 
 from harness.client import Client
 from harness.directory import ROOT, Directory
-from harness.postgresql import Cluster
 from harness.waiting import eventually
 
 from ..command_line import CommandLine
 from .nodes import SNAPSHOT, ask
 from .schedules import problems
-
-
-@pytest.fixture
-def database():
-    started = Cluster()
-    yield started
-    started.remove()
 
 
 @pytest.fixture

@@ -3,29 +3,22 @@
 import contextlib
 import os
 import statistics
+import threading
 import time
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from harness.bucket import Bucket
 from harness.client import Client
-from harness.minio import running_minio
-from harness.ports import free_port
-from harness.waiting import eventually
+from harness.faults import Clock
+from harness.waiting import HANG_LIMIT, eventually
 
 from ..command_line import CommandLine
 from .nodes import SNAPSHOT, ask, value
-from .schedules import FOLDER, Backup, problems, status
+from .schedules import FOLDER, Backup, problems, status, write_and_save
 
 pytestmark = pytest.mark.independent
-
-
-@pytest.fixture
-def bucket():
-    with contextlib.closing(Bucket()) as started:
-        yield started
 
 
 def files(bucket, folder=""):
@@ -33,8 +26,8 @@ def files(bucket, folder=""):
     return sorted(key for key in bucket.objects if key.startswith(start + "coffer-snapshot"))
 
 
-def test_changes_are_saved_and_only_three_files_stay(servers, bucket):
-    backup = Backup(servers.start(), bucket.address)
+def test_changes_are_saved_and_only_the_allowed_files_stay(servers, bucket):
+    backup = Backup(servers.start(), bucket.address, follow_retain_files=3)
     nightly = files(bucket)
     for number in range(4):
         backup.root.write("kv/a", v=str(number))
@@ -46,6 +39,7 @@ def test_changes_are_saved_and_only_three_files_stay(servers, bucket):
     # Logins wait, and the server's own notes cause no snapshot.
     stored = files(bucket, "recent/")
     token = backup.root.login("auth/token/create", policies=["default"]).token
+    backup.root.write("sys/capabilities-self", paths=["kv/a"])
     eventually(lambda: backup.status()["oldest_unsaved_change_age"] >= 8, "the login waits", every=0.5)
     assert files(bucket, "recent/") == stored
     gauges = backup.root.request("GET", "sys/metrics")["Gauges"]
@@ -53,6 +47,105 @@ def test_changes_are_saved_and_only_three_files_stay(servers, bucket):
     backup.root.write("auth/token/revoke", token=token)
     backup.await_saved()
     assert backup.opened("token", "lookup", token).returncode == 2
+
+
+def test_a_deleted_secret_stays_in_the_history(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    write_and_save(backup.node, "precious")
+    (kept,) = files(bucket, "recent/")
+    for number in range(3):
+        write_and_save(backup.node, str(number))
+    cli = CommandLine(backup.node)
+    table = cli.output("read", "sys/storage/raft/snapshot-auto/files/nightly").splitlines()
+    assert table[0].split() == ["Taken", "Age", "Cluster", "Snapshot"] and len(table) == 2 + 5
+    assert any(line.endswith("s3:/" + kept) for line in table)
+    assert len(cli.json("operator raft snapshot list")) == 5
+
+
+def test_issued_credentials_wait_and_an_administrators_tokens_do_not(servers, bucket, database):
+    backup = Backup(servers.start(), bucket.address)
+    root, url = backup.root, f"postgresql://root:rootpw@127.0.0.1:{database.port}/postgres?sslmode=disable"
+    root.write("sys/mounts/pki", type="pki")
+    root.write("pki/root/generate/internal", common_name="ca", key_type="ec")
+    root.write("pki/roles/app", allow_any_name=True, key_type="ec", ttl="1h")
+    root.write("sys/mounts/db", type="database")
+    root.write("db/config/main", plugin_name="postgresql-database-plugin", allowed_roles="*", connection_url=url)
+    root.write("db/roles/app", db_name="main", creation_statements='CREATE ROLE "{{name}}"')
+    backup.await_saved()
+    stored = files(bucket, "recent/")
+    root.write("pki/issue/app", common_name="app")
+    root.read("db/creds/app")
+    eventually(lambda: backup.status()["oldest_unsaved_change_age"] >= 7, "both wait", every=0.5)
+    assert files(bucket, "recent/") == stored
+
+    periodic = root.login("auth/token/create", policies=["default"], period="24h")
+    backup.await_saved()
+    assert backup.opened("token", "lookup", periodic.token).returncode == 0
+    periodic.write("auth/token/revoke-self")
+    backup.await_saved()
+    assert backup.opened("token", "lookup", periodic.token).returncode == 2
+
+
+def test_waiting_for_a_bucket_costs_no_budget_and_delays_no_other(servers, bucket):
+    node, released = servers.prepare(), threading.Event()
+    clock = Clock(node)
+    node.start()
+    backup = Backup(node, bucket.address)
+    with contextlib.closing(Bucket()) as far:
+        settings = backup.root.read("sys/storage/raft/snapshot-auto/config/nightly")
+        settings |= {"aws_s3_endpoint": far.address, "aws_secret_access_key": "a", "path_prefix": "far"}
+        far.refuses = lambda *_: not released.wait(2 * HANG_LIMIT)
+        backup.root.write("sys/storage/raft/snapshot-auto/config/far", **settings)
+        eventually(lambda: far.requests, "the other bucket hangs")
+        try:
+            write_and_save(node, "beside it")
+        finally:
+            released.set()
+
+        def take_a_while(method, key):
+            if method == "PUT":
+                clock.shift(40)
+
+        bucket.refuses = take_a_while
+        write_and_save(node, "slow")
+        write_and_save(node, "at once")
+
+
+def test_failed_uploads_keep_to_the_limit_and_the_problem_names_it(servers, bucket):
+    node = servers.prepare()
+    clock = Clock(node)
+    node.start()
+    backup = Backup(node, bucket.address, follow_max_bytes_per_day=1_000_000)
+
+    def uploads(ending):
+        return sum(method == "PUT" and key.endswith(ending) for method, key in list(bucket.requests))
+
+    bucket.refuses = lambda method, key: method == "GET" and "/prod/" in key
+    bucket.requests.clear()
+    backup.root.write("kv/a", v="small")
+    eventually(lambda: uploads(".probe") >= 2, "it tries small files")
+    assert uploads(".snap") == 1
+
+    bucket.refuses = lambda *_: False
+    write_and_save(node, os.urandom(100_000).hex())
+    backup.root.write("kv/a", v="waits")
+    clock.shift(301)
+    cause = eventually(lambda: problems(node).get("backup_stale"), "the owner is told", every=0.5)
+    assert "follow_max_bytes_per_day=1000000 allows its next snapshot only at" in cause
+    backup.configure(follow_max_bytes_per_day=10**9)
+    backup.await_saved()
+
+
+def test_only_an_older_file_may_be_unreadable(servers, bucket):
+    backup = Backup(servers.start(), bucket.address)
+    # Names have whole seconds.
+    time.sleep(1)
+    write_and_save(backup.node, "last")
+    backup.node.kill()
+    for key, expected in ((files(bucket)[0], "last"), (files(bucket, "recent/")[-1], "")):
+        bucket.refuses = lambda _, asked, key=key: asked == key
+        opened = backup.opened("read", "-field=v", "kv/a")
+        assert opened.stdout == expected and key.removeprefix("/backups/prod/") in opened.stderr
 
 
 def test_a_leader_that_stops_saves_what_is_left(servers, bucket):
@@ -99,7 +192,7 @@ def test_one_command_saves_a_snapshot_now(servers, bucket):
 
 
 def test_a_restore_of_older_data_keeps_the_last_changes(servers, bucket):
-    backup = Backup(servers.start(), bucket.address)
+    backup = Backup(servers.start(), bucket.address, follow_retain_files=3)
     older = ask(backup.node, "GET", SNAPSHOT).body
     backup.root.write("kv/a", v="only in the bucket")
     backup.await_saved()
@@ -117,7 +210,7 @@ def test_a_second_loss_passes_nothing_over(servers, bucket):
     node = backup.node
     for _ in range(2):
         node.kill()
-        bucket.let_time_pass(90)
+        bucket.refuse_claims()
         known = files(bucket)
         # Names have whole seconds.
         time.sleep(1)
@@ -125,13 +218,6 @@ def test_a_second_loss_passes_nothing_over(servers, bucket):
         node.start(flags=[f"-restore={FOLDER}"])
         eventually(lambda node=node: status(node)["last_snapshot_url"], "it saves a snapshot")
         assert len(files(bucket)) == len(known) + 1 and "passed_over" not in status(node)
-
-
-@pytest.fixture
-def minio(tmp_path):
-    with running_minio("127.0.0.1", tmp_path, free_port()) as address:
-        eventually(lambda: urllib.request.urlopen(address + "/minio/health/ready"), "it serves", tolerate=OSError)
-        yield address
 
 
 @pytest.mark.long
@@ -142,7 +228,7 @@ def test_a_killed_server_loses_nothing_in_a_real_bucket(servers, minio):
     assert backup.status()["object_lock"] == "disabled" and "marker_error" not in backup.status()
     backup.node.kill()
     node = backup.successor(servers)
-    assert node.start(flags=[f"-restore={FOLDER}"], bound=150) > 55 and value(node) == "last"
+    assert node.start(flags=[f"-restore={FOLDER}"], bound=100 + HANG_LIMIT) > 100 and value(node) == "last"
 
 
 @pytest.mark.bench

@@ -1,72 +1,181 @@
-"""Two servers of one cluster: the leader's marker in the bucket."""
+"""Two servers of one cluster: claims in the bucket, and the pause of the server that has lost."""
 
-import contextlib
+import itertools
+import json
 import re
+import threading
 import time
+from pathlib import Path
 
 import pytest
 
-from harness.bucket import Bucket
+from engines.rotation.owner import Owner
+from engines.rotation.test_declared import prepare
+from engines.rotation.vendor import Vendor
 from harness.client import Client
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
-from .nodes import ask, value
-from .schedules import FOLDER, Backup, problems, status
+from ..command_line import CommandLine
+from .nodes import SNAPSHOT, ask, value
+from .schedules import FOLDER, RESUME, Backup, problems, status, write_and_save
 
 pytestmark = pytest.mark.independent
 
-
-@pytest.fixture
-def bucket():
-    with contextlib.closing(Bucket()) as started:
-        yield started
+SAVE = "sys/storage/raft/snapshot-auto/save/nightly"
+# A restore waits 100 seconds.
+RESTORE_LIMIT = 100 + HANG_LIMIT
 
 
 @pytest.fixture
 def backup(servers, bucket):
-    backup = Backup(servers.start(), bucket.address)
-    eventually(lambda: any("/leader-" in key for key in bucket.objects), "the marker is there")
-    return backup
+    return Backup(servers.start(), bucket.address)
 
 
 def snapshots(bucket):
     return {key: body for key, body in bucket.objects.items() if key.endswith(".snap")}
 
 
-def test_an_empty_server_restores_when_the_marker_has_expired(servers, bucket, backup):
-    backup.root.write("kv/a", v="last")
-    backup.await_saved()
-    backup.node.kill()
-    node = backup.successor(servers)
-    node.start(flags=[f"-restore={FOLDER}"], wait=False)
-    eventually(lambda: "is 90 seconds old" in node.log_tail(), "it waits")
-    bucket.let_time_pass(90)
-    eventually(lambda: value(node) == "last", "it restores", tolerate=OSError)
+def newest(bucket):
+    return "s3:/" + max(snapshots(bucket), key=bucket.times.get)
 
+
+def claims(bucket, kind):
+    return [key for key in list(bucket.objects) if key.endswith("." + kind)]
+
+
+def await_pause(node):
+    return eventually(lambda: problems(node).get("second_cluster"), "the server reports its pause", every=0.5)
+
+
+def manage(node, database):
+    """Gives the server a lease, and a password that it rotates every few seconds."""
     root = Client(node, node.root)
-    (problem,) = eventually(lambda: root.read("sys/problems")["problems"], "the owner is told")
+    url = f"postgresql://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{database.port}/postgres?sslmode=disable"
+    account = {"username": "root", "password": "rootpw", "connection_url": url}
+    root.write("sys/mounts/db", type="database")
+    root.write("db/config/main", plugin_name="postgresql-database-plugin", allowed_roles="*", **account)
+    statement = """CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'"""
+    root.write("db/roles/app", db_name="main", creation_statements=statement, max_ttl="24h", default_ttl="1h")
+    database.query("create role fixed login")
+    root.write("db/static-roles/fixed", db_name="main", username="fixed", rotation_period="5s")
+    return root.request("GET", "db/creds/app")
+
+
+def accounts(database):
+    return database.query("select rolname, rolpassword from pg_authid order by 1")
+
+
+def check_that_a_replaced_server_does_no_harm(servers, backup, database, files, seconds):
+    """Returns both servers, stopped, and the user whose revocation the replaced one withholds."""
+    old, lease = backup.node, manage(backup.node, database)
+    write_and_save(old, "last")
+    old.kill()
+    new = backup.successor(servers)
+    assert new.start(flags=[f"-restore={FOLDER}"], bound=RESTORE_LIMIT) >= 100 and value(new) == "last"
+    root = Client(new, new.root)
+    eventually(lambda: ask(new, "GET", "db/static-creds/fixed").status == 200, "its password works")
+    root.write("db/static-roles/fixed", username="fixed", rotation_period="24h")
+    write_and_save(new, "of the successor")
+    new.stop()
+    before = (accounts(database), files())
+
+    old.start()
+    assert "has taken over" in await_pause(old)
+    root = Client(old, old.root)
+    root.write("sys/leases/renew", lease_id=lease["lease_id"], increment=1)
+    token = root.login("auth/token/create", policies=["default"], ttl="1s")
+    assert "paused" in ask(old, "POST", "kv/a", {"v": "of the old one"}).headers["x-coffer-warning"]
+    assert "paused" in ask(old, "POST", "auth/token/create", {}).json["warnings"][-1]
+    assert ask(old, "POST", SAVE).status == 400 and status(old)["paused"] is True
+    time.sleep(seconds)
+    assert token.answer("GET", "auth/token/lookup-self").status == 403 and value(old) == "of the old one"
+    assert old.stop() == 0
+    assert (accounts(database), files()) == before
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the successor"
+    return old, new, lease["data"]["username"]
+
+
+def test_a_replaced_server_is_paused_until_a_person_decides(servers, bucket, backup, database):
+    old, new, user = check_that_a_replaced_server_does_no_harm(servers, backup, database, lambda: snapshots(bucket), 8)
+
+    # Neither the pause nor its end needs the bucket.
+    bucket.refuses = lambda *_: True
+    before = accounts(database)
+    old.start()
+    await_pause(old)
+    assert accounts(database) == before and CommandLine(old).run("doctor").returncode != 0
+    Client(old, old.root).write(RESUME)
+    eventually(lambda: user not in database.query("select rolname from pg_roles"), "the revocation is made up for")
+    eventually(lambda: not set(accounts(database)) <= set(before), "so is the rotation")
+    eventually(lambda: "second_cluster" not in problems(old), "the failure ends", every=0.5)
+
+    bucket.refuses = lambda *_: False
+    backup.configure()
+    write_and_save(old, "resumed")
+    eventually(lambda: len(claims(bucket, "record")) == 2, "it has taken over")
+    new.start()
+    await_pause(new)
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "resumed"
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
+def test_a_replaced_server_changes_nothing_in_five_minutes(servers, minio, database, tmp_path):
+    def files():
+        return {path: path.read_bytes() for path in (tmp_path / "data/backups").rglob("*") if path.is_file()}
+
+    check_that_a_replaced_server_does_no_harm(servers, Backup(servers.start(), minio), database, files, 300)
+
+
+def test_a_server_that_has_seen_the_original_needs_a_code(servers, bucket, backup):
+    node, flags, before = backup.successor(servers), [f"-restore={FOLDER}"], snapshots(bucket)
+
+    def refusal():
+        assert node.process.wait(HANG_LIMIT) == 1
+        return re.search(r"was running while this node waited.* (restore-\w+)$", node.log_tail(1))[1]
+
+    node.start(flags=flags, wait=False)
+    eventually(lambda: "does not object within 100 seconds" in node.log_tail(), "it waits")
+    code = refusal()
+    assert snapshots(bucket) == before and not problems(backup.node) and not claims(bucket, "claim")
+    backup.node.kill()
+    for more in ([], ["-restore-confirm=restore-00000000"]):
+        node.start(flags=[*flags, *more], wait=False)
+        assert refusal() == code
+    bucket.refuse_claims()
+    node.start(flags=[*flags, f"-restore-confirm={code}"])
+    assert value(node) == "first"
+    (problem,) = eventually(lambda: Client(node, node.root).read("sys/problems")["problems"], "the owner is told")
     assert re.fullmatch(r"restored:\d{4}-.*Z", problem["id"])
+
+
+def test_values_that_are_generated_after_a_restore_are_reported(backup):
+    node, root = backup.node, backup.root
+    assert ask(node, "POST", SNAPSHOT, ask(node, "GET", SNAPSHOT).body).status in (200, 204)
+    (problem,) = eventually(
+        lambda: [each for each in root.read("sys/problems")["problems"] if each["kind"] == "restored"], "it is told"
+    )
+    # A server that was restored in place goes on at once.
+    eventually(lambda: "withholds_work" not in root.read("sys/data-state"), "it works")
+    assert "taken over" not in node.log_tail(1000)
     root.write("sys/problems/generated-values", values=["secret/shop/config#key"])
     root.write("sys/problems/accept", id=problem["id"], ttl="1s", reason="seen")
     eventually(lambda: list(problems(node)) == ["values_generated"], "only the new value is left", every=0.5)
     assert "secret/shop/config#key" in problems(node)["values_generated"]
 
 
-def test_a_server_that_has_seen_the_original_needs_a_code(servers, bucket, backup):
-    node, flags, before = backup.successor(servers), [f"-restore={FOLDER}"], snapshots(bucket)
-
-    def refusal(*more):
-        node.start(flags=[*flags, *more], wait=False)
-        assert node.process.wait(100) == 1
-        return re.search(r"was running while this node waited.* (restore-\w+)$", node.log_tail(1))[1]
-
-    code = refusal()
-    assert snapshots(bucket) == before and not problems(backup.node)
+def test_a_marker_that_an_earlier_release_renews_is_an_objection(servers, bucket, backup):
     backup.node.kill()
-    bucket.let_time_pass(90)
-    assert refusal() == refusal("-restore-confirm=restore-00000000") == code
-    node.start(flags=[*flags, f"-restore-confirm={code}"])
-    assert value(node) == "first"
+    marker = f"/backups/prod/leader-{next(iter(snapshots(bucket)))[-13:-5]}.json"
+    node, times = backup.successor(servers), itertools.count(time.time_ns())
+
+    def renew_until_it_ends():
+        bucket.objects[marker] = json.dumps({"restore_id": "", "term": 2, "node": "a", "time": next(times)}).encode()
+        return node.process.poll() is not None
+
+    node.start(flags=[f"-restore={FOLDER}"], wait=False)
+    eventually(renew_until_it_ends, "the server gives up")
+    assert "was running while this node waited" in node.log_tail(1)
 
 
 def test_a_drill_writes_nothing_and_does_not_wait(servers, bucket, backup):
@@ -76,58 +185,128 @@ def test_a_drill_writes_nothing_and_does_not_wait(servers, bucket, backup):
     node.start(flags=[f"-restore={FOLDER}", "-drill"])
     Client(node, node.root).write("kv/a", v="changed")
     Client(node, node.root).write("sys/problems/check")
-    assert not problems(node)
+    assert not problems(node) and backup.opened("read", "-field=v", "kv/a").stdout == "first"
     assert node.stop() == 0 and {method for method, _ in bucket.requests} == {"GET"}
 
 
-def test_of_two_servers_the_restored_one_stops_until_a_person_decides(servers, bucket, backup):
-    node, before = backup.successor(servers), snapshots(bucket)
-    node.start(flags=["-restore=" + backup.status()["last_snapshot_url"]])
-    Client(node, node.root).write("kv/a", v="of the copy")
-    for each in (node, backup.node):
-        eventually(lambda each=each: "second_cluster" in problems(each), "it is a failure", within=150, every=1)
-    assert snapshots(bucket) == before
-
-    backup.node.kill()
-    node.stop()
-    node.start()
-    save = "sys/storage/raft/snapshot-auto/save/nightly"
-    assert ask(node, "POST", save).status == 400 and snapshots(bucket) == before
-    assert ask(node, "POST", save, {"resume": True}).status == 200
-    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the copy"
-    eventually(lambda: "second_cluster" not in problems(node), "the failure ends", every=0.5)
-
-
-def test_an_original_that_returns_deletes_nothing_of_its_successor(servers, bucket, backup):
-    def write(node):
-        Client(node, node.root).write("kv/a", v=str(len(bucket.requests)))
-        eventually(lambda: status(node)["has_unsaved_changes"] is False, "it is saved", every=0.1)
-
-    backup.node.kill()
-    bucket.let_time_pass(90)
-    node, before = backup.successor(servers), snapshots(bucket)
-    node.start(flags=[f"-restore={FOLDER}"])
-    eventually(lambda: status(node)["last_snapshot_url"], "it saves its regular snapshot")
-    write(node)
-    node.kill()
-    later = snapshots(bucket).keys() - before.keys()
+def test_a_copy_beside_its_original_is_paused_and_its_snapshots_rank_last(servers, bucket, backup):
+    write_and_save(backup.node, "of the original")
+    backup.node.stop()
+    copy = backup.successor(servers)
     # Names have whole seconds.
     time.sleep(1)
+    copy.start(flags=[f"-restore={newest(bucket)}"])
+    write_and_save(copy, "of the copy")
+    assert Client(copy, copy.root).read("sys/data-state")["withholds_work"] is True
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the copy"
+
+    bucket.refuses = lambda method, key: method == "PUT" and "/claims/" not in key
     backup.node.start()
-    assert eventually(lambda: problems(backup.node).get("second_cluster"), "it is a failure", within=25, every=0.2)
-    for _ in range(4):
-        write(backup.node)
-    assert any("/recent/" in key for key in later) and later <= snapshots(bucket).keys()
+    assert "restored from is running" in await_pause(copy) and "second_cluster" not in problems(backup.node)
+    opened = backup.opened("read", "-field=v", "kv/a")
+    assert (
+        opened.stdout == "of the original" and "is newer, but its server was replaced, or was a copy" in opened.stderr
+    )
 
-
-def test_snapshots_do_not_depend_on_the_marker(servers, bucket):
-    bucket.refuses = lambda _, key: "/leader-" in key
-    backup = Backup(servers.start(), bucket.address)
-    backup.root.write("kv/a", v="last")
-    backup.await_saved()
-    assert "403" in eventually(lambda: status(backup.node).get("marker_error"), "the status says why")
-    assert backup.node.log_tail(1000).count("cannot renew the marker") == 1
     backup.node.kill()
-    node = backup.successor(servers)
-    node.start(flags=[f"-restore={FOLDER}"])
-    assert value(node) == "last"
+    bucket.refuses = lambda *_: False
+    assert ask(copy, "POST", SAVE).status == 400
+    assert ask(copy, "POST", SAVE, {"resume": True}).status == 200
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the copy"
+
+
+def test_a_replaced_server_that_cannot_look_neither_wins_nor_deletes(servers, bucket, backup):
+    backup.configure(follow_retain_files=3)
+    backup.await_saved()
+    backup.node.kill()
+    new, before = backup.successor(servers), snapshots(bucket)
+    time.sleep(1)
+    new.start(flags=[f"-restore={newest(bucket)}"])
+    Client(new, new.root).write(RESUME)
+    write_and_save(new, "of the successor")
+    new.kill()
+    later = snapshots(bucket).keys() - before.keys()
+
+    time.sleep(1)
+    bucket.refuses = lambda _, key: key.endswith(".record")
+    backup.node.start()
+    for number in range(3):
+        write_and_save(backup.node, str(number))
+    assert "403" in status(backup.node)["marker_error"] and later <= snapshots(bucket).keys()
+    assert backup.node.log_tail(1000).count("cannot use claims/") == 1
+    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the successor"
+    bucket.refuses = lambda *_: False
+    backup.configure()
+    await_pause(backup.node)
+
+
+def test_forged_and_foreign_objects_stop_no_server(servers, bucket, backup):
+    clone = backup.successor(servers)
+    bucket.refuses = lambda method, key: method != "GET" and "/prod/" in key
+    clone.start(flags=["-restore=" + backup.status()["last_snapshot_url"]])
+    Client(clone, clone.root).write("sys/storage/raft/snapshot-auto/config/nightly", path_prefix="staging")
+    Client(clone, clone.root).write(RESUME)
+    (record,) = eventually(lambda: claims(bucket, "record"), "the clone owns its folder")
+    clone.kill()
+    bucket.refuses = lambda *_: False
+
+    start = record.replace("/staging/", "/prod/").split("-")[0]
+    bucket.objects[record.replace("/staging/", "/prod/")] = bucket.objects[record]
+    bucket.objects[f"{start}-8000000000000-1.record"] = bytes(100_000)
+    bucket.objects[f"{start}-0-0.objection"] = bucket.objects[f"{start}-8000000000000-2.claim"] = b"{}"
+    backup.configure()
+    eventually(lambda: f"{start}-8000000000000-2.objection" in bucket.objects, "it has looked, and objects")
+    write_and_save(backup.node, "later")
+    assert "paused" not in backup.status() and backup.opened("read", "-field=v", "kv/a").stdout == "later"
+
+
+def test_the_watch_rotates_nothing_for_a_paused_server(servers, bucket, backup, tmp_path):
+    backup.root.write("sys/mounts/secret", type="kv-v2")
+    copy = backup.successor(servers)
+    copy.start(flags=["-restore=" + backup.root.write(SAVE)["url"]])
+    eventually(lambda: claims(bucket, "claim"), "the copy claims")
+    # A write of the schedule makes the original look at once.
+    backup.configure()
+    await_pause(copy)
+    owner = Owner(copy, tmp_path)
+    with Vendor(tmp_path) as vendor:
+        prepare(owner, vendor, changes={'"90d"': '"1s"'})
+        with owner.start("config apply -watch") as watch:
+            eventually(lambda: "Applied" in Path(watch.file.name).read_text(), "the files are applied")
+            time.sleep(5)
+            assert vendor.requests == []
+            owner.write(RESUME)
+            eventually(lambda: owner.value("shop/openai")["key"] != "sk-first", "it rotates", every=0.5)
+
+
+def test_a_bucket_that_hangs_delays_background_work_only_at_first(bucket, backup):
+    released = threading.Event()
+    backup.node.kill()
+    bucket.refuses = lambda *_: not released.wait(2 * HANG_LIMIT)
+    backup.node.start()
+    try:
+        assert value(backup.node) == "first"
+        eventually(lambda: "withholds_work" not in backup.root.read("sys/data-state"), "it goes on")
+    finally:
+        released.set()
+
+
+@pytest.mark.long
+def test_an_idle_server_makes_one_request_in_45_seconds(bucket, backup):
+    backup.await_saved()
+    time.sleep(10)
+    bucket.requests.clear()
+    time.sleep(135)
+    assert bucket.requests == [("GET", "/backups/")] * 3
+
+
+@pytest.mark.long
+def test_a_named_file_takes_over_through_its_schedule(servers, bucket, backup):
+    source = backup.status()["last_snapshot_url"]
+    backup.node.kill()
+    new = backup.successor(servers)
+    new.start(flags=[f"-restore={source}"])
+    eventually(lambda: claims(bucket, "record"), "nobody has objected", within=RESTORE_LIMIT)
+    assert "withholds_work" not in Client(new, new.root).read("sys/data-state")
+    backup.node.start()
+    await_pause(backup.node)

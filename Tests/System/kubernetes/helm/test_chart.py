@@ -206,8 +206,10 @@ def test_a_drill_is_one_pod_with_only_the_saved_secret(helm):
 
 
 def test_the_preset_follows_changes_replaces_agents_and_keeps_its_record(helm):
-    objects = helm.render_alone(PRESET, "--set=preset.snapshots.bucket=b")
+    limit = '--set-json=preset.snapshots.limits={"follow_max_bytes_per_day": 20000000000}'
+    objects = helm.render_alone(PRESET, "--set=preset.snapshots.bucket=b", limit)
     files = objects["ConfigMap", "coffer", "coffer-configuration"]["data"]
+    assert "follow_max_bytes_per_day = 20000000000\n" in files["preset-snapshots.hcl"]
     assert re.search(r"follow_changes += true", files["preset-snapshots.hcl"])
     assert "-replace-missing-agents" in container_of(objects["Deployment", "coffer", "coffer-operator"])["args"]
     (login,) = (each for (kind, _, _), each in objects.items() if kind == "Namespace")
@@ -226,6 +228,7 @@ def test_a_restore_knows_all_pods_and_has_its_own_keys(helm):
     assert variables["COFFER_RESTORE_S3_ENDPOINT"] == "http://minio.minio.svc:9000"
     assert variables["COFFER_RESTORE_S3_ACCESS_KEY_ID"]["secretKeyRef"]["key"] == "AWS_ACCESS_KEY_ID"
     assert not [name for name in variables if name.startswith("AWS_")]
+    assert "-restore-at=2h" in container("--set=server.restore.url=s3://b/,server.restore.at=2h")[0]
     assert container("--set=server.extraArgs=-restore=/a.snap")[1]["COFFER_RESTORE_PODS"] == pods[0]
     assert not [name for name in container(values("three-nodes"))[1] if "RESTORE" in name]
 

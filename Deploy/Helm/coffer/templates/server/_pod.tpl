@@ -26,6 +26,7 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and $restore.at (not $source) }}{{ fail "server.restore.at needs server.restore.url" }}{{ end }}
 {{- if and $source $isDevelopment }}{{ fail "server.restore needs a server with volumes: turn server.dev off" }}{{ end }}
 metadata:
   labels:
@@ -83,6 +84,9 @@ spec:
         {{- end }}
         {{- with $source }}
         - {{ print "-restore=" . | quote }}
+        {{- with $restore.at }}
+        - {{ print "-restore-at=" . | quote }}
+        {{- end }}
         {{- if $restore.drill }}
         - -drill
         {{- else if $restore.confirm }}

@@ -1,16 +1,56 @@
+package import JSONText
 package import Primitives
 package import SnapshotStorageAPI
 
 /// Finds the snapshots to restore if somebody names only their folder.
 package struct SnapshotFolder {
-  /// A file with what it says about itself. Its verification covers both time and cluster, but not its name.
+  /// A file with what it says about itself. Its verification covers all of that, but not its name.
   package struct Candidate {
     package let name: String
     package let time: Timestamp?
     /// The tag of its cluster.
     package let cluster: String?
+    fileprivate var author: SnapshotAuthor?
+    fileprivate var rank: Int = 0
 
     fileprivate var order: (Timestamp, String) { (time ?? Timestamp(seconds: 0), name) }
+
+    /// Whether the snapshot is the one that the file held when the folder was examined.
+    package func describes(_ snapshot: VerifiedSnapshot) -> Bool {
+      snapshot.time == time && snapshot.contents.author.map { $0 == author } ?? true
+    }
+  }
+
+  /// A file that the storage does not give out, such as one in an archive class.
+  fileprivate struct Unavailable: Error, CustomStringConvertible {
+    let name: String
+    let reason: SnapshotStorageError
+
+    var description: String { "cannot read \(name): \(reason)" }
+
+    /// Whether its name shows that a restore of the candidate loses nothing by leaving it out.
+    func isOlder(than candidate: Candidate) -> Bool {
+      guard let time = SnapshotName(name)?.time, let other = candidate.time else { return false }
+      return time.seconds < other.seconds
+    }
+  }
+
+  package struct Survey {
+    /// In the order in which a restore should try them.
+    package fileprivate(set) var candidates: [Candidate] = []
+    fileprivate var unavailable: [Unavailable] = []
+
+    /// A restore must not fall back to older data because a storage fails.
+    package func requireNothingNewerUnavailable(than chosen: Candidate) throws {
+      if let newer = unavailable.first(where: { !$0.isOlder(than: chosen) }) { throw newer }
+    }
+
+    /// Names the files that a restore of `chosen` leaves out although they may be good.
+    package func notes(on chosen: Candidate) -> [String] {
+      let outranked = candidates.filter { $0.rank < chosen.rank && $0.order > chosen.order }
+      return outranked.map { "\($0.name) is newer, but its server was replaced, or was a copy" }
+        + unavailable.map { "\($0.name) is older, and cannot be read: \($0.reason)" }
+    }
   }
 
   private let storage: any SnapshotStorage
@@ -27,44 +67,105 @@ package struct SnapshotFolder {
     }
   }
 
-  /// Returns the snapshots that a restore should try, newest first.
-  /// - Parameter unreadable: is called for each damaged file that is left out.
+  /// Describes the snapshots as their names do, newest first.
+  package func files() throws -> [JSONObject] {
+    try names().compactMap { SnapshotName($0) }.sorted { $0.time > $1.time }.map { file in
+      [
+        "url": .string(storage.url(of: file.text)), "time": .string(file.time.rfc3339),
+        "cluster": .string(file.cluster ?? ""),
+      ]
+    }
+  }
+
+  /// The tag of the cluster whose snapshots the folder has. Nil if they do not say.
+  package func clusterTag(_ keys: SnapshotKeys) throws -> String? {
+    let tags = StringSet(try names().compactMap { SnapshotName($0)?.cluster })
+    return try tags.count == 1 ? tags.first : survey(keys) { _, _ in }.candidates.compactMap(\.cluster).first
+  }
+
+  /// Reads the beginning of each snapshot, and orders them: by their server, and then newest first.
+  /// - Parameters:
+  ///   - limit: later snapshots are left out.
+  ///   - damaged: is called for each damaged file that is left out.
   /// - Throws: if the folder has no readable snapshot, or has snapshots of several clusters.
-  package func candidates(
-    _ keys: SnapshotKeys, unreadable: (_ name: String, DamagedSnapshot) -> Void
-  ) throws -> [Candidate] {
-    var entries: [Candidate] = []
-    // The last ones come first, because a running server soon deletes them.
+  package func survey(
+    _ keys: SnapshotKeys, until limit: Timestamp? = nil, damaged: (_ name: String, DamagedSnapshot) -> Void
+  ) throws -> Survey {
+    var survey = Survey()
+    var later: [Timestamp] = []
+    // The last ones come first, because a running server soon deletes some of them.
     for name in try names().reversed() {
-      do { entries.append(try candidate(name, keys)) } catch let damage as DamagedSnapshot {
-        unreadable(name, damage)
-      } catch let error as SnapshotStorageError where error.isMissing {
-        // Its server has deleted it since, so it has stored a newer one.
+      do {
+        let found = try candidate(name, keys)
+        // Names and messages have whole seconds.
+        if let limit, let time = found.time, time.seconds > limit.seconds {
+          later.append(time)
+        } else {
+          survey.candidates.append(found)
+        }
+      } catch let damage as DamagedSnapshot {
+        damaged(name, damage)
+      } catch let error as SnapshotStorageError {
+        // The server of a missing file has deleted it since, so it has stored a newer one.
+        if error.isMissing || limit.map({ SnapshotName(name)?.time ?? $0 > $0 }) == true { continue }
+        survey.unavailable.append(Unavailable(name: name, reason: error))
       }
     }
-    entries.sort { $0.order > $1.order }
+    survey.candidates.sort { $0.order > $1.order }
+    try requireOneCluster(survey.candidates)
+    if survey.candidates.isEmpty { throw survey.unavailable.first ?? noSnapshot(oldest: later.min()) }
+    try rank(&survey.candidates)
+    return survey
+  }
+
+  private func noSnapshot(oldest: Timestamp?) -> any Error {
+    let reason = oldest.map { "no snapshot that is so old. The oldest is of \(Timestamp(seconds: $0.seconds).rfc3339)" }
+    return SnapshotStorageError("\(storage.url(of: "")) has \(reason ?? "no readable snapshot")")
+  }
+
+  private func requireOneCluster(_ candidates: [Candidate]) throws {
     var newest: [Candidate] = []
-    for entry in entries where entry.cluster != nil && !newest.contains(where: { $0.cluster == entry.cluster }) {
+    for entry in candidates where entry.cluster != nil && !newest.contains(where: { $0.cluster == entry.cluster }) {
       newest.append(entry)
     }
-    guard newest.count <= 1 else {
-      let list = newest.map { "\($0.cluster ?? "") (the last is \($0.name))" }.joined(separator: ", ")
-      throw SnapshotStorageError(
-        "the folder has snapshots of several clusters: \(list). Name one snapshot, or move the others away")
+    if newest.count <= 1 { return }
+    let list = newest.map { "\($0.cluster ?? "") (the last is \($0.name))" }.joined(separator: ", ")
+    throw SnapshotStorageError(
+      "the folder has snapshots of several clusters: \(list). Name one snapshot, or move the others away")
+  }
+
+  /// - Parameter candidates: newest first.
+  private func rank(_ candidates: inout [Candidate]) throws {
+    if let first = candidates.lastIndex(where: { $0.author?.id ?? .original != .original }),
+      let tag = candidates[first].cluster
+    {
+      // A later snapshot of Coffer 0.4 can be of a replaced server, or of the right one after a downgrade.
+      for index in 0..<first where candidates[index].author == nil {
+        let name = candidates[index].name
+        let head = try? SnapshotHead(upTo: .standing) { try storage.read(name, receive: $0) }
+        candidates[index].author = head?.storedServer.map { SnapshotAuthor(id: $0) }
+      }
+      let claims = try ClaimFolder(storage: storage, tag: tag).list()
+      let ranking = AuthorRanking(candidates.compactMap(\.author), claims: claims)
+      for index in candidates.indices {
+        candidates[index].rank = ranking.rank(of: candidates[index].author ?? SnapshotAuthor())
+      }
     }
-    if entries.isEmpty { throw SnapshotStorageError("\(storage.url(of: "")) has no readable snapshot") }
     // Snapshots dated more than a day in the future go last. A clock that was ahead took them, so they are older than
     // they say.
     let tomorrow = WallClock.system.now() + .hours(24)
-    return entries.filter { $0.order.0 <= tomorrow } + entries.filter { $0.order.0 > tomorrow }
+    func key(_ candidate: Candidate) -> (Int, Int, Timestamp, String) {
+      (candidate.rank, candidate.order.0 <= tomorrow ? 1 : 0, candidate.order.0, candidate.name)
+    }
+    candidates.sort { key($0) > key($1) }
   }
 
   private func candidate(_ name: String, _ keys: SnapshotKeys) throws -> Candidate {
-    let head = try SnapshotHead(onlyOrigin: true) { try storage.read(name, receive: $0) }
+    let head = try SnapshotHead(upTo: .origin) { try storage.read(name, receive: $0) }
     let cluster = try head.clusterID(keys).map(SnapshotName.tag)
     if let named = SnapshotName(name)?.cluster, let cluster, named != cluster {
       throw DamagedSnapshot("it is of another cluster than its name says")
     }
-    return Candidate(name: name, time: head.time, cluster: cluster)
+    return Candidate(name: name, time: head.time, cluster: cluster, author: SnapshotAuthor(meta: head.meta))
   }
 }

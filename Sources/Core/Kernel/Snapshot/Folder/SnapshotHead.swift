@@ -6,6 +6,16 @@ internal import SecretMemory
 /// The beginning of a snapshot file, which tells which cluster wrote it and which keys open it. The snapshot's
 /// checksums are not verified.
 package struct SnapshotHead: Sendable {
+  /// How far a snapshot is read.
+  package enum Extent {
+    /// Until its time and its cluster are known.
+    case origin
+    /// Until its cluster identity, keyring and seal configuration have been found.
+    case keys
+    /// Until its storage keys have shown which server's data it has.
+    case standing
+  }
+
   private struct Enough: Error {}
   /// The size limit for a snapshot that is read only to learn its cluster and its keys. Only three storage records are
   /// kept, so it limits time, not memory.
@@ -13,24 +23,33 @@ package struct SnapshotHead: Sendable {
 
   private(set) var meta: JSONObject = [:]
   private var records: StringMap<[UInt8]> = [:]
+  /// See `StoredStanding`.
+  private(set) var storedServer: ServerID?
 
-  /// Reads a snapshot until its cluster identity, keyring and seal configuration have been found.
-  /// - Parameter onlyOrigin: stops as soon as its time and its cluster are known.
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
-  package init(onlyOrigin: Bool = false, _ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws
-  {
+  package init(
+    upTo extent: Extent = .keys, _ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void
+  ) throws {
     let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
     var reader = SnapshotReader(fileBytes: Self.maxBytes) { wanted.contains($0) && $1 <= 16 << 20 }
     var records: StringMap<[UInt8]> = [:]
+    var server: ServerID?
+    var isPastStanding = false
     do {
       try read { piece in
-        try reader.read(piece) { if wanted.contains($0.key) { records[$0.key] = $0.value } }
-        if records.count == wanted.count || onlyOrigin && reader.uncheckedMeta["ClusterID"] != nil { throw Enough() }
+        try reader.read(piece) { entry in
+          if wanted.contains(entry.key) { records[entry.key] = entry.value }
+          if let id = entry.key.after(prefix: StoragePaths.standing) { server = ServerID(String(id)) }
+          isPastStanding = StoragePaths.standing.utf8.lexicographicallyPrecedes(entry.key.utf8)
+        }
+        if extent == .standing ? isPastStanding : records.count == wanted.count { throw Enough() }
+        if extent == .origin, reader.uncheckedMeta["ClusterID"] != nil { throw Enough() }
       }
       throw DamagedSnapshot()
     } catch is Enough {}
     meta = reader.uncheckedMeta
     self.records = records
+    storedServer = server
   }
 
   var time: Timestamp? { meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }

@@ -2,8 +2,8 @@ internal import Primitives
 internal import ServerProblems
 internal import SnapshotStorageAPI
 
-/// Takes the snapshots with which schedules follow changes. They are in a subfolder, where only the newest few are
-/// kept, so they never count towards a schedule's `retain`.
+/// Takes the snapshots with which schedules follow changes. They are in a subfolder with a retention of its own, so
+/// they never count towards a schedule's `retain`.
 final class RecentSnapshots: NodePart {
   struct Progress: Sendable {
     /// Nil until the bucket was asked.
@@ -13,19 +13,19 @@ final class RecentSnapshots: NodePart {
     var deletionError: String = ""
     fileprivate var failures: Int = 0
     fileprivate var retry: Timestamp?
-    /// The file of a failed attempt. The next one replaces it, because it may exist.
-    fileprivate var file: SnapshotName?
+    /// The file of a failed attempt that has reached the storage. The next one replaces it, because it may exist.
+    fileprivate var file: String?
   }
 
-  /// A restore that is listing the folder must still find the newest file when it gets to read it.
-  private static let retain: Int = 3
   /// Limits the status while nothing can be deleted.
-  private static let maxKnownFiles: Int = 1000
+  private static let maxKnownFiles: Int = 2 * SnapshotSchedule.maxRecentFiles
+  /// After each snapshot, so that deletions do not delay the next one for long.
+  private static let maxDeletions: Int = 100
   private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .seconds(30))
   /// How long a snapshot may take or fail before that is a problem.
   private static let maxDelay: TimeSpan = .minutes(1)
-  /// How long the limits of a schedule may keep a change waiting before that is a problem.
-  private static let maxWait: TimeSpan = .hours(1)
+  /// How long the limits of a schedule may keep an urgent change waiting before that is a problem.
+  private static let maxWait: TimeSpan = .minutes(5)
 
   let context: NodeContext
   private let upload: SnapshotUpload
@@ -67,38 +67,57 @@ final class RecentSnapshots: NodePart {
     _ status: inout SnapshotScheduleStatus, save: (SnapshotScheduleStatus) -> Void
   ) {
     let known = progress(of: name)
-    let file =
-      known.file ?? SnapshotName(prefix: schedule.recentPrefix, time: composition.clock.now(), cluster: upload.tag)
+    var start = composition.clock.now()
+    var file = known.file
+    var isUrgent = false
+    var cost = SnapshotCost()
     do {
       if known.objectLock == nil, !schedule.followsChangesIfLocked { try askForObjectLock(name, schedule, storage) }
       if unsaved.of(name) == nil { return }
+      let target = SnapshotUpload.Target(
+        schedule: name, storage: storage, prefix: schedule.recentPrefix, isRetry: known.failures > 0)
+      try upload.prepare(target)
       // The data of a replaced leader would get a later time than that of its successor.
       try composition.cluster?.confirmReads()
-      if status.recentFiles.last != file.text {
+      start = composition.clock.now()
+      isUrgent = unsaved.of(name)?.urgent != nil
+      let new = file ?? SnapshotName(prefix: target.prefix, time: start, cluster: upload.tag).text
+      file = new
+      if status.recentFiles.last != new {
         // Before the snapshot, so that a server which is restored from it knows the file.
-        status.recentFiles = status.recentFiles.suffix(Self.maxKnownFiles) + [file.text]
+        status.recentFiles = status.recentFiles.suffix(Self.maxKnownFiles) + [new]
         save(status)
       }
-      let success = try unsaved.saving(name) { try upload.store(file.text, in: storage) }
-      status.pace.spend(on: success, schedule.limits)
+      let success = try unsaved.saving(name) { try upload.store(new, in: target, cost: &cost) }
+      status.pace.spend(cost, at: start, isUrgent: isUrgent, schedule.limits)
+      status.pace.last = success
+      status.recentBytes[new] = success.bytes
       log.debug("stored and verified a snapshot of changes", [("schedule", name), ("url", success.url)])
-      let deletionError = time.isAhead ? "" : deleteExpired(file.prefix, in: storage, &status)
+      let deletionError = deleteExpired(schedule, in: storage, &status)
       save(status)
       progress.withLock { $0[name] = Progress(objectLock: $0[name]?.objectLock, deletionError: deletionError) }
     } catch {
-      if upload.timer.isStopping { return }
-      var failed = progress(of: name)
-      let text = ProblemList.text(error)
-      if failed.failures == 0 {
-        log.error("changes could not be saved; will retry", [("schedule", name), ("error", text)])
-      }
-      composition.metrics.counter("vault.autosnapshots.save.errors").increment()
-      failed.error = text
-      failed.failures += 1
-      failed.retry = composition.clock.now() + Self.backoff.pause(afterFailures: failed.failures)
-      failed.file = file
-      progress.withLock { [failed] in $0[name] = failed }
+      if error is SnapshotUpload.Cancelled || upload.isStopping() { return }
+      let isSent = cost.sentBytes > 0
+      if isSent { status.pace.spend(cost, at: start, isUrgent: isUrgent, schedule.limits) }
+      // Older files may be what fills the volume.
+      if storage.freeBytes != nil { _ = deleteExpired(schedule, in: storage, &status) }
+      if isSent { save(status) }
+      noteFailure(error, of: name, file: isSent ? file : known.file)
     }
+  }
+
+  private func noteFailure(_ error: any Error, of name: String, file: String?) {
+    var failed = progress(of: name)
+    failed.error = ProblemList.text(error)
+    if failed.failures == 0 {
+      log.error("changes could not be saved; will retry", [("schedule", name), ("error", failed.error)])
+    }
+    composition.metrics.counter("vault.autosnapshots.save.errors").increment()
+    failed.failures += 1
+    failed.retry = composition.clock.now() + Self.backoff.pause(afterFailures: failed.failures)
+    failed.file = file
+    progress.withLock { [failed] in $0[name] = failed }
   }
 
   /// Where nothing can be deleted, each snapshot of a change would be paid for until its lock ends.
@@ -115,14 +134,15 @@ final class RecentSnapshots: NodePart {
     case .unknown:
       log.warn(
         "the bucket does not say whether it has Object Lock, so changes are followed; allow "
-          + "s3:GetBucketObjectLockConfiguration", [("schedule", name)])
+          + "s3:GetBucketObjectLockConfiguration, or storage.buckets.get at Google", [("schedule", name)])
     }
   }
 
   /// - Returns: why files could not be deleted, or an empty text.
   private func deleteExpired(
-    _ prefix: String, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
+    _ schedule: SnapshotSchedule, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
   ) -> String {
+    let prefix = schedule.recentPrefix
     do {
       let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
         $0.prefix == prefix && $0.cluster == upload.tag
@@ -135,7 +155,15 @@ final class RecentSnapshots: NodePart {
       status.recentPassedOver = unknown.filter { $0.time >= created }.map(\.text).sorted()
       status.recentFiles =
         unknown.filter { $0.time < created }.map(\.text).sorted() + status.recentFiles.filter(present.contains)
-      for name in status.recentFiles.dropLast(Self.retain).prefix(Self.retain) { try storage.delete(name) }
+      status.recentBytes = status.recentBytes.filter { present.contains($0.key) }
+      guard upload.permitsDeleting(in: storage) else { return "" }
+      // An earlier release has not noted sizes, and no snapshot can contain its own.
+      let own = status.recentFiles.compactMap { SnapshotName($0) }.map {
+        RecentRetention.File(
+          name: $0.text, time: $0.time, bytes: status.recentBytes[$0.text] ?? status.pace.last?.bytes ?? 0)
+      }
+      let expired = schedule.recentRetention.expired(own, freeBytes: storage.freeBytes, now: composition.clock.now())
+      for name in expired.prefix(Self.maxDeletions) { try storage.delete(name) }
       return ""
     } catch { return "old snapshots of changes could not be deleted: \(ProblemList.text(error))" }
   }
@@ -146,11 +174,20 @@ final class RecentSnapshots: NodePart {
     guard let changes = unsaved.of(name), let oldest = changes.oldest else { return nil }
     let cause = "the schedule \(name) has not saved the changes since \(Timestamp(seconds: oldest.seconds).rfc3339)"
     let progress = progress(of: name)
-    if progress.failures > 1 { return ServerProblem(.snapshotFailed, "\(cause): \(progress.error)", of: name) }
+    // The budgets can delay the second attempt for long.
+    if progress.failures > 1 || progress.failures == 1 && now - oldest > Self.maxDelay {
+      return ServerProblem(.snapshotFailed, "\(cause): \(progress.error)", of: name)
+    }
     if let due = status.pace.due(changes, schedule.limits, now: now), now - due > Self.maxDelay {
-      return ServerProblem(.backupStale, cause, of: name)
+      return ServerProblem(.backupStale, "\(cause): its storage is slow, or does not respond", of: name)
     }
     guard let urgent = changes.urgent, now - urgent > Self.maxWait else { return nil }
-    return ServerProblem(.backupStale, "\(cause), to keep to its limits of time and bytes", of: name)
+    let (next, limit) = status.pace.affordable(schedule.limits)
+    let setting =
+      limit == .bytes
+      ? "follow_max_bytes_per_day=\(schedule.limits.bytesPerDay)"
+      : "follow_max_time_percent=\(schedule.limits.timePercent)"
+    let wait = "\(setting) allows its next snapshot only at \(Timestamp(seconds: next.seconds).rfc3339)"
+    return ServerProblem(.backupStale, "\(cause): \(wait). Raise that setting", of: name)
   }
 }

@@ -5,17 +5,21 @@ internal import SnapshotStorageAPI
 extension SnapshotScheduler {
   /// Saves all that is unsaved, whatever the limits of the schedules are.
   func saveUnsavedChanges(atMost limit: TimeSpan) {
-    if unsaved.schedulesWithChanges.isEmpty { return }
-    lastSave.run(atMost: limit) { [self] in
-      timer.mutex.withLock { _ in
-        for name in unsaved.schedulesWithChanges where !timer.isStopping {
-          guard let schedule = try? schedule(name), var status = try? status(name),
-            (try? isPermitted(name, schedule)) == true
-          else { continue }
+    let deadline = Deadline(after: limit)
+    let jobs = unsaved.schedulesWithChanges.map { name in
+      let job = BackgroundJob()
+      job.run(atMost: .zero) { [self] in
+        try? workers.withLock(of: name) {
+          guard unsaved.of(name)?.oldest != nil, let schedule = try schedule(name), isPermitted(schedule) else {
+            return
+          }
+          var status = try status(name)
           saveChanges(name, schedule, &status)
         }
       }
+      return job
     }
+    for job in jobs { job.awaitEnd(atMost: deadline.remaining) }
   }
 
   func saveChanges(_ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus) {
@@ -23,4 +27,7 @@ extension SnapshotScheduler {
     notePassedOver(name, schedule, &status)
     recent.take(name, schedule, in: storage, &status) { try? save($0, of: name) }
   }
+
+  /// Makes the changes that wait urgent, after a request whose effect must not be lost.
+  package func hurry() { unsaved.hurry() }
 }

@@ -1,4 +1,3 @@
-internal import EngineAPI
 internal import Primitives
 internal import StorageAPI
 
@@ -14,42 +13,6 @@ struct Unsaved: Sendable, Equatable {
   }
 }
 
-/// How soon a commit belongs in the backup.
-enum ChangeUrgency: Comparable {
-  /// The node's notes about itself. They never cause a snapshot, or an idle server would upload its own status forever.
-  case bookkeeping
-  /// Logins, renewals, expiries and what goes with them. Clients repeat them by themselves.
-  case routine
-  case urgent
-
-  private static let bookkeepingPrefixes: [String] = [
-    StoragePaths.snapshotStatus, StoragePaths.trustedTime, StoragePaths.problems, StoragePaths.auditMemory, "raft/",
-    "core/keyring-counts/",
-  ]
-
-  /// Administrators also change tokens, identities and auth methods. Their requests call `UnsavedChanges.hurry`.
-  init(_ writes: [WriteBatch.Write]) {
-    self = .bookkeeping
-    for write in writes {
-      let key: StorageKey
-      switch write {
-      case .put(let name, _), .delete(let name), .deletePrefix(let name): key = StorageKey(name)
-      }
-      if Self.bookkeepingPrefixes.contains(where: { key.complete.hasPrefix($0) }) { continue }
-      switch key.keyClass {
-      case .token, .lease:
-        // The rest of the commit lives no longer than the token or lease.
-        self = .routine
-        return
-      case .mountData: self = max(self, key.relative.hasPrefix(MountClass.auth.storageFolder) ? .routine : .urgent)
-      case .identity, .secondFactor, .lockout, .approval, .consensus, .history: self = max(self, .routine)
-      case .mountTable, .policy, .passwordPolicy, .namespace, .leaseQuota, .keyring, .seal, .snapshotSchedule, .other:
-        self = .urgent
-      }
-    }
-  }
-}
-
 /// The changes that each schedule which follows changes has not saved yet.
 final class UnsavedChanges: Sendable {
   private struct Follower {
@@ -61,6 +24,7 @@ final class UnsavedChanges: Sendable {
   private let clock: WallClock
   private let wake: @Sendable () -> Void
   private let followers: Locked<StringMap<Follower>> = Locked([:])
+  private let counter: Locked<UInt64> = Locked(0)
 
   /// - Parameter wake: is called when a snapshot becomes due earlier. It must not wait.
   init(clock: WallClock, wake: @escaping @Sendable () -> Void) {
@@ -89,10 +53,14 @@ final class UnsavedChanges: Sendable {
 
   private var isAnyWithoutUrgentChange: Bool { followers.withLock { $0.values.contains { $0.waiting.urgent == nil } } }
 
+  /// Changes with each commit that `hurry` could make urgent. So a request can tell that it has stored nothing.
+  var commits: UInt64 { counter.withLock { $0 } }
+
   func note(_ writes: [WriteBatch.Write]) {
     guard isAnyWithoutUrgentChange else { return }
     let urgency = ChangeUrgency(writes)
     if urgency == .bookkeeping { return }
+    counter.withLock { $0 &+= 1 }
     change { unsaved, now in
       unsaved.oldest = unsaved.oldest ?? now
       if urgency == .urgent { unsaved.urgent = unsaved.urgent ?? now }

@@ -8,6 +8,8 @@ internal import StorageAPI
 struct RestoreCircumstances: Sendable {
   let snapshotTime: Timestamp?
   let isOriginalGone: Bool
+  let originalSeesClaims: Bool
+  var claim: ServerID?
 }
 
 /// The last restore of the data. The first leader after a restore writes it.
@@ -22,6 +24,10 @@ package struct RestoreRecord: Record {
   private(set) var snapshotTime: Timestamp?
   /// See `LastRestore.isOriginalGone`.
   private(set) var isOriginalGone: Bool = false
+  /// False if the snapshot is of Coffer 0.4 or earlier.
+  private(set) var originalSeesClaims: Bool = false
+  /// The claim to which nobody has objected before the restore. Nil if the server has not waited.
+  private(set) var claim: ServerID?
   private(set) var isAccepted: Bool = false
   /// The values that configuration files have generated since, each as `PATH#FIELD`.
   private var generated: [String] = []
@@ -33,6 +39,8 @@ package struct RestoreRecord: Record {
     self.time = time
     snapshotTime = circumstances.snapshotTime
     isOriginalGone = circumstances.isOriginalGone
+    originalSeesClaims = circumstances.originalSeesClaims
+    claim = circumstances.claim
   }
 
   package static let schema: RecordSchema<RestoreRecord> = RecordSchema("the last restore") { restore in
@@ -40,6 +48,8 @@ package struct RestoreRecord: Record {
     restore.state(\.time, "time").essential()
     restore.state(\.snapshotTime, "snapshot_time")
     restore.state(\.isOriginalGone, "original_gone")
+    restore.state(\.originalSeesClaims, "original_sees_claims")
+    restore.state(\.claim, "claim")
     restore.state(\.isAccepted, "accepted")
     restore.state(\.generated, "generated")
   }

@@ -71,7 +71,8 @@ package struct SnapshotRestorer: NodePart {
       let current = try state.barrier.currentRootKey
       // A cluster that was itself restored beside its original does not replace that one.
       let isOwn = contents.clusterID.map { $0 == state.cluster.id } ?? contents.isSealed(by: current)
-      let isOnlyOne = (try? state.lastRestore.get()).map { $0.isOriginalGone || $0.isAccepted } ?? true
+      let wasOnlyOne = (try? state.lastRestore.get()).map { $0.isOriginalGone || $0.isAccepted } ?? true
+      let isOnlyOne = wasOnlyOne && !state.claims.mayBeCopy
       lifecycle.close(state, leaving: remaining)
       do throws(StoreError) {
         _ = try composition.store.replaceAll(contents)
@@ -120,13 +121,15 @@ package struct SnapshotRestorer: NodePart {
   }
 
   /// The same for a snapshot that was chosen by its checks. It also works while the empty node listens.
-  /// - Parameter isOriginalGone: whether the marker of the snapshot's cluster has expired.
-  package func start(from snapshot: VerifiedSnapshot, isOriginalGone: Bool = false) throws {
+  /// - Parameter claim: one to which nobody has objected.
+  package func start(from snapshot: VerifiedSnapshot, after claim: RestoreClaim? = nil) throws {
+    // Silence means something only if the original would have objected.
+    let isOriginalGone = claim.map { snapshot.contents.author != nil || $0.marker?.wasKept(until: snapshot) == true }
     if snapshot.rootKey == nil { warnUnverified() }
     try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw EngineError.invalid("Vault is already initialized") }
       _ = try composition.store.replaceAll(snapshot.contents)
-      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone)
+      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone ?? false, claim: claim?.id)
     }
     log.info("started from a snapshot", [("keys", "\(snapshot.values)"), ("taken", snapshot.time?.rfc3339 ?? "")])
   }
@@ -141,8 +144,11 @@ package struct SnapshotRestorer: NodePart {
     return SecretBytes(copying: try state.tokens.issueRoot(id: nil, now: state.clock.now()).utf8)
   }
 
-  private func noteRestore(_ contents: SnapshotContents, isOriginalGone: Bool) {
-    context.restore.withLock { $0 = RestoreCircumstances(snapshotTime: contents.time, isOriginalGone: isOriginalGone) }
+  private func noteRestore(_ contents: SnapshotContents, isOriginalGone: Bool, claim: ServerID? = nil) {
+    let circumstances = RestoreCircumstances(
+      snapshotTime: contents.time, isOriginalGone: isOriginalGone, originalSeesClaims: contents.author != nil,
+      claim: claim)
+    context.restore.withLock { $0 = circumstances }
   }
 
   private func warnUnverified() {

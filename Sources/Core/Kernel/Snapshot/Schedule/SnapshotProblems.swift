@@ -18,7 +18,7 @@ extension SnapshotScheduler {
       return status.last.map { $0.end < started } == true && status.consecutiveErrors == 0
         && looks.withLock { $0[name] == nil }
     }
-    return .limited(try problems(now: now)) { problem in
+    return .limited(try problems(now: now) + [claims.problem].compactMap(\.self)) { problem in
       problem.kind != .snapshotFolder || !unseen.contains { problem.subject == $0 + "/" + Self.lastSnapshotTopic }
     }
   }
@@ -35,9 +35,7 @@ extension SnapshotScheduler {
       } else {
         composition.metrics.removeGauge(Self.unsavedGauge, [("name", name)])
       }
-      if let rival = try (try? storage(schedule)).flatMap({ try markers.problem(name, $0) }) {
-        return problems + [rival]
-      }
+      guard isPermitted(schedule) else { return problems }
       if let stale = recent.problem(name, schedule, status, now: now) { problems.append(stale) }
       let due = status.last.map { $0.start + schedule.pause(after: $0.start) } ?? status.created ?? started
       if status.consecutiveErrors > 0 {
@@ -62,8 +60,9 @@ extension SnapshotScheduler {
     var fields: JSONObject = ["follows_changes": .bool(age != nil)]
     fields["oldest_unsaved_change_age"] = age.map { .int($0.seconds) }
     if age != nil { fields["has_unsaved_changes"] = .bool(unsaved.of(name)?.oldest != nil) }
+    if claims.isPaused { fields["paused"] = true }
     fields["object_lock"] = progress.objectLock.map { .string($0.rawValue) }
-    for (field, text) in [("recent_snapshot_error", progress.error), ("marker_error", markers.error(name))]
+    for (field, text) in [("recent_snapshot_error", progress.error), ("marker_error", claims.error(of: name))]
     where !text.isEmpty {
       fields[field] = .string(text)
     }
@@ -84,11 +83,12 @@ extension SnapshotScheduler {
         "its folder has snapshots of other clusters (\(status.otherClusters.joined(separator: ", "))), so a restore "
           + "cannot choose by itself. Move them away; the next snapshot looks again")
     }
-    if !status.recentPassedOver.isEmpty {
+    if let newest = status.recentPassedOver.last {
       add(
         "newer-changes",
-        "these snapshots have changes that the server lacks: \(status.recentPassedOver.joined(separator: ", ")). Open the "
-          + "last to save them, and move all away; the next snapshot of a change looks again")
+        "\(status.recentPassedOver.count) snapshots have changes that the server lacks, the last of them \(newest). "
+          + "`passed_over` in the schedule's status lists them. Open the last to save its changes, and move all away; "
+          + "the next snapshot of a change looks again")
     }
     if let newest = status.passedOver.last {
       add(

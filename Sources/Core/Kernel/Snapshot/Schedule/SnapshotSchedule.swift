@@ -16,6 +16,7 @@ package struct SnapshotSchedule: Sendable {
   let followsChanges: Bool
   let followsChangesIfLocked: Bool
   let limits: BackupLimits
+  let recentRetention: RecentRetention
 
   /// The beginning of the names of the snapshots that follow changes.
   var recentPrefix: String { SnapshotName.recentFolder + filePrefix }
@@ -26,6 +27,8 @@ package struct SnapshotSchedule: Sendable {
   }
 
   package static let defaultFilePrefix = "coffer-snapshot"
+  /// Each restore reads the beginning of all files.
+  static let maxRecentFiles: Int = 1000
 
   package init(_ settings: JSONObject) throws(EngineError) {
     self.settings = settings
@@ -51,6 +54,18 @@ package struct SnapshotSchedule: Sendable {
     }
     guard limits.bytesPerDay >= 1_000_000 else { throw .invalid("follow_max_bytes_per_day must be at least 1000000") }
     self.limits = limits
+    recentRetention = try Self.recentRetention(settings)
+  }
+
+  private static func recentRetention(_ settings: JSONObject) throws(EngineError) -> RecentRetention {
+    var retention = RecentRetention()
+    retention.maxFiles = settings["follow_retain_files"]?.int64Value.map { Int(clamping: $0) } ?? retention.maxFiles
+    retention.maxBytes = settings["follow_retain_bytes"]?.int64Value.map { Int(clamping: $0) } ?? retention.maxBytes
+    guard (RecentRetention.minFiles...maxRecentFiles).contains(retention.maxFiles) else {
+      throw .invalid("follow_retain_files must be from \(RecentRetention.minFiles) to \(maxRecentFiles)")
+    }
+    guard retention.maxBytes >= 1_000_000 else { throw .invalid("follow_retain_bytes must be at least 1000000") }
+    return retention
   }
 
   // MARK: Times

@@ -56,6 +56,8 @@ package struct SnapshotScheduleStatus: Record, Equatable {
   package var passedOver: [String] = []
   /// The snapshots of changes that this server has begun, oldest first. It deletes no others.
   var recentFiles: [String] = []
+  /// Their sizes, by name.
+  var recentBytes: StringMap<Int> = [:]
   /// Those of another server of this cluster, or from after the snapshot that this one was restored from.
   package var recentPassedOver: [String] = []
   /// The last restore whose newer snapshots are recorded.
@@ -96,6 +98,7 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     status.state(\.uncheckedPause, "unchecked_pause")
     status.state(\.last, "last")
     status.state(\.recentFiles, "recent_files").stored(.unlessDefault)
+    status.state(\.recentBytes, "recent_bytes").stored(.unlessDefault)
     status.state(\.recentPassedOver, "recent_passed_over").stored(.unlessDefault)
     status.state(\.restoreID, "restore_id").stored(.unlessDefault)
     status.state(\.pace, "pace").stored(.unlessDefault)

@@ -11,35 +11,33 @@ package final class SnapshotScheduler: NodePart {
   let context: NodeContext
   private let barrier: Barrier
   let upload: SnapshotUpload
-  let restore: RestoreRecord?
   private let mounts: MountTable
   private let events: EventPublisher
-  let timer: SnapshotTimer
+  let workers: ScheduleWorkers
   let unsaved: UnsavedChanges
   let recent: RecentSnapshots
-  let markers: LeaderMarkers
-  let lastSave: BackgroundJob = BackgroundJob()
+  /// When the last good snapshot of each schedule was taken.
+  private let successes: Locked<StringMap<Timestamp>> = Locked([:])
   /// By URL, for files without a cluster in their name. Nil for those that are not snapshots.
   private let ownership: Locked<StringMap<Bool?>> = Locked([:])
   let looks: Locked<StringMap<Look>> = Locked([:])
   let started: Timestamp
 
-  init(context: NodeContext, barrier: Barrier, snapshots: SnapshotWriter, mounts: MountTable, events: EventPublisher)
-    throws
-  {
+  init(context: NodeContext, barrier: Barrier, snapshots: SnapshotWriter, mounts: MountTable, events: EventPublisher) {
     self.context = context
     self.barrier = barrier
     self.mounts = mounts
     self.events = events
     started = context.composition.clock.now()
-    let timer = SnapshotTimer(clock: context.composition.clock)
-    self.timer = timer
-    restore = try RestoreRecord.stored(in: barrier).get()
-    upload = SnapshotUpload(context: context, snapshots: snapshots, timer: timer)
-    unsaved = UnsavedChanges(clock: context.composition.clock) { timer.wake() }
+    let workers = ScheduleWorkers()
+    self.workers = workers
+    upload = SnapshotUpload(context: context, snapshots: snapshots) { workers.isStopping }
+    unsaved = UnsavedChanges(clock: context.composition.clock) { workers.wake() }
     recent = RecentSnapshots(context: context, upload: upload, unsaved: unsaved)
-    markers = LeaderMarkers(context: context, barrier: barrier, restore: restore, tag: upload.tag) { timer.wake() }
   }
+
+  var claims: LeaderClaims { upload.claims }
+  var restore: RestoreRecord? { claims.restore }
 
   // MARK: Settings
 
@@ -75,8 +73,9 @@ package final class SnapshotScheduler: NodePart {
     batch.put(StoragePaths.snapshotSchedules + name, JSONText(schedule.settings).bytes)
     var status = try status(name)
     let before = status
+    let former = try? self.schedule(name)
     // What was spent counts by the former limits.
-    if (try? self.schedule(name))?.limits != schedule.limits { status.pace.refill() }
+    if former?.limits != schedule.limits { status.pace.refill() }
     // Whoever corrects a schedule that fails wants to know at once whether it works now.
     let isNew = status == SnapshotScheduleStatus()
     if isNew { status.created = composition.clock.now() }
@@ -85,8 +84,8 @@ package final class SnapshotScheduler: NodePart {
     _ = try barrier.commit(batch)
     recent.forget(name)
     recent.follow(name, schedule)
-    markers.timer.wake()
-    timer.wake()
+    if former.flatMap(bucket)?.place(of: "") != bucket(schedule)?.place(of: "") { claims.forget(name) }
+    startWorkers(of: name)
   }
 
   /// Snapshots that exist already are kept.
@@ -96,10 +95,12 @@ package final class SnapshotScheduler: NodePart {
     batch.delete(StoragePaths.snapshotStatus + name)
     batch.delete(StoragePaths.stoppedSchedules + name)
     _ = try barrier.commit(batch)
+    workers.remove(name)
+    claims.forget(name)
     recent.forget(name)
+    successes.withLock { $0[name] = nil }
     looks.withLock { $0[name] = nil }
     for gauge in Self.snapshotGauges + [Self.unsavedGauge] { composition.metrics.removeGauge(gauge, [("name", name)]) }
-    timer.wake()
   }
 
   func storage(_ schedule: SnapshotSchedule) throws -> any SnapshotStorage {
@@ -112,114 +113,121 @@ package final class SnapshotScheduler: NodePart {
     }
   }
 
+  /// Nil if the schedule saves to a local folder, or if its settings are not valid.
+  private func bucket(_ schedule: SnapshotSchedule) -> (any SnapshotStorage)? {
+    (try? storage(schedule)).flatMap { $0.isBucket ? $0 : nil }
+  }
+
   // MARK: Taking snapshots
 
   private static let snapshotGauges = ["vault.autosnapshots.last.success.time", "vault.autosnapshots.last.success.age"]
   static let unsavedGauge: String = "vault.autosnapshots.unsaved.age"
 
   /// When the last good snapshot of a schedule was taken.
-  package var lastSuccess: Timestamp? { timer.lastSuccess.withLock { $0 } }
+  package var lastSuccess: Timestamp? { successes.withLock { $0.values.max() } }
 
-  func start() {
+  /// Call it before the node's other background work starts, which must wait for the first look into the buckets.
+  func start() throws {
     guard composition.storageStatus != nil else { return }
+    let names = try names()
+    var places: StringMap<String> = [:]
+    for name in names { places[name] = (try? schedule(name)).flatMap(bucket)?.place(of: "") }
+    try claims.start(places: places)
     context.changes.forward(to: unsaved)
-    let isStarted =
-      timer.start { [weak self] in self?.takeDueSnapshots() }
-      && markers.timer.start { [weak self] in self?.renewMarkers() }
-    if !isStarted { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
+    for name in names { startWorkers(of: name) }
   }
 
   func stop() {
-    markers.timer.stop()
-    timer.stop()
+    claims.stop()
+    workers.stop()
     for name in unsaved.schedules { recent.forget(name) }
   }
 
-  private func renewMarkers() -> Timestamp? {
-    guard let names = try? names() else { return composition.clock.now() }
-    var buckets: StringMap<any SnapshotStorage> = [:]
-    for name in names {
-      if let storage = try? schedule(name).map(storage), storage.isBucket { buckets[name] = storage }
-    }
-    return markers.renew(in: buckets)
+  private func startWorkers(of name: String) {
+    let isRunning = workers.run(
+      name, snapshots: { [weak self] in self?.takeDueSnapshots(of: name) },
+      claims: { [weak self] in
+        guard let self, let bucket = (try? schedule(name)).flatMap(bucket) else { return nil }
+        return claims.look(name, in: bucket)
+      })
+    if !isRunning { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
   }
 
-  /// Takes all snapshots that are due. Returns when the next one is.
+  /// Takes the schedule's snapshots that are due. Returns the time until the next one is.
   @discardableResult
-  func takeDueSnapshots() -> Timestamp? {
-    timer.mutex.withLock { _ in
-      do {
-        var next = Timestamp?.none
-        var newest = Timestamp?.none
-        for name in try names() where !timer.isStopping {
-          guard let schedule = try schedule(name) else { continue }
-          var status = try status(name)
-          let now = composition.clock.now()
-          // The first attempt can hang.
-          setGauges(name, status)
-          recent.follow(name, schedule)
-          if try isPermitted(name, schedule) {
-            // Whoever replaces a key soon throws the old one away.
-            let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: upload.sealDigest())
-            if hasNewKeys || status.next(schedule, now: now).map({ $0 <= now }) ?? true {
-              status = try takeSnapshot(name, schedule, status)
-            }
-            if let due = recent.due(name, schedule, status), due <= composition.clock.now() {
-              saveChanges(name, schedule, &status)
-            }
-            let times = [status.next(schedule, now: composition.clock.now()), recent.due(name, schedule, status), next]
-            next = times.compactMap(\.self).min()
-          }
-          if let last = status.last { newest = max(newest ?? last.start, last.start) }
-          setGauges(name, status)
-          lookForLastSnapshot(name, schedule, status)
-        }
-        timer.lastSuccess.withLock { $0 = newest }
-        return next
-      } catch {
-        log.error("cannot read the snapshot schedules; will retry", [("error", "\(error)")])
-        return nil
+  func takeDueSnapshots(of name: String) -> TimeSpan? {
+    do {
+      return try workers.withLock(of: name) {
+        guard !workers.isStopping, let schedule = try schedule(name) else { return nil }
+        var status = try status(name)
+        // The first attempt can hang.
+        publish(status, of: name)
+        recent.follow(name, schedule)
+        let next = try isPermitted(schedule) ? takeDueSnapshots(name, schedule, &status) : nil
+        publish(status, of: name)
+        lookForLastSnapshot(name, schedule, status)
+        return next.map { $0 - composition.clock.now() }
       }
+    } catch {
+      log.error("cannot read a snapshot schedule; will retry", [("schedule", name), ("error", "\(error)")])
+      return nil
     }
+  }
+
+  private func takeDueSnapshots(
+    _ name: String, _ schedule: SnapshotSchedule, _ status: inout SnapshotScheduleStatus
+  ) throws -> Timestamp? {
+    let clock = composition.clock
+    // Whoever replaces a key soon throws the old one away.
+    let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: upload.sealDigest())
+    if hasNewKeys || status.next(schedule, now: clock.now()).map({ $0 <= clock.now() }) ?? true {
+      status = try takeSnapshot(name, schedule, status) ?? status
+    }
+    if let due = recent.due(name, schedule, status), due <= clock.now() { saveChanges(name, schedule, &status) }
+    return [status.next(schedule, now: clock.now()), recent.due(name, schedule, status)].compactMap(\.self).min()
   }
 
   /// Settings without a valid storage are permitted, so that the attempt reports them.
-  func isPermitted(_ name: String, _ schedule: SnapshotSchedule) throws -> Bool {
-    try (try? storage(schedule)).map { try markers.permits(name, $0) } ?? true
+  func isPermitted(_ schedule: SnapshotSchedule) -> Bool { bucket(schedule).map(upload.permits) ?? true }
+
+  /// Ends a pause, or the wait for an objection: a person has decided that this server is the right one.
+  package func resume() throws {
+    try claims.resume()
+    for name in try names() { startWorkers(of: name) }
   }
 
   /// Takes the next regular snapshot of a schedule now.
-  /// - Parameter resumes: also if the schedule has stopped because of a second server.
   /// - Returns: nil if there is no such schedule.
-  package func saveNow(_ name: String, resumes: Bool) throws -> SnapshotScheduleStatus.Success? {
-    try timer.mutex.withLock { (_) throws -> SnapshotScheduleStatus.Success? in
+  package func saveNow(_ name: String) throws -> SnapshotScheduleStatus.Success? {
+    try workers.withLock(of: name) {
       guard let schedule = try schedule(name) else { return nil }
-      if resumes { try markers.resume(name) }
-      guard try isPermitted(name, schedule) else {
-        throw EngineError.invalid(
-          "the server that this one was restored from may use the same folder. If it is gone, add resume=true")
+      defer { workers.wake() }
+      guard isPermitted(schedule), let status = try takeSnapshot(name, schedule, try status(name)) else {
+        throw claims.problem.map { EngineError.invalid("no snapshot was saved: \($0.cause)") } ?? Failures.sealed
       }
-      defer { timer.wake() }
-      let status = try takeSnapshot(name, schedule, try status(name))
-      guard status.consecutiveErrors == 0, !timer.isStopping else {
+      guard status.consecutiveErrors == 0 else {
         throw EngineError(status: 500, messages: ["no snapshot was saved: \(status.error)"])
       }
+      publish(status, of: name)
       return status.last
     }
   }
 
   /// A schedule that has never succeeded is late from its creation on.
-  private func setGauges(_ name: String, _ status: SnapshotScheduleStatus) {
+  private func publish(_ status: SnapshotScheduleStatus, of name: String) {
+    // The schedule can be deleted during an upload.
+    guard (try? schedule(name)) != nil else { return }
+    successes.withLock { $0[name] = status.last?.start }
     let age = composition.clock.now() - (status.last?.start ?? status.created ?? started)
     for (gauge, value) in zip(Self.snapshotGauges, [status.last?.start.seconds ?? 0, age.seconds]) {
       composition.metrics.gauge(gauge, [("name", name)]).set(Double(value))
     }
   }
 
-  /// Takes one snapshot and stores the result.
+  /// Takes one snapshot and stores the result. Returns nil if the attempt was cancelled.
   private func takeSnapshot(
     _ name: String, _ schedule: SnapshotSchedule, _ stored: SnapshotScheduleStatus
-  ) throws -> SnapshotScheduleStatus {
+  ) throws -> SnapshotScheduleStatus? {
     var previous = stored
     notePassedOver(name, schedule, &previous)
     var status = previous
@@ -237,17 +245,22 @@ package final class SnapshotScheduler: NodePart {
       let storage = try storage(schedule)
       let newest = SnapshotName(prefix: schedule.filePrefix, time: start, cluster: upload.tag)
       let file = newest.text
-      if previous.consecutiveErrors > 0 { try upload.checkReading(schedule, at: start, in: storage) }
-      var success = try unsaved.saving(name) { try upload.store(file, in: storage) }
+      let target = SnapshotUpload.Target(
+        schedule: name, storage: storage, prefix: schedule.filePrefix, isRetry: previous.consecutiveErrors > 0)
+      try upload.prepare(target)
+      var cost = SnapshotCost()
+      var success = try unsaved.saving(name) { try upload.store(file, in: target, cost: &cost) }
       success.start = start
       status.last = success
       status.error = ""
       status.consecutiveErrors = 0
       composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(success.bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
-      if !time.isAhead { deleteExpired(schedule, newest: newest, after: previous, in: storage, &status) }
+      if upload.permitsDeleting(in: storage) {
+        deleteExpired(schedule, newest: newest, after: previous, in: storage, &status)
+      }
     } catch {
-      if timer.isStopping { return previous }
+      if error is SnapshotUpload.Cancelled || workers.isStopping { return nil }
       status.error = ProblemList.text(error)
       status.consecutiveErrors += 1
       composition.metrics.counter("vault.autosnapshots.save.errors").increment()
@@ -313,7 +326,7 @@ package final class SnapshotScheduler: NodePart {
   private func isOwn(_ name: String, in storage: any SnapshotStorage) throws -> Bool? {
     let url = storage.url(of: name)
     if let known = ownership.withLock({ $0[url] }) { return known }
-    if timer.isStopping { return nil }
+    if workers.isStopping { return nil }
     var result: Bool?
     do {
       result = try SnapshotHead { try storage.read(name, receive: $0) }.isEncrypted(for: try barrier.copyCheck())

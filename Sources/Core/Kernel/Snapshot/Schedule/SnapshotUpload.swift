@@ -3,12 +3,27 @@ internal import Primitives
 internal import SnapshotStorageAPI
 internal import StorageAPI
 
-/// Stores a snapshot of the node's data, and tests what the storage gives back.
+/// Stores a snapshot of the node's data, and tests what the storage gives back. Regular snapshots and those of changes
+/// both take this path.
 struct SnapshotUpload: NodePart {
+  /// The server has stopped leading, or is paused. That is no failure of the schedule.
+  struct Cancelled: Error {}
+
+  /// Where a snapshot goes.
+  struct Target {
+    let schedule: String
+    let storage: any SnapshotStorage
+    /// The beginning of the names of its files.
+    let prefix: String
+    /// Whether the attempt before this one has failed.
+    let isRetry: Bool
+  }
+
   let context: NodeContext
   let snapshots: SnapshotWriter
-  /// Its stop ends an upload.
-  let timer: SnapshotTimer
+  let isStopping: @Sendable () -> Bool
+
+  var claims: LeaderClaims { snapshots.claims }
 
   func sealDigest() throws -> String {
     let digest = IncrementalDigest(.sha256)
@@ -18,58 +33,102 @@ struct SnapshotUpload: NodePart {
 
   var tag: String { SnapshotName.tag(ofCluster: snapshots.clusterID) }
 
-  /// Throws if the storage has a recent snapshot that it does not give back. Untested files stay, so each attempt would
-  /// add one.
-  func checkReading(_ schedule: SnapshotSchedule, at now: Timestamp, in storage: any SnapshotStorage) throws {
-    struct Enough: Error {}
-    let period = schedule.pause(after: now + schedule.pause(after: now))
-    let names = ((try? storage.names(beginningWith: schedule.filePrefix)) ?? []).compactMap {
-      SnapshotName($0)
-    }
-    let own = names.filter { $0.cluster == tag && $0.time > now - period && $0.time <= now }
-    guard let recent = own.map(\.text).max() else { return }
-    do { try storage.read(recent) { _ in throw Enough() } } catch is Enough {} catch { throw Self.untested(error) }
+  /// A paused server still saves to local folders, because it may be the one that clients write to.
+  func permits(_ storage: any SnapshotStorage) -> Bool { !storage.isBucket || !claims.isPaused }
+
+  /// A server that may be a copy deletes nothing that its original may need. Nor does one whose clock is ahead.
+  func permitsDeleting(in storage: any SnapshotStorage) -> Bool {
+    !time.isAhead && !(storage.isBucket && claims.withholdsWork)
   }
 
-  private static func untested(_ error: any Error) -> SnapshotStorageError {
-    SnapshotStorageError("the snapshot was stored, but could not be read back for its test: \(ProblemList.text(error))")
+  /// Makes sure that an upload is allowed, and that it is worth trying. Call it before `store`.
+  func prepare(_ target: Target) throws {
+    if target.storage.isBucket { try claims.refresh(target.schedule, in: target.storage) }
+    guard permits(target.storage), !isStopping() else { throw Cancelled() }
+    if target.isRetry { try probe(target) }
   }
 
   /// Stores a snapshot, whose values `SnapshotWriter` has decrypted, and compares it with what the storage gives back.
   /// This calls no seal and no other system but the storage.
-  func store(_ file: String, in storage: any SnapshotStorage) throws -> SnapshotScheduleStatus.Success {
+  /// - Parameter cost: is also set if the attempt fails.
+  func store(_ file: String, in target: Target, cost: inout SnapshotCost) throws -> SnapshotScheduleStatus.Success {
     let start = composition.clock.now()
     let seal = try sealDigest()
-    let write = try snapshots.take()
-    let sent = IncrementalDigest(.sha256)
-    var count = 0
-    try storage.store(file) { send in
-      try write { bytes in
-        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
-        sent.update(bytes)
-        count += bytes.count
-        try send(bytes)
-      }
+    let digest = try send(file, to: target, cost: &cost)
+    try readBack(file, from: target.storage, digest: digest, cost: &cost)
+    return SnapshotScheduleStatus.Success(
+      start: start, end: composition.clock.now(), url: target.storage.url(of: file), bytes: cost.sentBytes,
+      sha256: Hex.encode(digest), seal: seal)
+  }
+
+  /// Writes and reads a few bytes, so that a storage which still fails does not cost a whole snapshot each time.
+  private func probe(_ target: Target) throws {
+    let name = "\(target.prefix)-\(tag).probe"
+    let bytes = composition.random.bytes(16)
+    try target.storage.store(name) { try $0(bytes) }
+    defer { try? target.storage.delete(name) }
+    let found: [UInt8]?
+    do { found = try target.storage.content(of: name, upTo: bytes.count) } catch {
+      throw Self.untested("a small file", error)
     }
+    guard found == bytes else { throw SnapshotStorageError("a small file was stored, but came back different") }
+  }
+
+  /// - Returns: the digest of the file.
+  private func send(_ file: String, to target: Target, cost: inout SnapshotCost) throws -> [UInt8] {
+    let write = try Self.measuring(&cost.work) { try snapshots.take() }
+    let digest = IncrementalDigest(.sha256)
+    var total = TimeSpan.zero
+    var waiting = TimeSpan.zero
+    defer { cost.work.nanoseconds += total.nanoseconds - waiting.nanoseconds }
+    do {
+      try target.storage.store(file) { send in
+        try Self.measuring(&total) {
+          try write { bytes in
+            if isStopping() { throw Cancelled() }
+            digest.update(bytes)
+            cost.sentBytes += bytes.count
+            try Self.measuring(&waiting) { try send(bytes) }
+          }
+        }
+      }
+    } catch {
+      // Storages collect bytes before they connect. One that has responded neither now nor to a probe has got none.
+      if !target.isRetry, !(error is SnapshotStorageError) { cost.sentBytes = 0 }
+      throw error
+    }
+    return digest.finish()
+  }
+
+  private func readBack(
+    _ file: String, from storage: any SnapshotStorage, digest: [UInt8], cost: inout SnapshotCost
+  ) throws {
     do {
       let received = IncrementalDigest(.sha256)
-      var reader = SnapshotReader(fileBytes: count) { _, _ in false }
+      var reader = SnapshotReader(fileBytes: cost.sentBytes) { _, _ in false }
       try storage.read(file) { piece in
-        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
-        received.update(piece)
-        try reader.read(piece) { _ in }
+        if isStopping() { throw Cancelled() }
+        try Self.measuring(&cost.work) {
+          received.update(piece)
+          try reader.read(piece) { _ in }
+        }
       }
       _ = try reader.finish()
-      let digest = sent.finish()
       guard received.finish() == digest else { throw DamagedSnapshot() }
-      return SnapshotScheduleStatus.Success(
-        start: start, end: composition.clock.now(), url: storage.url(of: file), bytes: count,
-        sha256: Hex.encode(digest),
-        seal: seal)
     } catch let damage as DamagedSnapshot {
       // Nobody should find a file there that does not restore.
       let fate = (try? storage.delete(file)) == nil ? "could not be deleted" : "was deleted"
       throw SnapshotStorageError("the stored snapshot failed its test and \(fate): \(damage)")
-    } catch { throw Self.untested(error) }
+    } catch { throw Self.untested("the snapshot", error) }
+  }
+
+  private static func untested(_ file: String, _ error: any Error) -> SnapshotStorageError {
+    SnapshotStorageError("\(file) was stored, but could not be read back for its test: \(ProblemList.text(error))")
+  }
+
+  private static func measuring<R>(_ sum: inout TimeSpan, _ body: () throws -> R) rethrows -> R {
+    let start = WallClock.monotonicNanoseconds()
+    defer { sum.nanoseconds += WallClock.elapsed(since: start).nanoseconds }
+    return try body()
   }
 }

@@ -57,6 +57,8 @@ extension LDAPMethod {
     throw EngineError.list(status: 500, ["the password of binddn could not be rotated: " + reason])
   }
 
+  var workChangesOtherSystems: Bool { true }
+
   func work(now: Timestamp) throws -> Timestamp? {
     try account.finishRotation(now: now) { try rotationSetup(isBackground: true) }
   }

@@ -7,17 +7,22 @@ import Testing
 @Suite struct BackupPaceTests {
   private let start = Timestamp(seconds: 1_800_000_000)
 
-  /// The snapshots of a day with a change in each second.
-  private func day(bytes: Int, duration: TimeSpan, isUrgent: Bool = true) -> [SnapshotScheduleStatus.Success] {
-    var (pace, now, taken) = (BackupPace(), start, [SnapshotScheduleStatus.Success]())
+  /// The times of the snapshots of a day with a change in each second.
+  private func day(bytes: Int, duration: TimeSpan, isUrgent: Bool = true, _ pace: inout BackupPace) -> [Timestamp] {
+    var (now, taken) = (start, [Timestamp]())
     while let due = pace.due(Unsaved(oldest: now, urgent: isUrgent ? now : nil), BackupLimits(), now: now),
       due < start + .hours(24)
     {
-      taken.append(.init(start: due, end: due + duration, url: "", bytes: bytes, sha256: ""))
-      pace.spend(on: taken[taken.count - 1], BackupLimits())
+      taken.append(due)
+      pace.spend(SnapshotCost(work: duration, sentBytes: bytes), at: due, isUrgent: isUrgent, BackupLimits())
       now = due + duration
     }
     return taken
+  }
+
+  private func day(bytes: Int, duration: TimeSpan) -> [Timestamp] {
+    var pace = BackupPace()
+    return day(bytes: bytes, duration: duration, &pace)
   }
 
   @Test(arguments: [200_000, 5_000_000, 90_000_000]) func aStreamOfWritesUploadsAtMostAGigabyteADay(bytes: Int) {
@@ -32,15 +37,12 @@ import Testing
 
   @Test func aSmallStoreSavesEachChangeWithinSeconds() {
     let taken = day(bytes: 40_000, duration: .milliseconds(200))
-    #expect(zip(taken, taken.dropFirst()).allSatisfy { $1.start - $0.start == .seconds(5) })
+    #expect(zip(taken, taken.dropFirst()).allSatisfy { $1 - $0 == .seconds(5) })
   }
 
-  @Test func loginsLeaveEnoughForANewSecretInALargeStore() throws {
+  @Test(arguments: [40_000_000, 300_000_000]) func loginsLeaveEnoughForANewSecretInALargeStore(bytes: Int) throws {
     var pace = BackupPace()
-    for snapshot in day(bytes: 40_000_000, duration: .seconds(2), isUrgent: false) {
-      pace.spend(on: snapshot, BackupLimits())
-    }
-    let now = try #require(pace.last).end + .seconds(10)
+    let now = try #require(day(bytes: bytes, duration: .seconds(2), isUrgent: false, &pace).last) + .seconds(12)
     #expect(pace.due(Unsaved(oldest: now, urgent: now), BackupLimits(), now: now) == now + .seconds(1))
   }
 
@@ -52,14 +54,26 @@ import Testing
   @Test func aClockThatWasAheadDelaysNothing() {
     var pace = BackupPace()
     let wrong = start + .hours(1000)
-    pace.spend(on: .init(start: wrong, end: wrong, url: "", bytes: 1, sha256: ""), BackupLimits())
+    pace.spend(SnapshotCost(sentBytes: 1), at: wrong, isUrgent: true, BackupLimits())
     #expect(pace.due(Unsaved(oldest: start, urgent: start), BackupLimits(), now: start) == start)
+  }
+
+  @Test func theLimitThatDelaysASnapshotIsNamed() {
+    for (cost, limit) in [
+      (SnapshotCost(work: .minutes(1)), BackupPace.Limit.time), (.init(sentBytes: 1 << 28), .bytes),
+    ] {
+      var pace = BackupPace()
+      pace.spend(cost, at: start, isUrgent: true, BackupLimits())
+      #expect(pace.affordable(BackupLimits()).limit == limit && pace.affordable(BackupLimits()).time > start)
+    }
   }
 
   @Test func commitsAreSortedByWhatTheyChange() {
     func urgency(_ keys: String...) -> ChangeUrgency { ChangeUrgency(keys.map { .delete(key: $0) }) }
     #expect(urgency("core/snapshots/status/nightly", "core/keyring-counts/1", "core/raft/time") == .bookkeeping)
     #expect(urgency("logical/pki/certs/1", "sys/lease/1") == .routine)
+    #expect(urgency("logical/pki/certificates/1") == .routine && urgency("logical/db/creations/1") == .routine)
+    #expect(urgency("logical/pki/certificates/1", "logical/pki/issuers/1") == .urgent)
     #expect(urgency("auth/approle/secret-ids/1", "identity/entity/1") == .routine)
     #expect(urgency("core/keyring-counts/1", "logical/kv/data/1") == .urgent)
     #expect(urgency("core/keyring") == .urgent && urgency("sys/policy/app") == .urgent)

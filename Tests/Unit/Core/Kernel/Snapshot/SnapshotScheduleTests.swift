@@ -53,7 +53,7 @@ private final class Shelf: SnapshotStorage {
 
   /// The thread of the node may already have taken the snapshots that are due.
   private func take(_ server: TestServer) throws {
-    try #require(server.node.state).snapshotScheduler.takeDueSnapshots()
+    try #require(server.node.state).snapshotScheduler.takeDueSnapshots(of: "hourly")
   }
 
   private func set(_ server: TestServer, _ settings: JSONObject = hourly, name: String = "hourly") -> TestResponse {
@@ -263,7 +263,8 @@ private final class Shelf: SnapshotStorage {
     #expect(read.data["retain"] == 3 && read.data["interval"] == 3600 && !read.text.contains("hidden"))
     #expect(set(server, name: "other").errors == ["the schedule \"hourly\" has the same place and file_prefix"])
     for (member, value) in [
-      ("interval", 59), ("retain", 0), ("file_prefix", "../a"), ("storage_type", "tape"),
+      ("interval", 59), ("retain", 0), ("file_prefix", "../a"), ("storage_type", "tape"), ("follow_retain_files", 2),
+      ("follow_retain_files", 1001), ("follow_retain_bytes", 0),
     ] as [(String, JSONValue)] {
       var wrong = hourly
       wrong[member] = value

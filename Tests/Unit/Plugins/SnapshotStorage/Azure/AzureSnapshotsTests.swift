@@ -1,6 +1,7 @@
 import EngineFixture
 import HTTPClientAPI
 import Primitives
+import SnapshotStorageAPI
 import Testing
 
 @testable import AzureSnapshotStorage
@@ -58,6 +59,14 @@ private func xml(_ text: String) -> OutboundResponse { OutboundResponse(status: 
     #expect(
       http.requests.last?.body
         == Array("<BlockList><Latest>MDAwMDAw</Latest><Latest>MDAwMDAx</Latest></BlockList>".utf8))
+  }
+
+  @Test func asksWhetherTheContainerIsImmutable() throws {
+    let responses = ["true", "false"].map {
+      OutboundResponse(status: 200, headers: [("x-ms-has-immutability-policy", $0), ("x-ms-has-legal-hold", "false")])
+    }
+    let http = ScriptedHTTPClient(responses.map { .init("GET", "http://blob.test/backups?restype=container", $0) })
+    #expect(try responses.map { _ in try storage(http).objectLock() } == [.enabled, .disabled])
   }
 
   @Test func listsReadsAndDeletes() throws {

@@ -2,6 +2,7 @@ import CloudCredentials
 import EngineFixture
 import HTTPClientAPI
 import Primitives
+import SnapshotStorageAPI
 import Testing
 
 @testable import GCSSnapshotStorage
@@ -20,20 +21,42 @@ private let token = ScriptedHTTPClient.Exchange(
   .json(#"{"access_token":"t","expires_in":3600}"#))
 
 @Suite struct GCSSnapshotsTests {
-  @Test func uploadsInParts() throws {
-    let session = "http://gcs.test/session"
-    let http = ScriptedHTTPClient([
-      token,
-      .init(
-        "POST", "http://gcs.test/upload/storage/v1/b/backups/o?uploadType=resumable&name=team%2Fa",
-        OutboundResponse(status: 200, headers: [("Location", session)])),
-      .init("PUT", session, OutboundResponse(status: 308)), .init("PUT", session, .json("{}")),
-    ])
+  private let session = "http://gcs.test/session"
+
+  private func upload(_ responses: OutboundResponse...) -> ScriptedHTTPClient {
+    let start = ScriptedHTTPClient.Exchange(
+      "POST", "http://gcs.test/upload/storage/v1/b/backups/o?uploadType=resumable&name=team%2Fa",
+      OutboundResponse(status: 200, headers: [("Location", session)]))
+    return ScriptedHTTPClient([token, start] + responses.map { .init("PUT", session, $0) })
+  }
+
+  private func kept(through last: Int) -> OutboundResponse {
+    OutboundResponse(status: 308, headers: [("Range", "bytes=0-\(last)")])
+  }
+
+  private func store(_ http: ScriptedHTTPClient) throws -> [String?] {
     try storage(http).store("a") { send in try send([UInt8](repeating: 1, count: GCSSnapshots.partBytes + 2)) }
     #expect(http.remaining == 0 && http.unexpected.isEmpty)
-    let ranges = http.requests.suffix(2).map { $0.headers.first { $0.name == "Content-Range" }?.value }
-    #expect(ranges == ["bytes 0-16777215/*", "bytes 16777216-16777217/16777218"])
+    return http.requests.dropFirst(2).map { $0.headers.first { $0.name == "Content-Range" }?.value }
+  }
+
+  @Test func uploadsInParts() throws {
+    let http = upload(kept(through: 16_777_215), .json("{}"))
+    #expect(try store(http) == ["bytes 0-16777215/*", "bytes 16777216-16777217/16777218"])
     #expect(http.requests.last?.headers.first?.value == "Bearer t")
+  }
+
+  @Test func sendsAgainWhatTheServiceHasNotKept() throws {
+    let http = upload(kept(through: 262_143), kept(through: 16_777_215), .json("{}"))
+    #expect(try store(http) == ["bytes 0-16777215/*", "bytes 262144-16777215/*", "bytes 16777216-16777217/16777218"])
+    #expect(throws: (any Error).self) { try store(upload(OutboundResponse(status: 308))) }
+  }
+
+  @Test func asksForARetentionPolicy() throws {
+    let url = "http://gcs.test/storage/v1/b/backups?fields=retentionPolicy"
+    let responses: [OutboundResponse] = [.json(#"{"retentionPolicy":{}}"#), .json("{}"), .json("{}", status: 403)]
+    let storage = storage(ScriptedHTTPClient([token] + responses.map { .init("GET", url, $0) }))
+    #expect(try responses.map { _ in try storage.objectLock() } == [.enabled, .disabled, .unknown])
   }
 
   @Test func listsReadsAndDeletes() throws {

@@ -44,7 +44,7 @@ extension PKIMount {
     _ body: @escaping @Sendable (PKIMount, ACMEExchange) throws -> ACMEResponse
   ) -> Route<PKIMount> {
     Route(
-      pattern(directory, path), traits: [.unauthenticated, .rawBody], summary: summary,
+      pattern(directory, path), traits: [.unauthenticated, .rawBody, .keepsConfiguration], summary: summary,
       help: "The body is a JSON Web Signature, as RFC 8555 defines it.",
       [.update: { engine, call in try engine.respondToACME(call, signedBy: signer) { try body(engine, $0) } }])
   }

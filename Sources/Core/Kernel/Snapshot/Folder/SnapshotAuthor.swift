@@ -1,0 +1,43 @@
+internal import JSONText
+internal import Primitives
+
+/// The server that has taken a snapshot.
+struct SnapshotAuthor: Sendable, Equatable {
+  var id: ServerID = .original
+  /// Whether it had taken over by then. A server that still claims may be a copy.
+  var isOwner: Bool = false
+
+  func add(to meta: inout JSONObject) {
+    meta["Server"] = .string(id.description)
+    meta["Owner"] = .bool(isOwner)
+  }
+}
+
+extension SnapshotAuthor {
+  /// Nil for a snapshot of Coffer 0.4 or earlier.
+  init?(meta: JSONObject) {
+    guard let id = meta["Server"]?.stringValue.flatMap({ ServerID($0) }) else { return nil }
+    self.init(id: id, isOwner: meta["Owner"] == true)
+  }
+}
+
+/// Says whose snapshots a restore prefers.
+///
+/// A server that has taken over outranks all earlier ones. One that still claims ranks with the owner before it, so the
+/// time decides between them, unless its claim has an objection.
+struct AuthorRanking {
+  private let owners: Set<ServerID>
+  private let claims: ClaimListing
+
+  /// - Parameter claims: they need not be authentic. Whoever can forge them could delete the snapshots instead.
+  init(_ authors: [SnapshotAuthor], claims: ClaimListing) {
+    owners = Set(authors.filter { $0.isOwner || claims.has(.record, $0.id) }.map(\.id))
+    self.claims = claims
+  }
+
+  /// Negative for a copy, and higher for each later owner.
+  func rank(of author: SnapshotAuthor) -> Int {
+    if !owners.contains(author.id), claims.has(.objection, author.id) { return -1 }
+    return owners.count { $0 != .original && $0 <= author.id }
+  }
+}

@@ -1,0 +1,50 @@
+internal import CommandFramework
+internal import Commands
+internal import Primitives
+
+/// `coffer operator raft snapshot recover`: copies deleted KV secrets from a snapshot into the running server.
+struct SnapshotRecoverCommand: Command {
+  private static let force: Flag<Bool> = Flag(
+    "force", aliases: ["f"], "Also replace values that differ. A versioned engine keeps them as old versions.")
+  private static let dryRun: Flag<Bool> = Flag("dry-run", "Only show what would be written.")
+
+  let words: [String] = ["operator", "raft", "snapshot", "recover"]
+  let synopsis: String = "Bring back deleted KV secrets from a snapshot"
+  let usage: String = "SOURCE PATH"
+  let details: String = """
+    Opens a snapshot like "snapshot open", and writes the secrets at PATH to the running server with
+    your token. PATH is one secret, a folder, or a KV mount. A mount that is gone is enabled again.
+
+        $ coffer operator raft snapshot recover -key-file=seal.key -at=2h s3://backups/coffer/ secret/shop/
+
+    A secret that is gone gets its versions and settings back, but the versions are numbered anew. One
+    whose newest version is deleted gets the snapshot's value as a new version. One with another value
+    stays as it is, unless you add -force. The exit status is 2 if the snapshot has nothing at PATH, or
+    if secrets differ and none was written.
+    """
+  let arity: Arity = .exactly(2)
+  let argumentKinds: [ArgumentKind] = [.file, .secret]
+  let sharedFlags: SharedFlags = [.client, .format]
+  let flags: [any AnyFlag] = SnapshotOpening.flags + [force, dryRun]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output = try call.output()
+    let client = try call.client()
+    guard client.showsInstead == nil else {
+      throw .local("-output-policy and -output-curl-string do not work here, because the snapshot decides the requests")
+    }
+    if call.argument(1).trimmingWhitespace().trimming("/").isEmpty { throw .local("PATH is empty") }
+    let opening = try SnapshotOpening(call)
+    try opening.reporting {
+      let choice = try opening.choose { call.warn("Passed over \($0)") }
+      call.warn(choice.description)
+      let copy = try SnapshotCopy(choice.snapshot)
+      defer { copy.close() }
+      let recovery = KVRecovery(
+        call: call, backup: try copy.client(call.environment, namespace: client.configuration.namespace),
+        server: client,
+        overwrites: call[Self.force], isDryRun: call[Self.dryRun])
+      try recovery.run(call.argument(1), output)
+    }
+  }
+}

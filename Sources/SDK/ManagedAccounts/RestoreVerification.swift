@@ -43,14 +43,14 @@ package final class RestoreVerification: Sendable {
   }
 
   private func load(_ credentials: some StoredCredentials) throws -> State {
-    if let known = state.withLock({ $0 }) { return known }
-    let restore = try context.lastRestore()
+    let restore = context.lastRestore()
+    if let known = state.withLock({ $0 }), known.restore == restore { return known }
     let isFinished = try restore.map { try context.storage.get(Self.finishedKey)?.bytes == Array($0.id.utf8) } ?? true
     let names = isFinished ? [] : try credentials.credentialNames()
     let pending = StringMap(names.map { ($0, Check()) }, uniquingKeysWith: { $1 })
     let loaded = State(restore: restore, pending: pending, isFinished: isFinished)
     return state.update { state in
-      state = state ?? loaded
+      if state == nil || state?.restore != restore { state = loaded }
       return state ?? loaded
     }
   }
@@ -91,6 +91,8 @@ package final class RestoreVerification: Sendable {
         verify(name, credentials, restore, failures: &failures)
       }
     }
+    // A pause has begun or ended meanwhile.
+    guard state.withLock({ $0?.restore }) == restore else { return now }
     guard state.withLock({ $0?.pending.isEmpty == true }) else {
       let next = context.clock.now() + backoff.pause(afterFailures: known.rounds + 1)
       state.update {
@@ -100,7 +102,7 @@ package final class RestoreVerification: Sendable {
       return next
     }
     try context.storage.put(Self.finishedKey, Array(restore.id.utf8))
-    state.update { $0?.isFinished = true }
+    state.update { if $0?.restore == restore { $0?.isFinished = true } }
     return nil
   }
 

@@ -9,6 +9,8 @@ from harness.paths import ROOT
 
 BEFORE_NAMESPACES = "4075a59"
 LATEST = "a1c33878"
+# Coffer 0.4.0, whose leaders renew a marker in their bucket.
+WITH_MARKER = "42dc0df2"
 # The protocol version of the latest release, which docs/operate/upgrading.md lists.
 LATEST_PROTOCOL = 5
 RELEASES = [LATEST, "e5b7f8f2", BEFORE_NAMESPACES]

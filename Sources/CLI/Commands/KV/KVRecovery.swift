@@ -40,7 +40,10 @@ package struct KVRecovery {
     }
     var results: [(key: String, result: Result)] = []
     for key in keys {
-      guard let content = try reader.read(key) else { continue }
+      guard let content = try reader.read(key) else {
+        call.warn("Skipped, because it has no current value in the snapshot: \(source.mount)/\(PlainText.oneLine(key))")
+        continue
+      }
       var result = Result.recovered
       if let destination { result = try recover(content, at: key, in: destination) }
       results.append((key, result))
@@ -57,7 +60,9 @@ package struct KVRecovery {
   }
 
   private static func nothing(at path: String) -> CommandFailure {
-    .remote("This snapshot has no KV secret at \(path). If it was deleted before, choose an earlier one with -at")
+    .remote(
+      "This snapshot has no current value at \(path). Write the path as for `kv get`, without data/ and wildcards. If "
+        + "the deletion came before this snapshot, choose an earlier one with -at")
   }
 
   private func summarize(_ results: [Result], _ output: Output) throws(CommandFailure) {
@@ -81,8 +86,12 @@ package struct KVRecovery {
     let mounts = try call.attempt("Error reading the snapshot's mounts") { () throws(APIError) in
       try backup.read("sys/mounts")?.data?.members ?? []
     }
-    guard let mount = mounts.first(where: { (path + "/").hasPrefix($0.name) }), mount.value["type"] == "kv" else {
-      throw Self.nothing(at: path)
+    let engines = mounts.filter { $0.value["type"] == "kv" }
+    guard let mount = engines.first(where: { (path + "/").hasPrefix($0.name) }) else {
+      let names = engines.isEmpty ? "none" : PlainText.oneLine(engines.map(\.name).sorted().joined(separator: ", "))
+      throw .remote(
+        "\(path) is in no KV mount of this snapshot, which has: \(names). Name a namespace with -namespace. If the "
+          + "mount was disabled before this snapshot, choose an earlier one with -at")
     }
     let source = KVPath(
       mount: mount.name.trimming("/"), isVersioned: mount.value["options"]?["version"] == "2",
@@ -91,11 +100,13 @@ package struct KVRecovery {
   }
 
   private func keys(at source: KVPath, isFolder: Bool, _ reader: KVCopier) throws(CommandFailure) -> [String] {
-    if !isFolder, !source.key.isEmpty, try reader.read(source.key) != nil { return [source.key] }
     let folder = source.key.isEmpty ? "" : source.key + "/"
-    return try KVTree(root: source, client: backup).keys(below: folder, call) { (path) throws(CommandFailure) in
+    let below = try KVTree(root: source, client: backup).keys(below: folder, call) { (path) throws(CommandFailure) in
       throw .remote("Cannot list \(path) in the snapshot")
     }
+    guard !isFolder, !source.key.isEmpty, try reader.read(source.key) != nil else { return below }
+    if !below.isEmpty { call.warn("There is also a folder of this name. To recover that, use \(source.address)/") }
+    return [source.key]
   }
 
   // MARK: The server
@@ -118,7 +129,7 @@ package struct KVRecovery {
   private func enable(_ source: KVPath, like mount: JSONValue) throws(CommandFailure) {
     let names: StringSet = ["type", "description", "options", "config", "local", "seal_wrap"]
     let settings = JSONObject(members: mount.objectValue?.members.filter { names.contains($0.name) } ?? [])
-    try call.attempt("Error enabling \(source.mount)/") { () throws(APIError) in
+    try call.attempt("The token sees no mount at \(source.mount)/, and cannot enable it") { () throws(APIError) in
       _ = try server.accepted(APIRequest("POST", "sys/mounts/" + source.mount, body: settings))
       guard source.isVersioned, let config = try backup.read(source.mount + "/config")?.data else { return }
       _ = try server.accepted(APIRequest("POST", source.mount + "/config", body: config))
@@ -129,19 +140,24 @@ package struct KVRecovery {
     _ saved: KVCopier.Content, at key: String, in destination: KVPath
   ) throws(CommandFailure) -> Result {
     let (value, version) = try current(key, in: destination)
-    var content = saved
+    guard let newest = saved.versions.last else { return .unchanged }
     if let value {
-      if JSONValue.object(value).sortedByName == saved.versions.last.map({ JSONValue.object($0).sortedByName }) {
-        return .unchanged
-      }
+      if JSONValue.object(value).sortedByName == JSONValue.object(newest).sortedByName { return .unchanged }
       guard overwrites else { return .kept }
     }
-    // A secret that still exists keeps its own history and settings.
-    if version > 0 || !destination.isVersioned { content = KVCopier.Content(versions: saved.versions.suffix(1)) }
+    if isDryRun { return value == nil ? .recovered : .replaced }
+    // The value comes last, in one write. So an interruption leaves no older value current, and a second run finds what
+    // is missing. A secret that still has versions keeps its own settings.
+    if version == 0, destination.isVersioned, let settings = saved.settings, !settings.isEmpty {
+      let path = destination.api("metadata", key)
+      _ = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
+        try server.accepted(APIRequest("PUT", path, body: settings))
+      }
+    }
     let writer = KVCopier(
       call: call, client: server, source: destination, destination: destination, isNewestOnly: false,
       overwrites: value != nil && !destination.isVersioned)
-    if !isDryRun, try !writer.writeIfAllowed(content, to: key, after: version) {
+    guard try writer.writeIfAllowed(KVCopier.Content(versions: [newest]), to: key, after: version) else {
       throw .remote("\(destination.api("data", key)) has just been changed, so it was not recovered. Try again")
     }
     return value == nil ? .recovered : .replaced

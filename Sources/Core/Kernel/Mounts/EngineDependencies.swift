@@ -21,7 +21,7 @@ struct EngineDependencies: Sendable {
   let http: any HTTPClient
   let report: @Sendable (ChangeEvent, MountEntry) -> Void
   let hasOtherNodes: @Sendable () -> Bool
-  var lastRestore: @Sendable () throws -> LastRestore? = { nil }
+  var lastRestore: @Sendable () -> LastRestore? = { nil }
   var withholdsWork: @Sendable () -> Bool = { false }
   var verifiesCredentials: Bool = false
   /// Called after a mount was added, changed, moved or removed.

@@ -60,9 +60,7 @@ package final class Namespace: Sendable {
         access: id.isRoot ? .unrestricted : .tenant(context.settings.namespaceNetworks),
         http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
         hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false },
-        lastRestore: {
-          try RestoreRecord.stored(in: barrier).get().map { LastRestore(id: $0.id, isOriginalGone: $0.isOriginalGone) }
-        },
+        lastRestore: { claims.lastRestore },
         withholdsWork: { claims.withholdsWork },
         verifiesCredentials: context.settings.verifiesCredentials, mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()

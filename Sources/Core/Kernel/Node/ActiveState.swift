@@ -174,6 +174,7 @@ package final class ActiveState: Sendable {
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])
     }
+    claims.onChangeOfRole { [weak self, context] in self?.requestAllMountWork(now: context.composition.clock.now()) }
     try snapshotScheduler.start()
     tokens.startExpiry()
     leases.start()

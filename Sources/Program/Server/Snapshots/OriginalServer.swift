@@ -3,8 +3,8 @@ internal import Primitives
 internal import SelfInitialization
 internal import SnapshotStorageAPI
 
-/// Keeps an empty server from restoring a folder whose cluster still runs. Both would revoke the same leases, and rotate
-/// the same passwords.
+/// Keeps an empty server from restoring a folder whose cluster still runs. Both would revoke the same leases, and
+/// rotate the same passwords.
 final class OriginalServer: Sendable {
   enum Obstacle: Error, CustomStringConvertible {
     case mayLive
@@ -17,9 +17,10 @@ final class OriginalServer: Sendable {
         "this node restores if the earlier cluster does not object within \(RestoreClaim.wait.seconds) seconds"
       case .lives(let code, let isOtherCodeSet):
         (isOtherCodeSet ? "the given code is not this node's: " : "")
-          + "the cluster of these snapshots was running while this node waited, so it does not restore by itself. For a "
-          + "rehearsal, use -drill (in the chart: server.restore.drill). To replace that cluster, stop it, and set "
-          + "-restore-confirm or confirm_restore (in the chart: server.restore.confirm) to \(code)"
+          + "the cluster of these snapshots, or another restore of it, was running while this node waited, so it does "
+          + "not restore by itself. For a rehearsal, use -drill (in the chart: server.restore.drill). To replace that "
+          + "cluster, stop it, and set -restore-confirm or confirm_restore (in the chart: server.restore.confirm) to "
+          + code
       }
     }
   }

@@ -16,6 +16,8 @@ struct RestoreAtStart {
   /// The code with which a person allows a restore although the original was seen alive.
   var confirmation: String = ""
 
+  private static let maxOutage: TimeSpan = .minutes(10)
+
   /// Writes the snapshot into the storage. Does nothing if the storage or the node's cluster has data, so `-restore`
   /// can stay in the command line of a service.
   func fill(_ node: Node, _ plan: ServerPlan, log: Logger) throws {
@@ -66,17 +68,20 @@ struct RestoreAtStart {
     let keys = SnapshotKeys(seals: node.composition.seals)
     // A time that no snapshot fits is refused before the wait.
     if source.until != nil { _ = try SnapshotFolder(folder).survey(keys, until: source.until) { _, _ in } }
-    var hasWaited = false
+    // Nil until the claim stands. From then on, the wait outlasts a short outage of the bucket.
+    var outageLimit: Deadline?
     while true {
       do {
         try original.requireGone(from: folder, keys: keys, confirmation: confirmation)
-        return hasWaited
+        return outageLimit != nil
       } catch OriginalServer.Obstacle.mayLive {
-        if !hasWaited { log.info(OriginalServer.Obstacle.mayLive.description) }
-        hasWaited = true
-        try source.progress("waiting for the end of the earlier cluster")
-        WallClock.sleep(RestoreClaim.interval)
+        if outageLimit == nil { log.info(OriginalServer.Obstacle.mayLive.description) }
+        outageLimit = Deadline(after: Self.maxOutage)
+      } catch  where !(error is OriginalServer.Obstacle) && outageLimit?.hasPassed == false {
+        log.warn("cannot look for an objection, so the wait begins again", [("error", "\(error)")])
       }
+      try source.progress("waiting for the end of the earlier cluster")
+      WallClock.sleep(RestoreClaim.interval)
     }
   }
 
@@ -88,7 +93,7 @@ struct RestoreAtStart {
     let choice = try source.newest(in: folder, keys: keys, needsKey: needsKey, spool: spool) {
       log.warn("passed over a snapshot", [("reason", $0)])
     }
-    for note in choice.notes { log.warn("passed over a snapshot", [("reason", note)]) }
+    for note in choice.notes { log.warn("the folder has a snapshot that is not restored", [("reason", note)]) }
     // The download can have taken long.
     let claim = try original?.requireGone(from: folder, keys: keys, confirmation: confirmation)
     if original != nil, folder.isBucket, claim == nil {

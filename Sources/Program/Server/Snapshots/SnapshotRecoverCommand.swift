@@ -5,7 +5,7 @@ internal import Primitives
 /// `coffer operator raft snapshot recover`: copies deleted KV secrets from a snapshot into the running server.
 struct SnapshotRecoverCommand: Command {
   private static let force: Flag<Bool> = Flag(
-    "force", aliases: ["f"], "Also replace values that differ. A versioned engine keeps them as old versions.")
+    "force", aliases: ["f"], "Also replace values that differ. They stay as old versions if max_versions allows.")
   private static let dryRun: Flag<Bool> = Flag("dry-run", "Only show what would be written.")
 
   let words: [String] = ["operator", "raft", "snapshot", "recover"]
@@ -17,10 +17,13 @@ struct SnapshotRecoverCommand: Command {
 
         $ coffer operator raft snapshot recover -key-file=seal.key -at=2h s3://backups/coffer/ secret/shop/
 
-    A secret that is gone gets its versions and settings back, but the versions are numbered anew. One
-    whose newest version is deleted gets the snapshot's value as a new version. One with another value
-    stays as it is, unless you add -force. The exit status is 2 if the snapshot has nothing at PATH, or
-    if secrets differ and none was written.
+    Each secret gets the snapshot's current value as a new version. One that is gone also gets its
+    settings and custom metadata back, but not its older versions. One with another value stays as it
+    is, unless you add -force. After an error, run the command again: it skips what is back already.
+    The exit status is 2 if the snapshot has nothing at PATH, or if secrets differ and none was written.
+
+    The token needs read, create and update on the secrets' data and metadata, and for a mount that is
+    gone, update on sys/mounts/PATH and PATH/config.
     """
   let arity: Arity = .exactly(2)
   let argumentKinds: [ArgumentKind] = [.file, .secret]
@@ -33,6 +36,7 @@ struct SnapshotRecoverCommand: Command {
     guard client.showsInstead == nil else {
       throw .local("-output-policy and -output-curl-string do not work here, because the snapshot decides the requests")
     }
+    if !client.configuration.wrapTTL.isEmpty { throw .local("-wrap-ttl does not work here") }
     if call.argument(1).trimmingWhitespace().trimming("/").isEmpty { throw .local("PATH is empty") }
     let opening = try SnapshotOpening(call)
     try opening.reporting {

@@ -62,9 +62,11 @@ package struct MountContext: Sendable {
   package var isLeaving: @Sendable () -> Bool = { false }
   /// The `internalData` of the leases below a folder of the mount. It reads each of them.
   package var leaseData: @Sendable (_ folder: String) throws -> [JSONObject] = { _ in [] }
-  /// Nil if the data has never been restored. A restore creates all engines again, so the result does not change.
-  package var lastRestore: @Sendable () throws -> LastRestore? = { nil }
-  /// True while another server of this cluster may be the one that manages other systems. Checks must change nothing then.
+  /// Nil if the data has never been restored. It also changes when the server is paused or resumed, because another
+  /// server may have changed passwords then.
+  package var lastRestore: @Sendable () -> LastRestore? = { nil }
+  /// True while another server of this cluster may be the one that manages other systems. A check must change nothing
+  /// there then.
   package var withholdsWork: @Sendable () -> Bool = { false }
   /// Whether the engine tries its stored credentials once a day, and its systems once an hour.
   package var verifiesCredentials: Bool = false

@@ -79,7 +79,10 @@ def test_secrets_come_back_and_nothing_is_overwritten_unasked(history):
         names = ("gone", "deleted", "changed", "same", "deep/er")
         return [(root.answer("GET", f"secret/data/shop/{name}").json.get("data") or {}).get("data") for name in names]
 
-    for name in ("gone", "gone", "deleted", "changed", "same", "deep/er"):
+    root.write("secret/data/shop/gone", data={"v": "older"})
+    root.write("secret/data/shop/long-deleted", data={"v": "older"})
+    root.request("DELETE", "secret/data/shop/long-deleted")
+    for name in ("gone", "deleted", "changed", "same", "deep/er"):
         root.write(f"secret/data/shop/{name}", data={"v": "saved"})
     root.write("secret/metadata/shop/gone", custom_metadata={"owner": "ann"})
     root.write("secret/metadata/shop/deleted", cas_required=True)
@@ -95,12 +98,18 @@ def test_secrets_come_back_and_nothing_is_overwritten_unasked(history):
     assert "Nothing was written" in history.recover("secret/shop/", before, "-dry-run").stdout
     reader = root.login("auth/token/create", policies=["default"]).token
     history.recover("secret/shop/", before, status=2, VAULT_TOKEN=reader)
+    root.write("sys/policies/acl/data", policy='path "secret/data/*" { capabilities = ["read", "create", "update"] }')
+    writer = root.login("auth/token/create", policies=["data"]).token
+    history.recover("secret/shop/gone", before, status=2, VAULT_TOKEN=writer)
+    assert "is in no KV mount" in history.recover("secrets/shop/", before, status=2).stderr
     assert values() == [None, None, newer, saved, None]
 
     assert "Recovered 1 secret" in history.recover("secret/shop/gone", before).stdout
     metadata = root.read("secret/metadata/shop/gone")
-    assert (metadata["current_version"], metadata["custom_metadata"]) == (2, {"owner": "ann"})
-    results = json.loads(history.recover("secret/shop", before, "-format=json").stdout)
+    assert metadata["custom_metadata"] == {"owner": "ann"}
+    done = history.recover("secret/shop", before, "-format=json")
+    results = json.loads(done.stdout)
+    assert "no current value in the snapshot: secret/shop/long-deleted" in done.stderr
     assert [each["result"] for each in results] == ["kept", "recovered", "recovered", "unchanged", "unchanged"]
     assert values() == [saved, saved, newer, saved, saved]
     assert "-force" in history.recover("secret/shop/changed", before, status=2).stderr

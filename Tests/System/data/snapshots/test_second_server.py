@@ -3,6 +3,7 @@
 import itertools
 import json
 import re
+import signal
 import threading
 import time
 from pathlib import Path
@@ -48,7 +49,7 @@ def await_pause(node):
 
 
 def manage(node, database):
-    """Gives the server a lease, and a password that it rotates every few seconds."""
+    """Gives the server a lease, a password that it rotates every few seconds, and one that is not due."""
     root = Client(node, node.root)
     url = f"postgresql://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{database.port}/postgres?sslmode=disable"
     account = {"username": "root", "password": "rootpw", "connection_url": url}
@@ -56,8 +57,9 @@ def manage(node, database):
     root.write("db/config/main", plugin_name="postgresql-database-plugin", allowed_roles="*", **account)
     statement = """CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'"""
     root.write("db/roles/app", db_name="main", creation_statements=statement, max_ttl="24h", default_ttl="1h")
-    database.query("create role fixed login")
-    root.write("db/static-roles/fixed", db_name="main", username="fixed", rotation_period="5s")
+    for name, period in (("fixed", "5s"), ("unhurried", "24h")):
+        database.query(f"create role {name} login")
+        root.write(f"db/static-roles/{name}", db_name="main", username=name, rotation_period=period)
     return root.request("GET", "db/creds/app")
 
 
@@ -75,6 +77,7 @@ def check_that_a_replaced_server_does_no_harm(servers, backup, database, files, 
     root = Client(new, new.root)
     eventually(lambda: ask(new, "GET", "db/static-creds/fixed").status == 200, "its password works")
     root.write("db/static-roles/fixed", username="fixed", rotation_period="24h")
+    root.write("db/rotate-role/unhurried")
     write_and_save(new, "of the successor")
     new.stop()
     before = (accounts(database), files())
@@ -82,6 +85,7 @@ def check_that_a_replaced_server_does_no_harm(servers, backup, database, files, 
     old.start()
     assert "has taken over" in await_pause(old)
     root = Client(old, old.root)
+    assert ask(old, "GET", "db/static-creds/unhurried").status == 500
     root.write("sys/leases/renew", lease_id=lease["lease_id"], increment=1)
     token = root.login("auth/token/create", policies=["default"], ttl="1s")
     assert "paused" in ask(old, "POST", "kv/a", {"v": "of the old one"}).headers["x-coffer-warning"]
@@ -107,6 +111,8 @@ def test_a_replaced_server_is_paused_until_a_person_decides(servers, bucket, bac
     Client(old, old.root).write(RESUME)
     eventually(lambda: user not in database.query("select rolname from pg_roles"), "the revocation is made up for")
     eventually(lambda: not set(accounts(database)) <= set(before), "so is the rotation")
+    login = eventually(lambda: ask(old, "GET", "db/static-creds/unhurried").json.get("data"), "it has a new password")
+    assert database.query("select 1", user="unhurried", password=login["password"]) == ["1"]
     eventually(lambda: "second_cluster" not in problems(old), "the failure ends", every=0.5)
 
     bucket.refuses = lambda *_: False
@@ -134,8 +140,13 @@ def test_a_server_that_has_seen_the_original_needs_a_code(servers, bucket, backu
         assert node.process.wait(HANG_LIMIT) == 1
         return re.search(r"was running while this node waited.* (restore-\w+)$", node.log_tail(1))[1]
 
+    backup.node.process.send_signal(signal.SIGSTOP)
     node.start(flags=flags, wait=False)
     eventually(lambda: "does not object within 100 seconds" in node.log_tail(), "it waits")
+    bucket.refuses = lambda *_: True
+    eventually(lambda: "the wait begins again" in node.log_tail(), "it outlasts an outage")
+    bucket.refuses = lambda *_: False
+    backup.node.process.send_signal(signal.SIGCONT)
     code = refusal()
     assert snapshots(bucket) == before and not problems(backup.node) and not claims(bucket, "claim")
     backup.node.kill()
@@ -198,7 +209,8 @@ def test_a_copy_beside_its_original_is_paused_and_its_snapshots_rank_last(server
     copy.start(flags=[f"-restore={newest(bucket)}"])
     write_and_save(copy, "of the copy")
     assert Client(copy, copy.root).read("sys/data-state")["withholds_work"] is True
-    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the copy"
+    opened = backup.opened("read", "-field=v", "kv/a")
+    assert opened.stdout == "of the copy" and "had not taken over yet" in opened.stderr
 
     bucket.refuses = lambda method, key: method == "PUT" and "/claims/" not in key
     backup.node.start()

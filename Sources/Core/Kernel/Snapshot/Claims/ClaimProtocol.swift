@@ -106,7 +106,8 @@ struct ClaimProtocol: Sendable {
   mutating func resume(as id: ServerID) {
     guard standing.role != .owner else { return }
     standing = ServerStanding(
-      id: id.moved(after: max(standing.id, lastRecord, standing.successor ?? .original)), restoreID: standing.restoreID)
+      id: id.moved(after: max(standing.id, lastRecord, standing.successor ?? .original)), restoreID: standing.restoreID,
+      isResumed: true)
     folders = [:]
   }
 

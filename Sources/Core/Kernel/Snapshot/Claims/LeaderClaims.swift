@@ -21,6 +21,7 @@ package final class LeaderClaims: NodePart {
     var machine: ClaimProtocol
     var errors: StringMap<String> = [:]
     var isStopped: Bool = false
+    var roleChanged: @Sendable () -> Void = {}
   }
 
   private static let maxDownloads: Int = 16
@@ -67,6 +68,9 @@ package final class LeaderClaims: NodePart {
     }
   }
 
+  /// - Parameter body: is called after the server was paused, was resumed, or has taken over. It must not wait.
+  func onChangeOfRole(_ body: @escaping @Sendable () -> Void) { view.withLock { $0.roleChanged = body } }
+
   func stop() { view.withLock { $0.isStopped = true } }
 
   // MARK: What the server may do
@@ -84,6 +88,14 @@ package final class LeaderClaims: NodePart {
 
   /// Whether another server may be the right one: this one is paused, or waits for an objection.
   var mayBeCopy: Bool { isPaused || standing.role == .claiming && withholdsWork }
+
+  /// A pause and its end count as restores for the engines, because the other server may have changed passwords.
+  var lastRestore: LastRestore? {
+    let standing = standing
+    if standing.role == .paused { return LastRestore(id: "paused-\(standing.id)", isOriginalGone: false) }
+    if standing.isResumed { return LastRestore(id: "resumed-\(standing.id)", isOriginalGone: true) }
+    return restore.map { LastRestore(id: $0.id, isOriginalGone: $0.isOriginalGone) }
+  }
 
   /// Why the last look into the schedule's folder has failed, or an empty text.
   func error(of schedule: String) -> String { view.withLock { $0.errors[schedule] ?? "" } }
@@ -130,7 +142,12 @@ package final class LeaderClaims: NodePart {
     state.stored = state.machine.standing
   }
 
-  private func publish(_ state: State) { view.withLock { $0.machine = state.machine } }
+  private func publish(_ state: State) {
+    let notify = view.withLock { view in
+      exchange(&view.machine, with: state.machine).standing.role == state.machine.standing.role ? nil : view.roleChanged
+    }
+    notify?()
+  }
 
   // MARK: Looking
 

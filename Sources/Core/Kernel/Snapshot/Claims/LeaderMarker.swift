@@ -2,8 +2,8 @@ internal import EngineAPI
 internal import Primitives
 internal import SnapshotStorageAPI
 
-/// The sign of life that a leader of Coffer 0.4 renews every 30 seconds. Such a leader does not see claims, so a renewal
-/// counts as its objection.
+/// The sign of life that a leader of Coffer 0.4 renews every 30 seconds. Such a leader does not see claims, so a
+/// renewal counts as its objection.
 struct LeaderMarker: Record, Equatable {
   private static let maxBytes: Int = 4096
   private static let timeout: TimeSpan = .seconds(90)

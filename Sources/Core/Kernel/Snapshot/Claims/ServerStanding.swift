@@ -30,6 +30,8 @@ struct ServerStanding: Record, Equatable {
   var watchesMarker: Bool = false
   /// The server that has replaced this one. Nil if it is not paused, or is paused by an objection.
   var successor: ServerID?
+  /// Whether a person has made it the owner.
+  var isResumed: Bool = false
   /// The schedule in whose folder the server has learnt that it must pause.
   var schedule: String = ""
 
@@ -40,6 +42,7 @@ struct ServerStanding: Record, Equatable {
     standing.state(\.earlierClaim, "earlier_claim")
     standing.state(\.watchesMarker, "watches_marker")
     standing.state(\.successor, "successor")
+    standing.state(\.isResumed, "resumed")
     standing.state(\.schedule, "schedule")
   }
 

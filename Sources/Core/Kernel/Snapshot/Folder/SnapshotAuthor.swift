@@ -35,6 +35,8 @@ struct AuthorRanking {
     self.claims = claims
   }
 
+  func isOwner(_ author: SnapshotAuthor) -> Bool { author.id == .original || owners.contains(author.id) }
+
   /// Negative for a copy, and higher for each later owner.
   func rank(of author: SnapshotAuthor) -> Int {
     if !owners.contains(author.id), claims.has(.objection, author.id) { return -1 }

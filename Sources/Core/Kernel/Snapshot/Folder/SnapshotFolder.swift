@@ -12,6 +12,7 @@ package struct SnapshotFolder {
     package let cluster: String?
     fileprivate var author: SnapshotAuthor?
     fileprivate var rank: Int = 0
+    fileprivate var isUnconfirmed: Bool = false
 
     fileprivate var order: (Timestamp, String) { (time ?? Timestamp(seconds: 0), name) }
 
@@ -50,6 +51,16 @@ package struct SnapshotFolder {
       let outranked = candidates.filter { $0.rank < chosen.rank && $0.order > chosen.order }
       return outranked.map { "\($0.name) is newer, but its server was replaced, or was a copy" }
         + unavailable.map { "\($0.name) is older, and cannot be read: \($0.reason)" }
+        + [noteOnPredecessor(of: chosen)].compactMap(\.self)
+    }
+
+    /// A restore of the wrong file that somebody has stopped at once still leaves the newest snapshot.
+    private func noteOnPredecessor(of chosen: Candidate) -> String? {
+      guard chosen.isUnconfirmed,
+        let last = candidates.first(where: { $0.order < chosen.order && $0.author?.id != chosen.author?.id })
+      else { return nil }
+      return "\(chosen.name) is of a restored server that had not taken over yet. If that restore was a mistake, name "
+        + "\(last.name), the last snapshot of the server before it"
     }
   }
 
@@ -114,7 +125,7 @@ package struct SnapshotFolder {
     survey.candidates.sort { $0.order > $1.order }
     try requireOneCluster(survey.candidates)
     if survey.candidates.isEmpty { throw survey.unavailable.first ?? noSnapshot(oldest: later.min()) }
-    try rank(&survey.candidates)
+    try rank(&survey.candidates, keys)
     return survey
   }
 
@@ -135,7 +146,7 @@ package struct SnapshotFolder {
   }
 
   /// - Parameter candidates: newest first.
-  private func rank(_ candidates: inout [Candidate]) throws {
+  private func rank(_ candidates: inout [Candidate], _ keys: SnapshotKeys) throws {
     if let first = candidates.lastIndex(where: { $0.author?.id ?? .original != .original }),
       let tag = candidates[first].cluster
     {
@@ -143,12 +154,13 @@ package struct SnapshotFolder {
       for index in 0..<first where candidates[index].author == nil {
         let name = candidates[index].name
         let head = try? SnapshotHead(upTo: .standing) { try storage.read(name, receive: $0) }
-        candidates[index].author = head?.storedServer.map { SnapshotAuthor(id: $0) }
+        candidates[index].author = try head?.formerAuthor(keys)
       }
       let claims = try ClaimFolder(storage: storage, tag: tag).list()
       let ranking = AuthorRanking(candidates.compactMap(\.author), claims: claims)
       for index in candidates.indices {
         candidates[index].rank = ranking.rank(of: candidates[index].author ?? SnapshotAuthor())
+        candidates[index].isUnconfirmed = storage.isBucket && candidates[index].author.map(ranking.isOwner) == false
       }
     }
     // Snapshots dated more than a day in the future go last. A clock that was ahead took them, so they are older than

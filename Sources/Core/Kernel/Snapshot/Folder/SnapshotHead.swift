@@ -1,4 +1,5 @@
 internal import Barrier
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -17,20 +18,22 @@ package struct SnapshotHead: Sendable {
   }
 
   private struct Enough: Error {}
-  /// The size limit for a snapshot that is read only to learn its cluster and its keys. Only three storage records are
+  /// The size limit for a snapshot that is read only to learn its cluster and its keys. Only a few storage records are
   /// kept, so it limits time, not memory.
   private static let maxBytes: Int = 1 << 36
 
   private(set) var meta: JSONObject = [:]
   private var records: StringMap<[UInt8]> = [:]
   /// See `StoredStanding`.
-  private(set) var storedServer: ServerID?
+  private var storedServer: ServerID?
 
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
   package init(
     upTo extent: Extent = .keys, _ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void
   ) throws {
-    let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
+    var names: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
+    if extent == .standing { names.insert(StoragePaths.lastRestore) }
+    let wanted = names
     var reader = SnapshotReader(fileBytes: Self.maxBytes) { wanted.contains($0) && $1 <= 16 << 20 }
     var records: StringMap<[UInt8]> = [:]
     var server: ServerID?
@@ -76,10 +79,25 @@ package struct SnapshotHead: Sendable {
   /// - Throws: if a seal does not respond.
   func clusterID(_ keys: SnapshotKeys) throws -> String? {
     if let id = meta["ClusterID"]?.stringValue { return id }
+    return try check(keys).flatMap(identity).flatMap { try? ClusterIdentity(record: $0).id }
+  }
+
+  /// The server that took a snapshot of Coffer 0.4, which has no author in its metadata. It needs `Extent.standing`.
+  /// - Throws: if a seal does not respond.
+  func formerAuthor(_ keys: SnapshotKeys) throws -> SnapshotAuthor {
+    let stored = storedServer ?? .original
+    guard let encrypted = records[StoragePaths.lastRestore] else { return SnapshotAuthor(id: stored) }
+    let restore = try check(keys)?.decrypted(StoragePaths.lastRestore, encrypted).flatMap {
+      try? RestoreRecord(encoded: $0)
+    }
+    // Without keys, the restore may have been the last one.
+    return SnapshotAuthor(id: ServerID(at: restore?.time ?? time ?? stored.time, nonce: 0, after: stored))
+  }
+
+  private func check(_ keys: SnapshotKeys) throws -> CopyCheck? {
     do {
       guard let configuration = sealConfiguration, let rootKey = try keys.rootKey(of: configuration) else { return nil }
-      let check = CopyCheck(sealedKeyring: records[CopyCheck.keyringKey] ?? [], rootKey: rootKey)
-      return check.flatMap(identity).flatMap { try? ClusterIdentity(record: $0).id }
+      return CopyCheck(sealedKeyring: records[CopyCheck.keyringKey] ?? [], rootKey: rootKey)
     } catch is WrongSnapshotKey { return nil }
   }
 

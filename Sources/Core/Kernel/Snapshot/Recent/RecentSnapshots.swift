@@ -138,24 +138,31 @@ final class RecentSnapshots: NodePart {
     }
   }
 
+  /// Notes in the status which files of the subfolder are this server's own, and which it has passed over.
+  func sortFiles(
+    _ schedule: SnapshotSchedule, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
+  ) throws {
+    let prefix = schedule.recentPrefix
+    let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
+      $0.prefix == prefix && $0.cluster == upload.tag
+    }
+    let present = StringSet(files.map(\.text))
+    let known = StringSet(status.recentFiles)
+    // A deleted schedule with the same folder has left those from before this one.
+    let created = Timestamp(seconds: status.created?.seconds ?? 0)
+    let unknown = files.filter { !known.contains($0.text) }
+    status.recentPassedOver = unknown.filter { $0.time >= created }.map(\.text).sorted()
+    status.recentFiles =
+      unknown.filter { $0.time < created }.map(\.text).sorted() + status.recentFiles.filter(present.contains)
+    status.recentBytes = status.recentBytes.filter { present.contains($0.key) }
+  }
+
   /// - Returns: why files could not be deleted, or an empty text.
   private func deleteExpired(
     _ schedule: SnapshotSchedule, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
   ) -> String {
-    let prefix = schedule.recentPrefix
     do {
-      let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
-        $0.prefix == prefix && $0.cluster == upload.tag
-      }
-      let present = StringSet(files.map(\.text))
-      let known = StringSet(status.recentFiles)
-      // A deleted schedule with the same folder has left those from before this one.
-      let created = Timestamp(seconds: status.created?.seconds ?? 0)
-      let unknown = files.filter { !known.contains($0.text) }
-      status.recentPassedOver = unknown.filter { $0.time >= created }.map(\.text).sorted()
-      status.recentFiles =
-        unknown.filter { $0.time < created }.map(\.text).sorted() + status.recentFiles.filter(present.contains)
-      status.recentBytes = status.recentBytes.filter { present.contains($0.key) }
+      try sortFiles(schedule, in: storage, &status)
       guard upload.permitsDeleting(in: storage) else { return "" }
       // An earlier release has not noted sizes, and no snapshot can contain its own.
       let own = status.recentFiles.compactMap { SnapshotName($0) }.map {

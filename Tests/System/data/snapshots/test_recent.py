@@ -234,7 +234,7 @@ def test_a_killed_server_loses_nothing_in_a_real_bucket(servers, minio):
 @pytest.mark.bench
 @pytest.mark.timeout(3000)
 @pytest.mark.parametrize("count", [1000, 100_000])
-def test_the_time_from_a_write_to_the_bucket(servers, minio, count):
+def test_the_time_from_a_write_to_the_bucket_and_of_a_restore(servers, minio, count):
     node = servers.start()
     Client(node, node.root).write("sys/mounts/secret", type="kv-v2")
 
@@ -260,8 +260,12 @@ def test_the_time_from_a_write_to_the_bucket(servers, minio, count):
     ask(node, "GET", SNAPSHOT)
     download = time.monotonic() - start
     size = backup.status()["recent_snapshot_size"] / 1e6
+    source = backup.status()["recent_snapshot_url"]
+    node.kill()
+    restore = backup.successor(servers).start(flags=[f"-restore={source}"])
     print(
         f"{count} secrets: in the bucket after {statistics.median(times):.1f} s, at worst {max(times):.1f} s, "
-        f"{len(times)} times {size:.2f} MB; saving a snapshot by hand takes {download:.1f} s"
+        f"{len(times)} times {size:.2f} MB; saving a snapshot by hand takes {download:.1f} s, "
+        f"and a restore {restore:.1f} s"
     )
     assert max(times) < 10

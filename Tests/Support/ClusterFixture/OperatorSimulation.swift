@@ -99,7 +99,7 @@ package final class OperatorSimulation {
       search: { cache.objects($0, namespace: $1) })
     let outcome = attempt.run { attempt throws(Interruption) in
       try reconciler.reconcile(work.object, attempt)
-    } perform: { action in
+    } perform: { [self] action in
       // The operator can die between any two actions.
       if chance(failureRate / 10) { isLeaderLost = true }
       if isLeaderLost { return .kubernetesError(KubernetesError(status: 0, "this operator is gone")) }

@@ -40,9 +40,8 @@ package struct WorkloadReconciler: Reconciler {
         )
         .run(pod.calls)
       }
-      let generation = String(object.generation)
-      if attempt.memory["checked"] != generation { _ = try attempt.logIn(login, isFollowed: false) }
-      attempt.memory["checked"] = generation
+      if attempt.memory.checkedGeneration != object.generation { _ = try attempt.logIn(login, isFollowed: false) }
+      attempt.memory.checkedGeneration = object.generation
       return Outcome(.never)
     } catch {
       switch error {
@@ -53,7 +52,6 @@ package struct WorkloadReconciler: Reconciler {
       case .kubernetes(let failure) where failure.isConflict: return Outcome(.after(.seconds(1)))
       default: break
       }
-      if case .suspended = error { throw error }
       return Outcome(.retry(error.description))
     }
   }

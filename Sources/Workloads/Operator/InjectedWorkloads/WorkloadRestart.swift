@@ -39,11 +39,11 @@ struct WorkloadRestart {
     }
     if current.members.isEmpty { return Outcome(.never) }
     let isChanged = current.members.contains { member in stored[member.name].map { $0 != member.value } ?? false }
-    if isChanged, attempt.memory["change"] == nil {
-      attempt.memory["change"] = "seen"
+    if isChanged, !attempt.memory.hasDelayedRestart {
+      attempt.memory.hasDelayedRestart = true
       return Outcome(.after(Self.delay))
     }
-    attempt.memory["change"] = nil
+    attempt.memory.hasDelayedRestart = false
     if current.sorted != stored.sorted || mark != key.mark { try store(current.sorted, restarts: isChanged) }
     return Outcome(.refresh(attempt.within(Attempt.defaultInterval)))
   }
@@ -74,8 +74,7 @@ struct WorkloadRestart {
   /// The path of a request for a secret of the KV engine or of a static role; nil where each request creates a secret.
   /// Templates can leave out the `data/` of version 2.
   private func staticPath(_ path: String) throws(Interruption) -> String? {
-    let key = "path \(path)"
-    if let known = attempt.memory[key] { return known.isEmpty ? nil : known }
+    if let known = attempt.memory.staticPaths[path] { return known.isEmpty ? nil : known }
     let request = reading("sys/internal/ui/mounts/\(path)")
     let found = try attempt.send(request).requiredData(of: request.path)
     var complete = ""
@@ -86,7 +85,7 @@ struct WorkloadRestart {
     } else if CredentialPaths.isStaticRole(path) {
       complete = path
     }
-    attempt.memory[key] = complete
+    attempt.memory.staticPaths[path] = complete
     return complete.isEmpty ? nil : complete
   }
 

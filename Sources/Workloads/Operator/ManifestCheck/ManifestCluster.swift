@@ -28,22 +28,12 @@ final class ManifestCluster {
     _ body: (Attempt) throws(Interruption) -> Result
   ) -> Swift.Result<Result, Interruption> {
     missing = []
-    var result: Swift.Result<Result, Interruption> = .failure(.suspended)
     let attempt = Attempt(now: Timestamp(seconds: 0), cache: { self.object($0) }, search: { self.all($0, $1) })
-    _ = attempt.run(
-      { (attempt) throws(Interruption) in
-        do throws(Interruption) { result = .success(try body(attempt)) } catch {
-          if case .suspended = error { throw error }
-          result = .failure(error)
-        }
-        return Outcome(.never)
-      },
-      perform: { action in
-        // The functions only read; nothing is created and no server is asked.
-        guard case .get(let type, let name) = action else { return .done }
-        return .object(self.object(ObjectKey(type, name)))
-      })
-    return result
+    return attempt.result(of: body) { action in
+      // The functions only read; nothing is created and no server is asked.
+      guard case .get(let type, let name) = action else { return .done }
+      return .object(self.object(ObjectKey(type, name)))
+    }
   }
 
   private func object(_ key: ObjectKey) -> KubernetesObject? {

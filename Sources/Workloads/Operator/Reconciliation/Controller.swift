@@ -11,7 +11,7 @@ package struct Controller: Sendable {
   package struct Work: Sendable {
     package let key: ObjectKey
     package let object: KubernetesObject
-    package let memory: StringMap<String>
+    package let memory: ObjectMemory
     package let endedLeases: StringSet
     package let isWatchDown: Bool
   }
@@ -31,7 +31,7 @@ package struct Controller: Sendable {
   /// Types that have a reconciler, by plural.
   private let reconciled: StringSet
   private let scopes: [WatchScope]
-  private var memories: [ObjectKey: StringMap<String>] = [:]
+  private var memories: [ObjectKey: ObjectMemory] = [:]
   /// What the last and the running attempt of each object used, and the reverse.
   private var uses: [ObjectKey: [ObjectKey]] = [:]
   private var users: [ObjectKey: Set<ObjectKey>] = [:]
@@ -154,7 +154,8 @@ package struct Controller: Sendable {
       if let object = cache[key] {
         missed[key] = []
         return Work(
-          key: key, object: object, memory: memories[key] ?? [:], endedLeases: subscriptions.endedLeases(of: key),
+          key: key, object: object, memory: memories[key] ?? ObjectMemory(),
+          endedLeases: subscriptions.endedLeases(of: key),
           isWatchDown: subscriptions.isPolled(key))
       }
       queue.finish(key, next: nil, now: now)

@@ -17,8 +17,6 @@ struct GeneratorReader {
     "lease_duration", "renewable", "mfa_requirement",
   ]
 
-  private static let tokensKey: String = "tokens"
-
   let attempt: Attempt
   let resolver: StoreResolver
 
@@ -56,12 +54,9 @@ struct GeneratorReader {
     for reference in references {
       tokens.append(try attempt.logIn(try request(reference, namespace: namespace).login))
     }
-    if attempt.memory[Self.tokensKey] == nil { attempt.memory[Self.tokensKey] = CompoundKey.of(tokens) }
-    return attempt.memory[Self.tokensKey] != CompoundKey.of(tokens)
+    if attempt.memory.generatorTokens == nil { attempt.memory.generatorTokens = tokens }
+    return attempt.memory.generatorTokens != tokens
   }
-
-  /// The credentials were replaced.
-  func forgetTokens() { attempt.memory[Self.tokensKey] = nil }
 
   /// The request that `read` sends.
   func request(_ reference: GeneratorReference, namespace: String) throws(Interruption) -> ServerRequest {
@@ -81,14 +76,14 @@ struct GeneratorReader {
   private func generate(_ reference: GeneratorReference, _ namespace: String) throws(Interruption) -> SecretData {
     if reference.kind == ResourceType.uuidGenerator.kind {
       _ = try object(.uuidGenerator, reference, namespace)
-      return ["uuid": attempt.generated { SecretBytes($0.uuid()) }]
+      return ["uuid": SecretBytes(attempt.random.uuid())]
     }
     let spec = try object(.passwordGenerator, reference, namespace).spec
     let generator: PasswordGenerator
     do throws(SyncFailure) { generator = try PasswordGenerator(spec) } catch {
       throw .failed(.reading, "Password \"\(reference.name)\": \(error.description)")
     }
-    return SecretData(uniqueKeysWithValues: generator.keys.map { ($0, attempt.generated(generator.password)) })
+    return SecretData(uniqueKeysWithValues: generator.keys.map { ($0, generator.password(attempt.random)) })
   }
 
   private func object(

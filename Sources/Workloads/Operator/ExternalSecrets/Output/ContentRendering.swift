@@ -45,7 +45,7 @@ struct ContentRendering {
       // The contents can have generated values of the Secret, which are not those of the sources.
       let first = sources.irreplaceable.isEmpty ? contents : try render(sources.data)
       let second =
-        if let template { try template.renderAtAnotherTime(sources.steady) } else { try render(sources.steady) }
+        if let template { template.renderAtAnotherTime(sources.steady) } else { try render(sources.steady) }
       return StableRendering.differences(first.parts, second?.parts ?? [:])
     }
     guard let record = result.record else { return contents }

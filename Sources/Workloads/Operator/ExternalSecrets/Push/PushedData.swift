@@ -24,7 +24,7 @@ struct PushedData {
     guard let template = push.template else { return data }
     let files = try TemplateFiles(template, namespace: push.name.namespace, attempt)
     let rendered = try files.render(data)
-    if !push.generatesData, try files.renderAtAnotherTime(data)?.data != rendered.data {
+    if !push.generatesData, files.renderAtAnotherTime(data)?.data != rendered.data {
       varyingInputs = (data, files.allTexts)
     }
     // Here, templates add to the data of the Secret.

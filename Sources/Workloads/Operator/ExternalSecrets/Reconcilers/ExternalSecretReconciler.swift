@@ -28,7 +28,7 @@ package struct ExternalSecretReconciler: Reconciler {
     let restart = ExternalSecretRestart(resource, object, key: key, attempt)
     let outcome = try sync(resource, object, attempt)
     do throws(Interruption) { try restart.follow() } catch {
-      return try ResourceStatus.outcomeWithoutStatus(error) ?? ResourceStatus.outcome(error)
+      return ResourceStatus.outcomeWithoutStatus(error) ?? ResourceStatus.outcome(error)
     }
     return outcome
   }
@@ -55,7 +55,7 @@ package struct ExternalSecretReconciler: Reconciler {
   private func fail(
     _ error: Interruption, _ object: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> Outcome {
-    if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
+    if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
     try attempt.report(ObjectEvent(isWarning: true, reason: "UpdateFailed", message: error.description))
     let isFirst = object.status.text("refreshTime") == nil
     var status: JSONObject = [:]
@@ -80,7 +80,7 @@ package struct ExternalSecretReconciler: Reconciler {
     case .server where isFirst && !storeIsReady: return Condition("Ready", .unknown, reason: reason, error.description)
     case .failed(let name, _): step = SyncFailure.Step(rawValue: name) ?? .reading
     case .kubernetes: step = .writing
-    case .server, .suspended: break
+    case .server: break
     }
     return Condition("Ready", false, reason: reason, step.rawValue)
   }

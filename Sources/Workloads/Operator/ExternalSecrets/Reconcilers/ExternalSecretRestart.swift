@@ -8,8 +8,6 @@ internal import ResourceDefinitions
 /// annotation, because the schema of the status belongs to the External Secrets Operator.
 final class ExternalSecretRestart: RestartRecord {
   static let targetsAnnotation: String = "coffer.dev/rollout-restart-targets"
-  /// The attempt's memory has the hash of the data that the resource has delivered last.
-  static let deliveryKey: String = "delivered data"
 
   private let resource: ExternalSecret
   private let attempt: Attempt
@@ -85,7 +83,7 @@ final class ExternalSecretRestart: RestartRecord {
   /// Nil if it is not known. The Secret tells it only while nobody has edited it, so the last delivery counts, unless
   /// the resource does not sync when the operator starts.
   private func hashOfOwnKeys(in live: KubernetesObject) -> String? {
-    if let delivered = attempt.memory[Self.deliveryKey] { return delivered }
+    if let delivered = attempt.memory.deliveredData { return delivered }
     guard !resource.followsStores, live.isIntact else { return nil }
     let own = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name)).data
     return DataHash.ofData(live.secretData.filter { own.contains($0.key) })

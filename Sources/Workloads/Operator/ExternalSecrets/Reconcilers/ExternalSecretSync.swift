@@ -170,7 +170,7 @@ struct ExternalSecretSync {
         throw error
       }
     }
-    GeneratorReader(attempt: attempt, resolver: resolver).forgetTokens()
+    attempt.memory.generatorTokens = nil
     try writer.deleteFormer(binding)
     if !isIntact, isUnchanged, result.hasChanged {
       attempt.reportRepairedDrift()
@@ -234,7 +234,7 @@ struct ExternalSecretSync {
     case .create, .replace: delivery.hasChanged = true
     }
     if !delivery.binding.isEmpty {
-      attempt.memory[ExternalSecretRestart.deliveryKey] = DataHash.ofData(contents.data)
+      attempt.memory.deliveredData = DataHash.ofData(contents.data)
       try writer.origin.confirm(writer.name)
     }
     if !delivery.hasChanged { try attempt.revokeUndelivered() }

@@ -30,7 +30,7 @@ package struct FanOutReconciler: Reconciler {
       try attempt.updateStatus(type, object, try spread(fanOut, object, attempt))
       return Outcome(.after(Self.interval))
     } catch {
-      if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
+      if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       try attempt.report(ObjectEvent(isWarning: true, reason: "UpdateFailed", message: error.description))
       try status.write(Condition("Ready", false, reason: "UpdateFailed", error.description))
       return ResourceStatus.outcome(error)
@@ -91,7 +91,6 @@ package struct FanOutReconciler: Reconciler {
     _ fanOut: FanOut, _ namespace: String, _ owner: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> Bool {
     let name = ObjectName(namespace: namespace, name: fanOut.childName)
-    let memoryKey = "child \(namespace)"
     let present = attempt.object(childType, name)
     if let present, !isOwned(present, by: owner) { return false }
     var child = present ?? KubernetesObject(childType, name)
@@ -119,7 +118,11 @@ package struct FanOutReconciler: Reconciler {
           .object(child.metadata["annotations"]?.objectValue ?? [:]),
         ])
       ).string)
-    if let present, attempt.memory[memoryKey] == Self.version(present) + wanted { return true }
+    if let present, let known = attempt.memory.children[namespace], known.version == Self.version(present),
+      known.wanted == wanted
+    {
+      return true
+    }
     var written = child
     if let present {
       let isSame =
@@ -128,7 +131,7 @@ package struct FanOutReconciler: Reconciler {
     } else {
       written = try attempt.create(childType, child)
     }
-    attempt.memory[memoryKey] = Self.version(written) + wanted
+    attempt.memory.children[namespace] = (Self.version(written), wanted)
     return true
   }
 
@@ -147,7 +150,7 @@ package struct FanOutReconciler: Reconciler {
       return
     }
     try attempt.delete(childType, name, uid: present.uid)
-    attempt.memory["child \(namespace)"] = nil
+    attempt.memory.children[namespace] = nil
   }
 
   private func isOwned(_ child: KubernetesObject, by owner: KubernetesObject) -> Bool {

@@ -30,7 +30,7 @@ package struct PushSecretReconciler: Reconciler {
       let object = try attempt.setFinalizer(Finalizers.pushSecret, push.deletesFromStore, type, object)
       return try sync(push, stores, object, attempt)
     } catch {
-      if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
+      if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       try attempt.report(ObjectEvent(isWarning: true, reason: "Errored", message: error.description))
       if !object.isBeingDeleted {
         try ResourceStatus(type: type, object: object, attempt: attempt).write(

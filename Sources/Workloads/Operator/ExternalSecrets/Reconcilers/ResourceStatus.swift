@@ -26,11 +26,8 @@ struct ResourceStatus {
   }
 
   /// What to do after an error. Nil if the status has to say it.
-  static func outcomeWithoutStatus(_ error: Interruption) throws(Interruption) -> Outcome? {
-    guard case .kubernetes(let failure) = error else {
-      if case .suspended = error { throw error }
-      return nil
-    }
+  static func outcomeWithoutStatus(_ error: Interruption) -> Outcome? {
+    guard case .kubernetes(let failure) = error else { return nil }
     if failure.isConflict || failure.isAlreadyExists { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
     return failure.causes.contains("NamespaceTerminating") ? Outcome(.never) : nil

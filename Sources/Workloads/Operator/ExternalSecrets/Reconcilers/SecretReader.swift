@@ -109,19 +109,19 @@ final class SecretReader {
     _ places: [SecretPlace], _ read: (SecretPlace) throws(Interruption) -> Result?
   ) throws(Interruption) -> Result? {
     var refusal: (error: Interruption, request: ServerRequest)?
-    let ordered = PathMemory.order(places, attempt.memory)
+    let ordered = PathMemory.order(places, attempt.memory.places)
     for place in ordered {
       do throws(Interruption) {
         guard let result = try read(place) else { continue }
-        PathMemory.remember(place, of: places, in: &attempt.memory)
+        PathMemory.remember(place, of: places, in: &attempt.memory.places)
         return result
       } catch {
         guard let request = lastRequest else { throw error }
-        guard case .server(.refused(403, _)) = error else { throw try attempt.explained(error, of: request) }
+        guard case .server(.refused(403, _)) = error else { throw attempt.explained(error, of: request) }
         if place == places.first || place == ordered.first { refusal = (error, request) }
       }
     }
-    if let refusal { throw try attempt.explained(refusal.error, of: refusal.request) }
+    if let refusal { throw attempt.explained(refusal.error, of: refusal.request) }
     return nil
   }
 

@@ -7,7 +7,6 @@ internal import SecretMemory
 
 /// Writes the Secret of an ExternalSecret, if it is not already as it should be.
 struct SecretWriter {
-  private static let memoryKey = "secret"
 
   let resource: ExternalSecret
   let object: KubernetesObject
@@ -15,9 +14,7 @@ struct SecretWriter {
   let resolver: StoreResolver
 
   var origin: SecretOrigin {
-    SecretOrigin(annotation: originAnnotation, of: object, attempt) { () throws(Interruption) in
-      try resolver.possibleReads(of: resource)
-    }
+    SecretOrigin(annotation: originAnnotation, of: object, attempt) { resolver.possibleReads(of: resource) }
   }
   private var originAnnotation: String { ExternalSecret.originAnnotation(of: resource.name.name) }
   var name: ObjectName { ObjectName(namespace: resource.name.namespace, name: resource.target.name) }
@@ -29,9 +26,9 @@ struct SecretWriter {
     guard let watched = attempt.object(.secret, name) else { return false }
     // Others may edit it until the next refresh.
     if resource.target.creationPolicy == .orphan { return true }
-    if attempt.memory[Self.memoryKey].map({ $0.hasPrefix(Self.version(watched)) }) == true { return true }
+    if attempt.memory.writtenSecret?.isVersion(of: watched) == true { return true }
     guard let live = try attempt.get(.secret, name), live.isIntact else { return false }
-    attempt.memory[Self.memoryKey] = Self.version(live)
+    attempt.memory.writtenSecret = .init(live)
     return true
   }
 
@@ -58,14 +55,14 @@ struct SecretWriter {
   func write(_ contents: SecretContents, stored: String?) throws(Interruption) -> SecretChange {
     let digest = Self.digest(contents, resource)
     var contents = contents
-    if let watched = attempt.object(.secret, name), attempt.memory[Self.memoryKey] == Self.version(watched) + digest {
+    if let watched = attempt.object(.secret, name), attempt.memory.writtenSecret == .init(watched, digest: digest) {
       return .keep
     }
     // Most Secrets that the watch does not show are not there, so this needs no request to find out.
     if attempt.object(.secret, name) == nil, case .create = try plan(contents, live: nil) {
       contents.annotations[originAnnotation] = try origin.next(for: nil, isChanged: true, losesValues: false)
       if let written = try create(contents) {
-        attempt.memory[Self.memoryKey] = Self.version(written) + digest
+        attempt.memory.writtenSecret = .init(written, digest: digest)
         return .create(written)
       }
     }
@@ -82,7 +79,7 @@ struct SecretWriter {
     case .keep: written = live
     case .ignore, .awaitCreation: break
     }
-    attempt.memory[Self.memoryKey] = written.map { Self.version($0) + digest }
+    attempt.memory.writtenSecret = written.map { .init($0, digest: digest) }
     return change
   }
 
@@ -162,8 +159,6 @@ struct SecretWriter {
     try attempt.delete(.secret, name, uid: live.uid)
     try attempt.report(ObjectEvent(reason: "Deleted", message: "secret deleted"))
   }
-
-  private static func version(_ secret: KubernetesObject) -> String { "\(secret.uid) \(secret.resourceVersion) " }
 
   private static func digest(_ contents: SecretContents, _ resource: ExternalSecret) -> String {
     let target = resource.target

@@ -140,7 +140,7 @@ struct SourceReader {
     let path = (try checked { () throws(SyncFailure) in try store.paths.secret(key) }).first?.data ?? key
     let text = "\(store.name) has no secret \"\(key)\": nothing is at \(path)"
     if resource.target.deletionPolicy == .retain {
-      let cause = try attempt.causeOfAbsence(store.request("GET", path))
+      let cause = attempt.causeOfAbsence(store.request("GET", path))
       throw .failed(.reading, "\(text); \(cause ?? "correct the key, or write the secret")")
     }
     try attempt.report(ObjectEvent(reason: "MissingProviderSecret", message: text))

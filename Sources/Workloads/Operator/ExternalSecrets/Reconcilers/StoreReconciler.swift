@@ -33,7 +33,7 @@ package struct StoreReconciler: Reconciler {
       try status.write(Condition("Ready", true, reason: "Valid", "store validated"), ["capabilities": "ReadWrite"])
       return Outcome(.after(attempt.within(store.refreshInterval ?? Self.checkInterval)))
     } catch {
-      if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
+      if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       // The login failed before the server saw the token.
       if case .failed = error { message = "unable to create client" }
       if case .server(.configuration) = error { message = "unable to create client" }

@@ -29,7 +29,7 @@ extension Interruption {
   /// Names the object at fault.
   func about(_ name: String) -> Interruption {
     switch self {
-    case .suspended, .kubernetes: self
+    case .kubernetes: self
     case .failed(let reason, let text): .failed(reason: reason, "\(name): \(text)")
     case .server(let error): .server(error.described(as: "\(name): \(error)"))
     }

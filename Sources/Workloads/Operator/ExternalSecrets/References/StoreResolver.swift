@@ -89,7 +89,7 @@ final class StoreResolver {
   }
 
   /// The reads at which a resource may find its stored values. Entries that cannot be resolved are left out.
-  func possibleReads(of resource: ExternalSecret) throws(Interruption) -> [ServerRequest] {
+  func possibleReads(of resource: ExternalSecret) -> [ServerRequest] {
     var entries: [(key: String, store: StoreReference?)] = resource.data.map { ($0.reference.key, $0.store) }
     for source in resource.dataFrom {
       switch source.source {
@@ -100,11 +100,10 @@ final class StoreResolver {
     }
     var reads: [ServerRequest] = []
     for (key, store) in entries {
-      guard let store = store ?? resource.store else { continue }
-      do throws(Interruption) {
-        let access = try access(store, for: resource.name.namespace)
-        reads += ((try? access.paths.secret(key)) ?? []).map { access.request("GET", $0.data) }
-      } catch { if case .suspended = error { throw error } }
+      guard let store = store ?? resource.store, let access = try? access(store, for: resource.name.namespace) else {
+        continue
+      }
+      reads += ((try? access.paths.secret(key)) ?? []).map { access.request("GET", $0.data) }
     }
     return reads
   }

@@ -10,12 +10,10 @@ struct TemplateFiles {
   private static let otherTime: TimeSpan = .seconds(((400 * 24 + 13) * 60 + 31) * 60 + 17)
 
   private let template: SecretTemplate
-  private let attempt: Attempt
   private var texts: [TemplateFile: String] = [:]
 
   init(_ template: SecretTemplate, namespace: String, _ attempt: Attempt) throws(Interruption) {
     self.template = template
-    self.attempt = attempt
     for file in template.files where texts[file] == nil {
       let name = ObjectName(namespace: namespace, name: file.name)
       do throws(Interruption) {
@@ -35,15 +33,11 @@ struct TemplateFiles {
   var allTexts: [String] { template.files.map { texts[$0] ?? "" } }
 
   func render(_ data: SecretData) throws(Interruption) -> SecretContents {
-    try attempt.once { () throws(Interruption) in
-      try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
-    }
+    try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
   }
 
   /// Shows which results depend on the clock or on chance. Nil if the template fails then.
-  func renderAtAnotherTime(_ data: SecretData) throws(Interruption) -> SecretContents? {
-    try attempt.once { () throws(Interruption) -> SecretContents? in
-      try? template.render(data, files: texts, clock: WallClock { WallClock.system.now() + Self.otherTime })
-    }
+  func renderAtAnotherTime(_ data: SecretData) -> SecretContents? {
+    try? template.render(data, files: texts, clock: WallClock { WallClock.system.now() + Self.otherTime })
   }
 }

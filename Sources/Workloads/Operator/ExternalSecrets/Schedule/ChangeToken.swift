@@ -11,7 +11,6 @@ internal import Reconciliation
 /// hash that differs proves nothing by itself.
 package struct ChangeToken {
   package static let field: String = "syncedResourceVersion"
-  private static let memoryKey: String = "synced metadata"
 
   /// Whether the resource has not been edited since its last sync.
   let isUnchanged: Bool
@@ -29,7 +28,7 @@ package struct ChangeToken {
     let text = stored == edits ? stored : current
     if stored == text || !Self.isOfCurrentGeneration(object) {
       isUnchanged = stored == text
-    } else if let synced = attempt.memory[Self.memoryKey] {
+    } else if let synced = attempt.memory.syncedMetadata {
       isUnchanged = synced == edits
     } else {
       isUnchanged = try !Self.wasAnnotatedSinceSync(type, object, attempt)
@@ -43,7 +42,7 @@ package struct ChangeToken {
   }
 
   /// Call this method when the status has `text`.
-  func noteSynced() { attempt.memory[Self.memoryKey] = edits }
+  func noteSynced() { attempt.memory.syncedMetadata = edits }
 
   /// The token with which the External Secrets Operator takes the resource for unchanged.
   package static func token(of object: KubernetesObject) -> String {

@@ -70,16 +70,10 @@ final class Rehearsal {
     for object: KubernetesObject, _ type: ResourceType, _ world: World,
     _ body: (Attempt) throws(Interruption) -> Result
   ) -> Swift.Result<Result, Interruption> {
-    var result = Swift.Result<Result, Interruption>.failure(.suspended)
-    let outcome = attempt(for: object, world).run { attempt throws(Interruption) in
-      result = .success(try body(attempt))
-      return Outcome(.never)
-    } perform: { action in
+    attempt(for: object, world).result(of: body) { action in
       guard case .get(let other, _) = action else { return world.perform(action, object, type) }
       return assuming(world.perform(action, object, type), other, world)
     }
-    if case .retry(let text) = outcome.next { return .failure(.failed(reason: "", text)) }
-    return result
   }
 
   private static func attempt(for object: KubernetesObject, _ world: World) -> Attempt {

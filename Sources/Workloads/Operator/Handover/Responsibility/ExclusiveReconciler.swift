@@ -25,7 +25,7 @@ package struct ExclusiveReconciler: Reconciler {
     let party = try responsibility.party(for: object, type, attempt)
     if party == .other {
       // What this operator knows about the object is outdated when it gets the object again.
-      attempt.memory = [:]
+      attempt.memory = ObjectMemory()
       return Outcome(ControllerClass.dependsOnGenerator(object) ? .after(Self.generatorInterval) : .never)
     }
     let writes = party == .coffer ? ForeignWrites(object, type, round: results.round, attempt) : nil
@@ -33,7 +33,6 @@ package struct ExclusiveReconciler: Reconciler {
     do throws(Interruption) {
       outcome = if let stopped = try writes?.standBack() { stopped } else { try reconciler.reconcile(object, attempt) }
     } catch {
-      if case .suspended = error { throw error }
       outcome = Outcome(.retry(error.description))
     }
     writes?.noteOwnWrites()

@@ -22,11 +22,8 @@ struct ForeignWrites {
     self.type = type
     self.family = family
     self.attempt = attempt
-    let subject = CompoundKey.of([object.uid, String(round)])
-    guard self["subject"] != subject else { return }
-    attempt.memory = attempt.memory.filter { !$0.key.hasPrefix(Self.reason) }
-    self["subject"] = subject
-    self["since"] = Timestamp(seconds: attempt.now.seconds).rfc3339
+    if attempt.memory.writes?.uid == object.uid, attempt.memory.writes?.round == round { return }
+    attempt.memory.writes = .init(uid: object.uid, round: round, since: Timestamp(seconds: attempt.now.seconds))
   }
 
   /// The fields of the status that an operator changes when it syncs the resource after another one.
@@ -37,9 +34,11 @@ struct ForeignWrites {
 
   /// Reports another writer, and returns the outcome of the attempt. Nil if there is none.
   func standBack() throws(Interruption) -> Outcome? {
-    if self["writer"] == nil { self["writer"] = try writerOfStatus() }
-    if self["writer"] == nil { self["writer"] = try writerOfSecret() }
-    guard let writer = self["writer"] else { return nil }
+    var writer = attempt.memory.writes?.otherWriter
+    if writer == nil { writer = try writerOfStatus() }
+    if writer == nil { writer = try writerOfSecret() }
+    guard let writer else { return nil }
+    attempt.memory.writes?.otherWriter = writer
     let message =
       "another operator (\(writer)) writes this resource, so Coffer has stopped: "
       + "stop that one, and run `coffer kubernetes take-over \(family.rawValue)`"
@@ -56,23 +55,24 @@ struct ForeignWrites {
   /// Remembers the resource and its Secret as this attempt leaves them, so that only other changes cost a request.
   func noteOwnWrites() {
     let latest = attempt.written[ObjectKey(type, object.name)] ?? object
-    for path in Self.bookkeeping(of: family) { self[CompoundKey.of(path)] = Self.value(at: path, of: latest) }
+    attempt.memory.writes?.bookkeeping = Self.bookkeeping(of: family).map { Self.value(at: $0, of: latest) }
     guard let name = secretName else { return }
-    self["secret"] = (attempt.written[ObjectKey(.secret, name)] ?? attempt.object(.secret, name))?.resourceVersion
+    let secret = attempt.written[ObjectKey(.secret, name)] ?? attempt.object(.secret, name)
+    attempt.memory.writes?.secretVersion = secret?.resourceVersion
   }
 
   private func writerOfStatus() throws(Interruption) -> String? {
-    let changed = Self.bookkeeping(of: family).filter { path in
-      self[CompoundKey.of(path)].map { $0 != Self.value(at: path, of: object) } ?? false
-    }
+    let changed = zip(Self.bookkeeping(of: family), attempt.memory.writes?.bookkeeping ?? [])
+      .filter { path, known in known != Self.value(at: path, of: object) }.map(\.0)
     guard !changed.isEmpty, let live = try attempt.get(type, object.name) else { return nil }
     return live.fieldManagers.first { manager in !manager.isCoffer && changed.contains(where: manager.manages) }?.name
   }
 
   /// The Vault Secrets Operator writes the Secret before the status. Coffer would take that for drift, and repair it.
   private func writerOfSecret() throws(Interruption) -> String? {
-    guard let name = secretName, let known = self["secret"], let watched = attempt.object(.secret, name),
-      watched.resourceVersion != known, let since = self["since"].flatMap({ Timestamp(rfc3339: $0) })
+    guard let name = secretName, let known = attempt.memory.writes?.secretVersion,
+      let watched = attempt.object(.secret, name),
+      watched.resourceVersion != known, let since = attempt.memory.writes?.since
     else { return nil }
     return try attempt.get(.secret, name)?.fieldManagers.first { manager in
       manager.name == family.operatorName && manager.manages(["data"]) && manager.time.map { $0 >= since } == true
@@ -88,8 +88,4 @@ struct ForeignWrites {
     path.reduce(JSONValue.object(object.json)) { $0[$1] ?? .null }.stringValue ?? ""
   }
 
-  private subscript(name: String) -> String? {
-    get { attempt.memory[Self.reason + " " + name] }
-    nonmutating set { attempt.memory[Self.reason + " " + name] = newValue }
-  }
 }

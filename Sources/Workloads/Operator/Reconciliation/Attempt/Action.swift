@@ -51,10 +51,8 @@ package enum ActionResult: Sendable {
   case serverError(ServerError)
 }
 
-/// Ends a run of a reconciler.
+/// Why a step of a reconciler has failed.
 package enum Interruption: Error, Sendable {
-  /// An action must be performed first. Pass it on, never handle it.
-  case suspended
   case kubernetes(KubernetesError)
   case server(ServerError)
   /// The object, or one that it refers to, is wrong. `reason` is the reason of the Event.
@@ -62,7 +60,6 @@ package enum Interruption: Error, Sendable {
 
   package var description: String {
     switch self {
-    case .suspended: "suspended"
     case .kubernetes(let error): error.description
     case .server(let error): error.description
     case .failed(_, let text): text

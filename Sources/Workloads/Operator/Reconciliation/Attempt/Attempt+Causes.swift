@@ -9,23 +9,23 @@ internal import WorkloadAccess
 /// described. A shared one, such as that of a ClusterSecretStore, also has the paths of other tenants.
 extension Attempt {
   /// The error of a request with its cause, if one is found. That can take further requests.
-  package func explained(_ error: Interruption, of request: ServerRequest) throws(Interruption) -> Interruption {
+  package func explained(_ error: Interruption, of request: ServerRequest) -> Interruption {
     guard case .server(let failure) = error, TokenView.explains(request.path) else { return error }
     let cause: String?
     switch failure {
     case .refused(403, _):
       let view = TokenView(
-        mounts: try ask(TokenView.mountsPath, like: request), rules: try ask(TokenView.rulesPath, like: request))
+        mounts: ask(TokenView.mountsPath, like: request), rules: ask(TokenView.rulesPath, like: request))
       cause = view.causeOfDenial(SecretUse(request).operation.rawValue, request.path)
-    case .refused(404, _): cause = try causeOfAbsence(request)
+    case .refused(404, _): cause = causeOfAbsence(request)
     default: cause = nil
     }
     return .server(failure.explained(by: cause))
   }
 
   /// Why nothing is at the path of a request; nil if the path looks right.
-  package func causeOfAbsence(_ request: ServerRequest) throws(Interruption) -> String? {
-    TokenView(mounts: try ask(TokenView.mountsPath, like: request), rules: nil).causeOfAbsence(request.path)
+  package func causeOfAbsence(_ request: ServerRequest) -> String? {
+    TokenView(mounts: ask(TokenView.mountsPath, like: request), rules: nil).causeOfAbsence(request.path)
   }
 
   /// Other errors than those of a login stay as they are.
@@ -38,15 +38,12 @@ extension Attempt {
         status: status, mount: login.mountPath, role: role, namespace: account.namespace, account: account.name))
   }
 
-  private func ask(_ path: String, like request: ServerRequest) throws(Interruption) -> JSONObject? {
+  private func ask(_ path: String, like request: ServerRequest) -> JSONObject? {
     guard isOwn(request.login) else { return nil }
     var question = ServerRequest(request.login, "GET", path)
     question.namespace = request.namespace
     question.isOptional = true
-    do throws(Interruption) { return try sendUnexplained(question).data } catch {
-      if case .suspended = error { throw error }
-      return nil
-    }
+    return try? sendUnexplained(question).data
   }
 
   /// Objects without a namespace belong to those who run the cluster.

@@ -1,14 +1,12 @@
 package import JSONText
 package import KubernetesClient
 package import Primitives
-package import SecretMemory
 
 /// One attempt to bring an object in sync.
 ///
-/// A reconciler is a function without side effects. Where it needs something from outside, it calls a method of its
-/// attempt. If the result is not there yet, the method throws `suspended`, and the caller performs the action and runs
-/// the reconciler again from its start. All earlier results are then the same: the time, the watched objects, and the
-/// results of actions.
+/// A reconciler reaches the cluster and the servers only through the methods of its attempt, which pass an `Action` to
+/// the caller of `run`. So simulations and rehearsals run the same code as the operator. The time and the watched
+/// objects stay the same during an attempt.
 package final class Attempt {
   private static let maxResponseBytes = 32 << 20
 
@@ -16,9 +14,8 @@ package final class Attempt {
   /// Of the object that is reconciled, if there is one.
   let namespace: String?
   /// What the last attempt for this object kept. It is lost when the operator restarts.
-  package var memory: StringMap<String>
-  /// Set when the reconciler is suspended.
-  package private(set) var pending: Action?
+  package var memory: ObjectMemory
+  package let random: RandomSource
   /// The watched objects that the reconciler used, present or not. A change of one starts the next attempt.
   package private(set) var uses: [ObjectKey] = []
   /// What starts the next attempt, apart from these objects.
@@ -43,22 +40,19 @@ package final class Attempt {
   var undelivered: [NewCredential] = []
   private let cache: (ObjectKey) -> KubernetesObject?
   private let search: (ResourceType, String) -> [KubernetesObject]
-  private let initialMemory: StringMap<String>
   private var objects: [ObjectKey: KubernetesObject?] = [:]
   private var searches: StringMap<[KubernetesObject]> = [:]
-  private var results: [ActionResult] = []
-  private var position = 0
-  private var jitterSeed: UInt64
-  private let random: RandomSource
-  /// The results of `once`.
-  private var fixedValues: [Any] = []
-  private var fixedPosition: Int = 0
+  private let jitterSeed: UInt64
+  /// Set during `run` and `result`.
+  private var performer: ((Action) -> ActionResult)?
+  /// Why the attempt may perform no more actions.
+  private var stopReason: String?
 
   /// - Parameters:
   ///   - cache: returns a watched object.
   ///   - search: returns all watched objects of a type in a namespace.
   package init(
-    now: Timestamp, namespace: String? = nil, memory: StringMap<String> = [:], endedLeases: StringSet = [],
+    now: Timestamp, namespace: String? = nil, memory: ObjectMemory = ObjectMemory(), endedLeases: StringSet = [],
     isWatchDown: Bool = false, seed: UInt64 = 0, random: RandomSource = .system,
     cache: @escaping (ObjectKey) -> KubernetesObject?,
     search: @escaping (ResourceType, String) -> [KubernetesObject]
@@ -68,47 +62,45 @@ package final class Attempt {
     self.memory = memory
     self.endedLeases = endedLeases
     self.isWatchDown = isWatchDown
-    initialMemory = memory
     jitterSeed = seed
     self.random = random
     self.cache = cache
     self.search = search
   }
 
-  /// Runs the reconciler until it is finished. `perform` performs one action.
-  /// - Parameter stop: is asked before each action, and ends the attempt by returning a reason.
+  /// Runs the reconciler. `perform` performs one action.
+  /// - Parameter stop: is asked before each action. Once it returns a reason, all actions fail, and so does the attempt.
   /// - Parameter maxActions: most reconcilers need about ten, but a search reads each secret that it finds. More than
   ///   this would be an endless loop.
   package func run(
     maxActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> Outcome,
-    perform: (Action) -> ActionResult,
-    stop: () -> String? = { nil }
+    perform: @escaping (Action) -> ActionResult, stop: @escaping () -> String? = { nil }
   ) -> Outcome {
+    var actions = 0
     var responseBytes = 0
-    for _ in 0..<maxActions {
-      position = 0
-      fixedPosition = 0
-      pending = nil
-      uses = []
-      triggers = Triggers()
-      hasRepairedDrift = false
-      hasAnnouncedRestart = false
-      renderedInputs = nil
-      hasInheritedRendering = false
-      written = [:]
-      undelivered = []
-      memory = initialMemory
-      do throws(Interruption) { return try reconcile(self) } catch {
-        guard case .suspended = error, let action = pending else { return Outcome(.retry(error.description)) }
-        if let reason = stop() { return Outcome(.retry(reason)) }
-        let result = perform(action)
-        if case .response(let response) = result { responseBytes += response.bytes }
-        // Whoever creates a resource chooses its server, which could use up the memory.
-        if responseBytes > Self.maxResponseBytes { return Outcome(.retry("the resource reads too much data")) }
-        results.append(result)
-      }
+    performer = { [self] action in
+      actions += 1
+      stopReason = stopReason ?? (actions > maxActions ? "the reconciler does not come to an end" : stop())
+      if stopReason != nil { return .done }
+      let result = perform(action)
+      if case .response(let response) = result { responseBytes += response.bytes }
+      // Whoever creates a resource chooses its server, which could use up the memory.
+      if responseBytes > Self.maxResponseBytes { stopReason = "the resource reads too much data" }
+      return result
     }
-    return Outcome(.retry("the reconciler does not come to an end"))
+    defer { performer = nil }
+    let outcome: Outcome
+    do throws(Interruption) { outcome = try reconcile(self) } catch { outcome = Outcome(.retry(error.description)) }
+    return stopReason.map { Outcome(.retry($0)) } ?? outcome
+  }
+
+  /// Runs a function that needs an attempt, outside of a reconciler.
+  package func result<Value>(
+    of body: (Attempt) throws(Interruption) -> Value, perform: @escaping (Action) -> ActionResult
+  ) -> Result<Value, Interruption> {
+    performer = perform
+    defer { performer = nil }
+    return Result { () throws(Interruption) in try body(self) }
   }
 
   package func reportRepairedDrift() { hasRepairedDrift = true }
@@ -181,7 +173,7 @@ package final class Attempt {
   }
 
   package func send(_ request: ServerRequest) throws(Interruption) -> ServerResponse {
-    do throws(Interruption) { return try sendUnexplained(request) } catch { throw try explained(error, of: request) }
+    do throws(Interruption) { return try sendUnexplained(request) } catch { throw explained(error, of: request) }
   }
 
   /// For requests whose refusal may not matter. See `explained`.
@@ -263,28 +255,9 @@ package final class Attempt {
   }
 
   private func perform(_ action: Action) throws(Interruption) -> ActionResult {
-    guard position < results.count else {
-      pending = action
-      throw .suspended
-    }
-    defer { position += 1 }
-    return results[position]
-  }
-
-  /// The result of work that depends on chance or the clock, such as a template. It is done once, so that each run of
-  /// the reconciler in this attempt sees the same.
-  /// - Parameter make: must not use the attempt.
-  package func once<Value>(_ make: () throws(Interruption) -> Value) throws(Interruption) -> Value {
-    try fixed { Result { () throws(Interruption) in try make() } }.get()
-  }
-
-  /// A random value. See `once`.
-  package func generated(_ make: (RandomSource) -> SecretBytes) -> SecretBytes { fixed { make(random) } }
-
-  private func fixed<Value>(_ make: () -> Value) -> Value {
-    if fixedPosition == fixedValues.count { fixedValues.append(make()) }
-    defer { fixedPosition += 1 }
-    return fixedValues[fixedPosition] as? Value ?? make()
+    if let result = performer?(action), stopReason == nil { return result }
+    // Reconcilers draw no conclusion from an API server that does not respond.
+    throw .kubernetes(KubernetesError(status: 0, stopReason ?? "the attempt is over"))
   }
 
   // MARK: Time

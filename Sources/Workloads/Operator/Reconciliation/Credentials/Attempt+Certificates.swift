@@ -12,34 +12,33 @@ extension Attempt {
   package func certificate(in secret: ObjectName, serial: String = "", delivery: String) throws(Interruption)
     -> IssuedLeaf?
   {
-    let key = CompoundKey.of(["certificate", delivery])
-    if let known = memory[key] { return IssuedLeaf(in: known) }
+    if let known = memory.certificates[delivery] { return known }
     let members = try get(.secret, secret)?["data"]?.objectValue?.sorted.members ?? []
     let texts = members.compactMap { $0.value.stringValue.flatMap { try? Base64.decode($0) } }.map { bytes in
       // `_raw` is JSON.
       (try? JSONParser.parse(bytes))?["certificate"]?.stringValue ?? String(decoding: bytes, as: UTF8.self)
     }
     let leaf = texts.lazy.compactMap { IssuedLeaf(in: $0, serial: serial) }.first
-    if memory.count > 32 { memory = memory.filter { !$0.key.hasPrefix(CompoundKey.of(["certificate"])) } }
-    memory[key] = leaf?.pem ?? ""
+    if memory.certificates.count > 32 { memory.certificates = [:] }
+    memory.certificates[delivery] = .some(leaf)
     return leaf
   }
 
   /// Why a certificate must be replaced; nil if it is valid.
   /// - Parameter secret: the one that has the certificate, if there is one.
   func defect(ofCertificate serial: String, issuedBy request: ServerRequest, in secret: ObjectName?)
-    throws(Interruption) -> String?
+    throws(Interruption) -> SyncReason?
   {
     guard let path = CredentialPaths.certificate(serial: serial, issuedAt: request.path) else { return nil }
     if let record = try publicData(at: path, like: request) {
-      if record["revocation_time"]?.int64Value ?? 0 > 0 { return "CertificateRevoked" }
-      return beginsLater(record) ? "CertificateNotYetValid" : nil
+      if record["revocation_time"]?.int64Value ?? 0 > 0 { return .certificateRevoked }
+      return beginsLater(record) ? .certificateNotYetValid : nil
     }
     guard let secret, let leaf = try certificate(in: secret, serial: serial, delivery: serial) else { return nil }
     let hasIssuer = try leaf.hasIssuer(recordedAt: path) { (path) throws(Interruption) in
       try publicData(at: path, like: request)
     }
-    return hasIssuer ? nil : "IssuerDeleted"
+    return hasIssuer ? nil : .issuerDeleted
   }
 
   private func publicData(at path: String, like request: ServerRequest) throws(Interruption) -> JSONObject? {

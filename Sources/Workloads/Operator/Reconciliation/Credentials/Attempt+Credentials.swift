@@ -46,14 +46,14 @@ extension Attempt {
   package func isRepeatable(_ request: ServerRequest) throws(Interruption) -> Bool {
     guard request.method == "GET", !request.path.hasPrefix("sys/") else { return false }
     if CredentialPaths.isStaticRole(request.path) { return true }
-    let key = CompoundKey.of(["repeatable", request.namespace, request.path])
-    if let known = memory[key] { return known == "yes" }
+    let key = CompoundKey.of([request.namespace, request.path])
+    if let known = memory.isInKV[key] { return known }
     let question = ServerRequest(request.login, "GET", "sys/internal/ui/mounts/" + request.path)
     var isKV = false
     do throws(Interruption) { isKV = try check(question, like: request).data?["type"] == "kv" } catch {
       guard case .server(let failure) = error, failure.tellsNothing else { throw error }
     }
-    memory[key] = isKV ? "yes" : "no"
+    memory.isInKV[key] = isKV
     return isKV
   }
 
@@ -67,16 +67,16 @@ extension Attempt {
   package func inspect(
     _ credential: CurrentCredential, of request: ServerRequest, in secret: ObjectName? = nil
   ) throws(Interruption) -> CredentialState {
-    let replaced: CredentialState = .ended(reason: "VaultTokenRotated")
+    let replaced: CredentialState = .ended(reason: .tokenRotated)
     if !credential.token.isEmpty, try logIn(request.login) != credential.token { return replaced }
     let state: CredentialState
     do throws(Interruption) { state = try ask(about: credential, of: request, in: secret) } catch {
       guard case .server(let failure) = error, failure.tellsNothing, credential.value.isEmpty else { throw error }
-      if memory["unchecked"] == nil {
+      if !memory.hasReportedFailedCheck {
         let message = "a revocation may go unnoticed until the credential is renewed: \(failure)"
         try report(ObjectEvent(isWarning: true, reason: "CredentialCheckFailed", message: message))
       }
-      memory["unchecked"] = "reported"
+      memory.hasReportedFailedCheck = true
       lookAgain(after: Self.defaultInterval)
       state = .valid(remaining: nil)
     }
@@ -94,13 +94,13 @@ extension Attempt {
     if !credential.value.isEmpty {
       let data = try send(request).requiredData(of: request.path)
       return CurrentCredential.digest(data) == credential.value
-        ? .valid(remaining: nil) : .ended(reason: "SecretChanged")
+        ? .valid(remaining: nil) : .ended(reason: .secretChanged)
     }
     if let reason = try defect(ofCertificate: credential.serial, issuedBy: request, in: secret) {
       return .ended(reason: reason)
     }
     if credential.lease.isEmpty { return .valid(remaining: nil) }
-    let ended: CredentialState = .ended(reason: "LeaseEnded")
+    let ended: CredentialState = .ended(reason: .leaseEnded)
     if endedLeases.contains(credential.lease) { return ended }
     let lookup = ServerRequest(request.login, "PUT", "sys/leases/lookup", body: ["lease_id": .string(credential.lease)])
     do throws(Interruption) {
@@ -155,7 +155,6 @@ extension Attempt {
     _ steps: () throws(Interruption) -> Result
   ) throws(Interruption) -> Result {
     do throws(Interruption) { return try steps() } catch {
-      if case .suspended = error { throw error }
       try revokeUndelivered()
       throw error
     }
@@ -172,7 +171,6 @@ extension Attempt {
       do throws(Interruption) {
         try revoke(lease: new.lease, login: new.request.login.id, namespace: new.request.namespace)
       } catch {
-        if case .suspended = error { throw error }
         try reportUnrevoked("a lease that was not delivered", error)
       }
     }

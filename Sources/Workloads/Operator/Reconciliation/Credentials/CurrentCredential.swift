@@ -68,6 +68,6 @@ package struct CurrentCredential: Sendable, Equatable {
 package enum CredentialState: Sendable, Equatable {
   /// The credential works. `remaining` is the TTL of its lease, if the server has reported it.
   case valid(remaining: TimeSpan?)
-  /// The credential has expired, or was revoked or replaced. `reason` is for Kubernetes Events.
-  case ended(reason: String)
+  /// The credential has expired, or was revoked or replaced.
+  case ended(reason: SyncReason)
 }

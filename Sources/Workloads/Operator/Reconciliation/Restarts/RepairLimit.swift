@@ -5,26 +5,18 @@ internal import Primitives
 /// `RestartBrake` cannot help here: the workloads have to restart for each new credential, because nobody renews the
 /// old one. So the repair itself waits, and the workloads keep the credential that they have.
 package struct RepairLimit {
-  private static let key: String = "repair times"
 
   private let attempt: Attempt
 
   package init(_ attempt: Attempt) { self.attempt = attempt }
 
-  private var recent: [Timestamp] {
-    (attempt.memory[Self.key] ?? "").split(separator: " ").compactMap { Int64($0) }.map { Timestamp(seconds: $0) }
-      .filter { $0 <= attempt.now && attempt.now - $0 < RestartBrake.window }
-  }
+  package var isReached: Bool { attempt.memory.repairs.fullUntil(at: attempt.now) != nil }
 
-  package var isReached: Bool { recent.count >= RestartBrake.maxRestarts }
-
-  package func count() {
-    attempt.memory[Self.key] = (recent + [attempt.now]).map { String($0.seconds) }.joined(separator: " ")
-  }
+  package func count() { attempt.memory.repairs.add(attempt.now) }
 
   /// Returns the failure of a repair that has to wait, and schedules the next attempt.
   package func postpone() -> Interruption {
-    if let first = recent.first { attempt.lookAgain(at: first + RestartBrake.window) }
+    if let end = attempt.memory.repairs.fullUntil(at: attempt.now) { attempt.lookAgain(at: end) }
     return .failed(
       reason: RestartBrake.reason,
       "not repaired yet: the Secret needed three new credentials in ten minutes; look for a tool that changes it")

@@ -19,13 +19,12 @@ package enum RolloutProgress: Sendable, Equatable {
         self = .unknown(target: target.title)
         return
       }
-      let key = CompoundKey.of(["rolled out", target.title])
       if !target.isRolledOut(workload) {
-        attempt.memory[key] = nil
+        attempt.memory.rollouts[target.title] = nil
         self = .running
       } else if let hasEndingPods = try Self.hasEndingPods(workload, attempt) {
         if hasEndingPods { self = .running }
-      } else if !Self.isPastGracePeriod(workload, key: key, restart: restart, attempt) {
+      } else if !Self.isPastGracePeriod(workload, title: target.title, restart: restart, attempt) {
         self = .running
       }
     }
@@ -44,14 +43,16 @@ package enum RolloutProgress: Sendable, Equatable {
   }
 
   /// The time counts from when this operator first saw the rollout complete.
-  private static func isPastGracePeriod(_ workload: KubernetesObject, key: String, restart: String, _ attempt: Attempt)
+  private static func isPastGracePeriod(
+    _ workload: KubernetesObject, title: String, restart: String, _ attempt: Attempt
+  )
     -> Bool
   {
-    let seen = attempt.memory[key]?.after(prefix: CompoundKey.of([restart])).flatMap { Int64($0) }
-    let since = min(seen ?? .max, attempt.now.seconds)
-    attempt.memory[key] = CompoundKey.of([restart]) + String(since)
+    let seen = attempt.memory.rollouts[title].flatMap { $0.restart == restart ? $0.since : nil }
+    let since = min(seen ?? attempt.now, attempt.now)
+    attempt.memory.rollouts[title] = (restart, since)
     let period = workload.spec["template"]?["spec"]?["terminationGracePeriodSeconds"]?.int64Value ?? gracePeriod
-    return attempt.now.seconds - since > period
+    return attempt.now.seconds - since.seconds > period
   }
 }
 

@@ -98,7 +98,6 @@ package struct RolloutRestart {
     for target in owedTargets {
       var failure: String?
       do throws(Interruption) { failure = try restart(target, time) } catch {
-        if case .suspended = error { throw error }
         failure = error.description
         stillOwed.append(target.title)
       }

@@ -5,7 +5,6 @@ internal import Primitives
 /// Tells the servers of a resource that its Secret is frozen. They list that as a problem, and note which of the paths
 /// the resource's login may read: `import-secrets` writes to no others.
 struct HoldReport {
-  private static let memoryKey: String = "reported hold"
   private static let maxPaths: Int = 500
 
   /// Its UID.
@@ -20,12 +19,13 @@ struct HoldReport {
       let listed = StringSet(paths).sorted().prefix(Self.maxPaths)
       try send("PUT", like: first, ["secret": .string("\(secret)"), "paths": .strings(Array(listed))])
     }
-    attempt.memory[Self.memoryKey] = "yes"
+    attempt.memory.hasReportedHold = true
   }
 
   /// A report also ends by itself, a minute later.
   func withdraw() throws(Interruption) {
-    guard attempt.memory.removeValue(forKey: Self.memoryKey) != nil else { return }
+    guard attempt.memory.hasReportedHold else { return }
+    attempt.memory.hasReportedHold = false
     for read in attempt.triggers.storedReads { try send("DELETE", like: read, nil) }
   }
 

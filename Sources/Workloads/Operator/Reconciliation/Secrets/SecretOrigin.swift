@@ -56,7 +56,7 @@ package struct SecretOrigin {
           + "nowhere else. Keep them with `coffer kubernetes import-secrets`, or drop them with `release-secrets`")
     }
     try report.withdraw()
-    attempt.memory[annotation] = next ?? ""
+    attempt.memory.origin = next ?? ""
     attempt.triggers.hasNotedOrigin = true
     return next
   }
@@ -64,12 +64,12 @@ package struct SecretOrigin {
   /// Throws if the Secret is frozen. This check follows a sync that has failed, for example because the server lacks
   /// the secret.
   package func checkAfterFailure(_ name: ObjectName) throws(Interruption) {
-    guard !attempt.triggers.storedReads.isEmpty, attempt.memory[annotation] != "",
+    guard !attempt.triggers.storedReads.isEmpty, attempt.memory.origin != "",
       let live = try attempt.get(.secret, name), live.annotations[annotation] != nil
     else { return }
-    let remembered = attempt.memory[annotation]
+    let remembered = attempt.memory.origin
     _ = try next(for: live, isChanged: true, losesValues: true)
-    attempt.memory[annotation] = remembered
+    attempt.memory.origin = remembered
   }
 
   package func mayDelete(_ live: KubernetesObject) throws(Interruption) -> Bool {
@@ -84,13 +84,13 @@ package struct SecretOrigin {
   /// the operator would refuse its next change, to protect values that seem lost.
   package func confirm(_ name: ObjectName) throws(Interruption) {
     guard !attempt.triggers.hasNotedOrigin, !attempt.triggers.storedReads.isEmpty else { return }
-    if let known = attempt.memory[annotation] {
+    if let known = attempt.memory.origin {
       if try next(after: known.isEmpty ? nil : known, isChanged: false, isLost: {}) ?? "" == known { return }
     }
     guard var live = try attempt.get(.secret, name) else { return }
     let note = try next(for: live, isChanged: false, losesValues: false)
     guard note != live.annotations[annotation] else { return }
-    attempt.memory[annotation] = nil
+    attempt.memory.origin = nil
     live.annotations[annotation] = note
     _ = try attempt.replace(.secret, live)
   }
@@ -101,10 +101,10 @@ package struct SecretOrigin {
   ///
   /// It also lets the next attempt begin whenever the server's event stream begins again, as it does after a restore.
   package func isOutdated(_ name: ObjectName) throws(Interruption) -> Bool {
-    if attempt.memory[annotation] == nil {
-      attempt.memory[annotation] = try attempt.get(.secret, name)?.annotations[annotation] ?? ""
+    if attempt.memory.origin == nil {
+      attempt.memory.origin = try attempt.get(.secret, name)?.annotations[annotation] ?? ""
     }
-    let states = Self.states(attempt.memory[annotation] ?? "")
+    let states = Self.states(attempt.memory.origin ?? "")
     if states.isEmpty { return false }
     var reads: [ServerRequest] = []
     for read in try sources() where !reads.contains(where: read.hasSameServer) { reads.append(read) }
@@ -121,7 +121,7 @@ package struct SecretOrigin {
 
   /// After a sync of a resource that reads at no interval. See `isOutdated`.
   package func followRestores() {
-    guard attempt.memory[annotation]?.isEmpty == false else { return }
+    guard attempt.memory.origin?.isEmpty == false else { return }
     for read in attempt.triggers.storedReads { attempt.triggers.follow(read, path: Self.statePath) }
   }
 
@@ -164,9 +164,8 @@ package struct SecretOrigin {
   {
     var response = HistoryResponse()
     for read in reads {
-      let key = CompoundKey.of(["no data state", read.login.connection.address])
-      if old.isEmpty, skipsRefusers, let time = attempt.memory[key].flatMap({ Timestamp(rfc3339: $0) }),
-        time <= attempt.now,
+      let address = read.login.connection.address
+      if old.isEmpty, skipsRefusers, let time = attempt.memory.stateRefusals[address], time <= attempt.now,
         attempt.now - time < Self.pauseAfterRefusal
       {
         continue
@@ -184,7 +183,7 @@ package struct SecretOrigin {
         }
       }
       let state = data?["state"]?.stringValue ?? ""
-      attempt.memory[key] = state.isEmpty ? attempt.now.rfc3339 : nil
+      attempt.memory.stateRefusals[address] = state.isEmpty ? attempt.now : nil
       if !state.isEmpty { response.states.append(state) }
       response.included.formUnion(data?["included"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     }

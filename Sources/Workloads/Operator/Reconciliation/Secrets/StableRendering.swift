@@ -58,9 +58,6 @@ package struct StableRendering {
     }
   }
 
-  /// Has the inputs of the last rendering if no key varies, and is empty otherwise.
-  private static let memoryKey: String = "steady inputs"
-
   private let annotation: String
   private let secret: ObjectName
   private let key: ContentDigestKey
@@ -88,7 +85,7 @@ package struct StableRendering {
   ) throws(Interruption) -> Result {
     let digest = key.markedDigest(inputs)
     if history != .replaced { attempt.renderedInputs = digest }
-    let remembered = attempt.memory[Self.memoryKey]
+    let remembered = attempt.memory.steadyInputs
     if remembered == digest { return Result(values: rendered, record: nil) }
 
     var varying: [String]?
@@ -118,12 +115,12 @@ package struct StableRendering {
   }
 
   private func steady(_ rendered: Values, _ digest: String) -> Result {
-    attempt.memory[Self.memoryKey] = digest
+    attempt.memory.steadyInputs = digest
     return Result(values: rendered, record: nil)
   }
 
   private func result(_ rendered: Values, keeping keys: [String], of kept: Values, _ inputs: String) -> Result {
-    attempt.memory[Self.memoryKey] = ""
+    attempt.memory.steadyInputs = ""
     var values = rendered
     for key in keys { values[key] = kept[key] }
     return Result(values: values, record: Record(inputs: inputs, keys: keys, values: digest(keys, of: values)).text)

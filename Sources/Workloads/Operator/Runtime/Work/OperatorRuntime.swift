@@ -185,7 +185,7 @@ package final class OperatorRuntime: Sendable {
     state.withLock { $0.running[work.key] = (work, limit) }
     let outcome = attempt.run { attempt throws(Interruption) in
       try reconciler.reconcile(work.object, attempt)
-    } perform: { action in
+    } perform: { [state, performer] action in
       let logins = attempt.usedLogins
       state.withLock { $0.runningLogins[work.key] = logins }
       return performer.perform(action, for: work.object, work.key, limit)

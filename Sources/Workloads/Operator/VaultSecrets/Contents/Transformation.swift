@@ -127,9 +127,7 @@ struct Transformation {
   func contents(
     fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> StringMap<[UInt8]> {
-    let (contents, gaps) = try attempt.once { () throws(Interruption) in
-      try render(fields: fields, raw: raw, metadata: metadata, of: object)
-    }
+    let (contents, gaps) = try render(fields: fields, raw: raw, metadata: metadata, of: object)
     if !gaps.isEmpty {
       let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
       try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
@@ -200,10 +198,8 @@ struct Transformation {
     return try rendering.stabilized(rendered, inputs, history, values: DestinationWriter.decoded) {
       () throws(Interruption) in
       let whole = hasCounter ? JSONValue.object(SecretValue.steady(raw.objectValue ?? [:])) : raw
-      return try attempt.once { () throws(Interruption) in
-        let other = try? render(fields: steady, raw: whole, metadata: metadata, of: object)
-        return StableRendering.differences(rendered, other?.contents ?? [:])
-      }
+      let other = try? render(fields: steady, raw: whole, metadata: metadata, of: object)
+      return StableRendering.differences(rendered, other?.contents ?? [:])
     }
   }
 

@@ -58,7 +58,7 @@ struct DestinationWriter {
   ///   - known: the digest in the status.
   ///   - digest: identifies the data of the Secret.
   func isIntact(_ known: String, digest: (StringMap<[UInt8]>) -> String) throws(Interruption) -> Bool {
-    if let watched, attempt.memory["intact"] == Self.memory(watched, known) { return true }
+    if let watched, attempt.memory.intactSecret == .init(watched, digest: known) { return true }
     guard let live = try attempt.get(.secret, destination.name), digest(Self.decoded(live)) == known else {
       return false
     }
@@ -67,7 +67,7 @@ struct DestinationWriter {
   }
 
   private func remember(_ secret: KubernetesObject, digest: String) {
-    attempt.memory["intact"] = Self.memory(secret, digest)
+    attempt.memory.intactSecret = .init(secret, digest: digest)
     guard !OwnerLabels.isOwned(secret, by: owner) else { return }
     let interval = resource.spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } ?? .hours(1)
     attempt.lookAgain(after: attempt.within(min(interval, Self.checkInterval)))
@@ -122,18 +122,14 @@ struct DestinationWriter {
       resource.settings.digestKey.digest(data), destination.type, CompoundKey.of(map: destination.labels),
       CompoundKey.of(map: destination.annotations), rendering ?? "",
     ])
-    if let watched, attempt.memory["written"] == Self.memory(watched, desired) {
+    if let watched, attempt.memory.writtenSecret == .init(watched, digest: desired) {
       try origin.confirm(destination.name)
       return .none
     }
     let (secret, change) = try write(data, rendering, beforeChange)
-    attempt.memory["written"] = Self.memory(secret, desired)
+    attempt.memory.writtenSecret = .init(secret, digest: desired)
     remember(secret, digest: digest)
     return change
-  }
-
-  private static func memory(_ secret: KubernetesObject, _ digest: String) -> String {
-    CompoundKey.of([secret.uid, secret.resourceVersion, digest])
   }
 
   private func write(
@@ -195,12 +191,9 @@ struct DestinationWriter {
     }
     try attempt.delete(.secret, live.name, uid: live.uid, resourceVersion: live.resourceVersion)
     do throws(Interruption) { return try attempt.writeSecret(new, isNew: true) } catch {
-      if case .suspended = error { throw error }
       var old = live
       for name in ["uid", "resourceVersion", "creationTimestamp", "managedFields"] { old.metadata[name] = nil }
-      do throws(Interruption) { _ = try attempt.create(.secret, old) } catch {
-        if case .suspended = error { throw error }
-      }
+      _ = try? attempt.create(.secret, old)
       throw error
     }
   }

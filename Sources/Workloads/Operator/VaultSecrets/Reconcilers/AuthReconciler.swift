@@ -24,7 +24,6 @@ package struct AuthReconciler: Reconciler {
       let auth = try resolver.settings(of: object)
       _ = try resolver.connection(auth.connectionReference, of: object)
     } catch {
-      if case .suspended = error { throw error }
       if object.status.text("error") != error.description {
         try attempt.report(ObjectEvent(isWarning: true, reason: "InvalidResourceRef", message: error.description))
       }

@@ -22,7 +22,6 @@ package struct ConnectionReconciler: Reconciler {
     do throws(Interruption) {
       try attempt.probe(try LoginResolver(settings: settings, attempt: attempt).connection(object))
     } catch {
-      if case .suspended = error { throw error }
       if object.status["valid"] != false {
         try attempt.report(ObjectEvent(isWarning: true, reason: "VaultClientError", message: error.description))
         try attempt.report(

@@ -9,8 +9,6 @@ internal import Reconciliation
 /// of the resource, a changed Secret, or the end of the credential. A `DeliveryDigest` in the status records what was
 /// requested and delivered, so that edits and changes are also detected after a restart of the operator.
 struct CredentialDelivery {
-  /// The reason for a new credential when somebody has edited or deleted the Secret.
-  static let drift: String = "SecretDataDrift"
 
   let resource: SyncedResource
   let writer: DestinationWriter
@@ -61,13 +59,13 @@ struct CredentialDelivery {
   /// Returns a reason to request a new credential that follows from the custom resource or its Secret, such as an edit,
   /// without asking the server. If there is none, applies any edit of the resource to the existing Secret, and returns
   /// nil.
-  func reasonInCluster() throws(Interruption) -> String? {
+  func reasonInCluster() throws(Interruption) -> SyncReason? {
     let isForced = hasNewLabels
-    if isFirst { return "InitialSync" }
-    guard let stored else { return Self.drift }
-    if resource.isEdited, !stored.isFor(resource.spec, key) { return "ResourceUpdated" }
-    if isForced { return "ForceSync" }
-    guard try writer.isIntact(stored.data, digest: { digest($0).data }) else { return Self.drift }
+    if isFirst { return .initialSync }
+    guard let stored else { return .drift }
+    if resource.isEdited, !stored.isFor(resource.spec, key) { return .resourceUpdated }
+    if isForced { return .forceSync }
+    guard try writer.isIntact(stored.data, digest: { digest($0).data }) else { return .drift }
     try writer.applyEdit(digest: stored.data)
     return nil
   }
@@ -75,14 +73,14 @@ struct CredentialDelivery {
   /// Decides whether the resource needs a new credential. The current one is inspected even if it will be replaced,
   /// because the workload needs it until the replacement has succeeded.
   /// - Returns: the reason for a new credential, or nil if none is needed.
-  func reason(inspect: () throws(Interruption) -> String?) throws(Interruption) -> String? {
+  func reason(inspect: () throws(Interruption) -> SyncReason?) throws(Interruption) -> SyncReason? {
     let reason = try reasonInCluster()
     do throws(Interruption) {
-      if !isFirst, let end = try inspect(), reason == nil || reason == Self.drift { return end }
+      if !isFirst, let end = try inspect(), reason == nil || reason == .drift { return end }
     } catch {
       guard reason != nil, case .server = error else { throw error }
     }
-    if reason == Self.drift, RepairLimit(attempt).isReached { throw RepairLimit(attempt).postpone() }
+    if reason == .drift, RepairLimit(attempt).isReached { throw RepairLimit(attempt).postpone() }
     return reason
   }
 
@@ -112,7 +110,7 @@ struct CredentialDelivery {
     let restart = hasChanged ? try RolloutRestart(resource).announce(status.text("secretMAC")) : nil
     let wasEdited = resource.isEdited
     try resource.succeed(status, conditions + [restart], removing: removed, isDelivery: true)
-    attempt.memory["metadata"] = labels
+    attempt.memory.syncedMetadata = labels
     if wasEdited { try writer.deleteFormer() }
   }
 
@@ -133,8 +131,8 @@ struct CredentialDelivery {
   /// Whether the resource's labels or annotations have changed, which forces a new credential. It stays true until the
   /// status records that the credential was written to the Secret, so that a failed sync is repeated.
   private var hasNewLabels: Bool {
-    if attempt.memory["metadata"] == nil { attempt.memory["metadata"] = labels }
-    return attempt.memory["metadata"] != labels
+    if attempt.memory.syncedMetadata == nil { attempt.memory.syncedMetadata = labels }
+    return attempt.memory.syncedMetadata != labels
   }
 
   private var labels: String {

@@ -6,9 +6,6 @@ internal import WorkloadAccess
 
 /// One sync of a VaultDynamicSecret.
 struct DynamicSecretSync {
-  /// The reason of a sync for which only the time has come.
-  private static let dueReason = "InRenewalWindow"
-  private static let changedReason: String = "SecretChanged"
 
   private let resource: SyncedResource
   private let delivery: CredentialDelivery
@@ -52,15 +49,16 @@ struct DynamicSecretSync {
   // MARK: Secrets without a lease
 
   /// Returns why the secret must be delivered again.
-  private func checkValue(_ request: ServerRequest) throws(Interruption) -> String? {
+  private func checkValue(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     // The Vault Secrets Operator writes 0 for secrets that are not static roles.
     let lastRotation = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
     let isStaticRole = lastRotation?.int64Value ?? 0 > 0
-    guard isStaticRole && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
+    let isRepeatable = if isStaticRole, request.method == "GET" { true } else { try attempt.isRepeatable(request) }
+    guard isRepeatable else {
       let expiry = try Expiry(delivery, request)
       if let reason = try expiry.defect() { return reason }
       guard let due = [due, expiry.renewal(spec, issued: lease.time)].compactMap(\.self).min() else { return nil }
-      if due <= attempt.now { return Self.dueReason }
+      if due <= attempt.now { return .due }
       attempt.lookAgain(at: due)
       return nil
     }
@@ -69,9 +67,9 @@ struct DynamicSecretSync {
     let rotation = StaticRotation(data)
     // Templates can show the remaining time, so the Secret's data would always differ.
     let isSame =
-      attempt.memory["value"].map { $0 == digest(of: data) }
+      attempt.memory.deliveredValue.map { $0 == digest(of: data) }
       ?? (rotation != nil && rotation?.status["lastVaultRotation"] == lastRotation)
-    guard isSame else { return Self.changedReason }
+    guard isSame else { return .secretChanged }
     remember(data)
     return nil
   }
@@ -81,19 +79,19 @@ struct DynamicSecretSync {
   }
 
   private func remember(_ data: JSONObject) {
-    attempt.memory["value"] = digest(of: data)
+    attempt.memory.deliveredValue = digest(of: data)
     if let rotation = StaticRotation(data) { attempt.lookAgain(after: rotation.wait) }
   }
 
   // MARK: Leases
 
   /// Renews the lease if that is due. Returns why it must be replaced.
-  private func keepLease(_ request: ServerRequest) throws(Interruption) -> String? {
+  private func keepLease(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     let client = resource.status.object("vaultClientMeta")
     if client.text("cacheKey") != request.login.id {
       // Settings that only say how the server is reached keep the token.
       guard !delivery.needsAdoption, try attempt.logIn(request.login) == client.text("id") else {
-        return "VaultClientConfigChanged"
+        return .otherLogin
       }
       try resource.update([
         "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(client.text("id"))]
@@ -109,7 +107,7 @@ struct DynamicSecretSync {
         due = min(due, attempt.now + remaining - max(.zero, reserve) + .seconds(2))
       }
       if due <= attempt.now {
-        guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return Self.dueReason }
+        guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return .due }
         due = next
       }
       attempt.lookAgain(at: due)
@@ -154,13 +152,13 @@ struct DynamicSecretSync {
 
   // MARK: New secrets
 
-  private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
+  private func replace(_ request: ServerRequest, reason: SyncReason) throws(Interruption) {
     let transformation = try resource.transformation()
     let isKnown = !delivery.isFirst || delivery.writer.isOwned
     // With `create: false`, the Secret can have the data of others before the first sync.
     let delivered = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
     var request = request
-    if reason != Self.dueReason { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
+    if reason != .due { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
     let (fields, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data else {
@@ -171,7 +169,7 @@ struct DynamicSecretSync {
       var rendering: String?
       if credential.isRepeatable {
         // The status tells a change of a static role. Other secrets count as changed whenever an operator begins.
-        let isFollowed = reason == Self.changedReason && !isStatic && attempt.memory["value"] == nil
+        let isFollowed = reason == .secretChanged && !isStatic && attempt.memory.deliveredValue == nil
         let stable = try transformation.stableContents(
           fields: fields, raw: .object(fields), metadata: [:], for: resource, isFollowed ? .followed : .unknown)
         contents = stable.values
@@ -180,12 +178,12 @@ struct DynamicSecretSync {
         contents = try transformation.contents(
           fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
       }
-      if credential.isIrreplaceable, reason == CredentialDelivery.drift || delivery.isFirst, let delivered {
+      if credential.isIrreplaceable, reason == .drift || delivery.isFirst, let delivered {
         contents = try keeping(delivered, insteadOf: contents)
       }
       let digest = delivery.digest(contents, isStaticRole: isStatic)
       // The Secret of another operator differs in the remaining time of a static role.
-      if isStatic, reason == Self.changedReason,
+      if isStatic, reason == .secretChanged,
         delivered.map({ delivery.digest($0, isStaticRole: true).data }) == digest.data
       {
         return (fields, digest)
@@ -194,11 +192,11 @@ struct DynamicSecretSync {
         try attempt.report(
           ObjectEvent(
             reason: delivery.isFirst ? "SecretSynced" : "SecretRotated",
-            message: "Secret synced, lease_id=\"\(credential.lease)\", sync_reason=\"\(reason)\""))
+            message: "Secret synced, lease_id=\"\(credential.lease)\", sync_reason=\"\(reason.rawValue)\""))
       }
       return (fields, digest)
     }
-    if reason == CredentialDelivery.drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
+    if reason == .drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
 
     let rotation = StaticRotation(fields)
     var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
@@ -207,7 +205,7 @@ struct DynamicSecretSync {
     status["staticCredsMetaData"] = rotation?.status ?? .null
     // Without restarts, nobody knows when the pods have let go of the old lease. That of another token ends with it.
     let isRetired =
-      RolloutRestart(resource).hasTargets && reason != "LeaseEnded"
+      RolloutRestart(resource).hasTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
     let expiry = Expiry.condition(for: credential)
     try delivery.record(
@@ -258,7 +256,6 @@ struct DynamicSecretSync {
     try retirement.performNow()
     if lease.id.isEmpty { return }
     do throws(Interruption) { try revokeOrThrow(lease.id) } catch {
-      if case .suspended = error { throw error }
       // Without the right to revoke a lease, its token can still go.
       let login = resource.status.object("vaultClientMeta").text("cacheKey")
       if case .server(.refused(403, _)) = error, try attempt.logOut(id: login) { return }
@@ -268,7 +265,6 @@ struct DynamicSecretSync {
 
   private func revoke(_ lease: String) throws(Interruption) {
     do throws(Interruption) { try revokeOrThrow(lease) } catch {
-      if case .suspended = error { throw error }
       try attempt.reportUnrevoked("the replaced lease", error)
     }
   }

@@ -9,9 +9,8 @@ struct PKISecretSync {
   private static let leasedType: String = "Leased"
   /// The ID of the token follows, because the CRD of the Vault Secrets Operator has no `vaultClientMeta` here.
   private static let leasedMessage: String = "the certificate has a lease, and is replaced before its login ends: "
-  private static let foreignLeaseReason: String = "VaultClientConfigChanged"
   /// After these, there is nothing to revoke.
-  private static let finalReasons: [String] = ["CertificateRevoked", "IssuerDeleted"]
+  private static let finalReasons: [SyncReason] = [.certificateRevoked, .issuerDeleted]
 
   private let resource: SyncedResource
   private let delivery: CredentialDelivery
@@ -40,8 +39,8 @@ struct PKISecretSync {
   }
 
   /// Returns why the resource needs a new certificate, or nil if it needs none.
-  private func reason(_ request: ServerRequest) throws(Interruption) -> String? {
-    if delivery.needsAdoption, !serial.isEmpty, try generatesLeases(request) { return Self.foreignLeaseReason }
+  private func reason(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
+    if delivery.needsAdoption, !serial.isEmpty, try generatesLeases(request) { return .otherLogin }
     try delivery.adopt(with: request.login) { data in
       !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
     }
@@ -67,7 +66,7 @@ struct PKISecretSync {
   }
 
   /// Returns why the current certificate must be replaced, or nil if it is valid and not yet due for renewal.
-  private func inspect(_ request: ServerRequest) throws(Interruption) -> String? {
+  private func inspect(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     var token = ""
     if let leased = resource.object.condition(Self.leasedType) {
       // Coffer 0.3.0 has the token only in `vaultClientMeta`.
@@ -79,7 +78,7 @@ struct PKISecretSync {
     if case .ended(let reason) = try attempt.inspect(credential, of: request, in: delivery.writer.destination.name) {
       return reason
     }
-    return due <= attempt.now ? "InRenewalWindow" : nil
+    return due <= attempt.now ? .due : nil
   }
 
   /// When the certificate is due for renewal: `expiryOffset` before it expires. Without that offset, or if the
@@ -93,12 +92,12 @@ struct PKISecretSync {
     return end - TimeSpan(nanoseconds: max(0, (end - start).nanoseconds) / 10)
   }
 
-  private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
+  private func replace(_ request: ServerRequest, reason: SyncReason) throws(Interruption) {
     let transformation = try resource.transformation()
     let isFirst = delivery.isFirst && !delivery.writer.isOwned
     let delivered = try delivery.writer.check()
     var request = request
-    if reason == Self.foreignLeaseReason { request.purpose = .foreignLease }
+    if reason == .otherLogin { request.purpose = .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
     let (expiration, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data, let expiration = fields["expiration"]?.int64Value else {
@@ -118,7 +117,7 @@ struct PKISecretSync {
       _ = try delivery.writer.write(contents, digest: digest.data)
       return (expiration, digest)
     }
-    if reason == CredentialDelivery.drift { delivery.noteRepair(hasNewCredential: true) }
+    if reason == .drift { delivery.noteRepair(hasNewCredential: true) }
     try attempt.report(
       ObjectEvent(
         reason: isFirst ? "SecretSynced" : "SecretRotated", message: "Secret synced, serial \(credential.serial)"))
@@ -143,11 +142,9 @@ struct PKISecretSync {
     let destination = Destination(resource.object)
     // Clear the Secret only if this resource has delivered a certificate. Otherwise the data is another resource's.
     guard spec.flag("clear"), !destination.isCreated, !serial.isEmpty else { return }
-    do throws(Interruption) {
-      guard var secret = try attempt.get(.secret, destination.name) else { return }
-      secret["data"] = nil
-      _ = try attempt.replace(.secret, secret)
-    } catch { if case .suspended = error { throw error } }
+    guard var secret = try? attempt.get(.secret, destination.name) else { return }
+    secret["data"] = nil
+    _ = try? attempt.replace(.secret, secret)
   }
 
   /// Revokes a certificate. A failure only causes a warning Event, because the certificate expires by itself.
@@ -159,7 +156,6 @@ struct PKISecretSync {
           namespace: spec.text("namespace"))
       }
     } catch {
-      if case .suspended = error { throw error }
       try attempt.report(
         ObjectEvent(
           isWarning: true, reason: "CertificateRevocationError",

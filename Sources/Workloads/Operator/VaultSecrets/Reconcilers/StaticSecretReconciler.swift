@@ -69,8 +69,7 @@ package struct StaticSecretReconciler: Reconciler {
       ["secretMAC": keepsDigest ? .string(digest) : .null, "vaultClientMeta": ["cacheKey": .string(login.id)]],
       [hasChanged && keepsDigest && !attempt.hasInheritedRendering ? try restart.announce(digest) : nil])
     if let interval { return Outcome(.refresh(attempt.within(interval))) }
-    attempt.memory["inputs"] = inputs
-    attempt.memory["digest"] = digest
+    attempt.memory.settled = (inputs, digest)
     writer.origin.followRestores()
     return Outcome(.never)
   }
@@ -79,10 +78,10 @@ package struct StaticSecretReconciler: Reconciler {
   private func isSettled(_ resource: SyncedResource, _ writer: DestinationWriter, inputs: String) throws(Interruption)
     -> Bool
   {
-    let memory = resource.attempt.memory
-    guard memory["inputs"] == inputs, let digest = memory["digest"], resource.object.condition("Ready")?.status == .yes
+    guard let settled = resource.attempt.memory.settled, settled.inputs == inputs,
+      resource.object.condition("Ready")?.status == .yes
     else { return false }
-    let isIntact = try writer.isIntact(digest) { settings.digestKey.markedDigest(StableContents.of($0)) }
+    let isIntact = try writer.isIntact(settled.digest) { settings.digestKey.markedDigest(StableContents.of($0)) }
     return isIntact ? try !writer.origin.isOutdated(writer.destination.name) : false
   }
 
@@ -108,13 +107,13 @@ package struct StaticSecretReconciler: Reconciler {
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(request) } catch {
       // Deleted secrets are not a reason to empty the Secret: workloads go on with the last data.
-      if case .server(.absent) = error { throw Self.missing(path, cause: try attempt.causeOfAbsence(request)) }
+      if case .server(.absent) = error { throw Self.missing(path, cause: attempt.causeOfAbsence(request)) }
       throw error
     }
     let data = try response.requiredData(of: path)
     guard isVersioned else { return (data, .object(data), [:]) }
     guard let fields = data["data"]?.objectValue else {
-      throw Self.missing(path, cause: try attempt.causeOfAbsence(request))
+      throw Self.missing(path, cause: attempt.causeOfAbsence(request))
     }
     return (fields, .object(data), data.object("metadata"))
   }

@@ -38,7 +38,7 @@ struct Expiry {
   }
 
   /// Why the certificate must be replaced before its time; nil if nothing is wrong.
-  func defect() throws(Interruption) -> String? {
+  func defect() throws(Interruption) -> SyncReason? {
     if serial.isEmpty { return nil }
     let state = try delivery.resource.attempt.inspect(
       CurrentCredential(serial: serial), of: request, in: delivery.writer.destination.name)

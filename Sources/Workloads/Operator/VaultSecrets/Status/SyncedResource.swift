@@ -58,21 +58,20 @@ final class SyncedResource {
     do throws(Interruption) {
       try RolloutRestart(self).performIfDue()
       return try body()
-    } catch { return try fail(try frozenOr(error), status: failed(error)) }
+    } catch { return try fail(frozenOr(error), status: failed(error)) }
   }
 
   /// Returns the error to report for a failed sync. A missing secret or field may be one that the server has lost, so
   /// this is the error for a frozen Secret (one that the operator does not overwrite) if the Secret is frozen, and
   /// otherwise the given error.
-  private func frozenOr(_ error: Interruption) throws(Interruption) -> Interruption {
+  private func frozenOr(_ error: Interruption) -> Interruption {
     switch error {
-    case .failed(SecretOrigin.frozenReason, _), .suspended, .kubernetes: return error
+    case .failed(SecretOrigin.frozenReason, _), .kubernetes: return error
     case .server(let failure): guard case .absent = failure else { return error }
     case .failed: break
     }
     let writer = DestinationWriter(self)
     do throws(Interruption) { try writer.origin.checkAfterFailure(writer.destination.name) } catch let other {
-      if case .suspended = other { throw other }
       if case .failed(SecretOrigin.frozenReason, _) = other { return other }
     }
     return error
@@ -113,10 +112,8 @@ final class SyncedResource {
     try update(status, ready + changed, removing: removed, isDelivery: isDelivery)
   }
 
-  /// Records a failed sync in the status and as an Event, and returns when to retry. The error `suspended`, which only
-  /// pauses the reconciler for I/O, is rethrown.
+  /// Records a failed sync in the status and as an Event, and returns when to retry.
   private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> Outcome {
-    if case .suspended = error { throw error }
     if case .kubernetes(let failure) = error, failure.isConflict { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
     if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return Outcome(.never) }
@@ -153,7 +150,7 @@ final class SyncedResource {
     case .failed(let reason, _): reason
     case .server(.configuration), .server(.login): loginReason
     case .server: "VaultClientError"
-    case .kubernetes, .suspended: "SecretSyncError"
+    case .kubernetes: "SecretSyncError"
     }
   }
 }

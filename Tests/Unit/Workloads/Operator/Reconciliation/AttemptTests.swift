@@ -8,8 +8,8 @@ import Testing
 @Suite struct AttemptTests {
   private static let name = ObjectName(namespace: "shop", name: "web")
 
-  private func attempt(_ objects: [ObjectKey: KubernetesObject] = [:], memory: StringMap<String> = [:]) -> Attempt {
-    Attempt(now: Timestamp(seconds: 1000), memory: memory, seed: 7, cache: { objects[$0] }, search: { _, _ in [] })
+  private func attempt(_ objects: [ObjectKey: KubernetesObject] = [:]) -> Attempt {
+    Attempt(now: Timestamp(seconds: 1000), seed: 7, cache: { objects[$0] }, search: { _, _ in [] })
   }
 
   @Test func eachActionIsPerformedOnce() {
@@ -27,13 +27,12 @@ import Testing
     }
     #expect(outcome == Outcome(.never))
     #expect(performed == ["secrets", "configmaps"])
-    #expect(runs == 3)
+    #expect(runs == 1)
   }
 
   @Test func errorsReachTheReconcilerAndEndTheAttempt() {
     let outcome = attempt().run { attempt throws(Interruption) in
       do throws(Interruption) { _ = try attempt.get(.secret, Self.name) } catch {
-        if case .suspended = error { throw error }
         try attempt.report(ObjectEvent(isWarning: true, reason: "Failed", message: error.description))
         throw error
       }
@@ -45,17 +44,23 @@ import Testing
     #expect(outcome == Outcome(.retry("secrets is forbidden")))
   }
 
-  @Test func memoryIsTheSameInEachRun() {
-    let attempt = attempt(memory: ["count": "1"])
-    _ = attempt.run { attempt throws(Interruption) in
-      #expect(attempt.memory["count"] == "1")
-      attempt.memory["count"] = "2"
-      _ = try attempt.get(.secret, Self.name)
+  @Test func aStoppedAttemptFailsAlthoughItsReconcilerIgnoresErrors() {
+    var performed = 0
+    var isLate = false
+    let outcome = attempt().run { attempt throws(Interruption) in
+      for late in [false, true, false] {
+        isLate = late
+        _ = try? attempt.get(.secret, Self.name)
+      }
       return Outcome(.never)
     } perform: { _ in
-      .object(nil)
+      performed += 1
+      return .object(nil)
+    } stop: {
+      isLate ? "late" : nil
     }
-    #expect(attempt.memory["count"] == "2")
+    #expect(outcome == Outcome(.retry("late")))
+    #expect(performed == 1)
   }
 
   @Test func tooMuchDataEndsTheAttempt() {

@@ -3,6 +3,7 @@ internal import HTTPServer
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
+internal import WorkloadAccess
 
 /// Keeps responses that created a lease or a token, so that equal requests get the same one.
 ///

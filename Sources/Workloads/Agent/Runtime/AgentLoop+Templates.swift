@@ -1,6 +1,7 @@
 internal import Client
 internal import Primitives
 internal import SecretMemory
+internal import WorkloadAccess
 
 /// Carries out the actions of the template runner.
 extension AgentLoop {

@@ -4,14 +4,6 @@ internal import Primitives
 internal import SecretMemory
 internal import WorkloadAccess
 
-/// A secret that a request has made, and that the server can revoke.
-package struct IssuedCredential: Sendable, Equatable {
-  var lease: String?
-  /// Where the server says whether the certificate is revoked.
-  var certificatePath: String?
-  var certificate: IssuedLeaf?
-}
-
 /// Asks the server whether credentials still work, and renews their leases. Agent, proxy and `exec` share it.
 struct CredentialCheck {
   enum Renewal: Sendable {
@@ -32,7 +24,7 @@ struct CredentialCheck {
     } catch {
       guard error.isRefusal else { return .failed(error, hasEnded: false) }
       var isFound: Bool?
-      do throws(APIError) { isFound = try exists(lease) } catch let other {
+      do throws(APIError) { isFound = try !hasEnded(IssuedCredential(lease: lease)) } catch let other {
         if !other.isRefusal { return .failed(error, hasEnded: false) }
       }
       return .failed(error, hasEnded: RenewalRetry.hasEnded(refusal: error.status, isFound: isFound))
@@ -41,15 +33,13 @@ struct CredentialCheck {
 
   /// Whether the server has revoked a credential, or deleted the authority of a certificate.
   func hasEnded(_ credential: IssuedCredential) throws(APIError) -> Bool {
-    if let path = credential.certificatePath {
-      if let record = try publicData(at: path) {
-        if record["revocation_time"]?.int64Value ?? 0 > 0 { return true }
-      } else if try credential.certificate?.hasIssuer(recordedAt: path, read: publicData) == false {
-        return true
-      }
-    }
-    guard let lease = credential.lease else { return false }
-    return try !exists(lease)
+    let questions = IssuedCredential.Questions<APIError>(
+      read: { path throws(APIError) in try (path.hasSuffix("/") ? client.list(path) : client.read(path))?.data },
+      lookUp: { lease throws(APIError) in try client.put("sys/leases/lookup", ["lease_id": .string(lease)])?.data ?? [:]
+      },
+      isInvalidRequest: { $0.isFromServer && $0.status == 400 })
+    let state = try credential.state(asking: questions, now: nil) { () throws(APIError) in nil }
+    return if case .valid = state { false } else { true }
   }
 
   /// Only Coffer lets every token end its own leases.
@@ -61,19 +51,4 @@ struct CredentialCheck {
     }
   }
 
-  private func exists(_ lease: String) throws(APIError) -> Bool {
-    do throws(APIError) { _ = try client.put("sys/leases/lookup", ["lease_id": .string(lease)]) } catch {
-      guard error.isFromServer, error.status == 400 else { throw error }
-      return false
-    }
-    return true
-  }
-
-  private func publicData(at path: String) throws(APIError) -> JSONObject? {
-    do throws(APIError) { return try (path.hasSuffix("/") ? client.list(path) : client.read(path))?.data } catch {
-      // An engine without a default issuer calls the request for it invalid.
-      guard error.isFromServer, error.status == 400 else { throw error }
-      return nil
-    }
-  }
 }

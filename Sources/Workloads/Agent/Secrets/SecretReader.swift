@@ -31,13 +31,10 @@ struct FetchedSecret: Sendable {
   ///   - isRepeatable: the same request returns the same secret, until somebody changes it.
   init(_ secret: Secret, path: String, isRepeatable: Bool = false) {
     self.secret = secret
-    let serial = secret.data?["serial_number"]?.stringValue ?? ""
-    let certificatePath = CredentialPaths.certificate(serial: serial, issuedAt: path)
-    let text = certificatePath == nil ? "" : secret.data?["certificate"]?.stringValue ?? ""
     credential = IssuedCredential(
-      lease: secret.leaseID.isEmpty ? nil : secret.leaseID, certificatePath: certificatePath,
-      certificate: IssuedLeaf(in: text, serial: serial))
-    changingPath = certificatePath ?? (isRepeatable || !secret.leaseID.isEmpty ? path : nil)
+      lease: secret.leaseID, serial: secret.data?["serial_number"]?.stringValue ?? "", issuedAt: path,
+      pem: secret.data?["certificate"]?.stringValue ?? "")
+    changingPath = credential.certificatePath ?? (isRepeatable || !secret.leaseID.isEmpty ? path : nil)
   }
 }
 

@@ -1,6 +1,6 @@
 internal import AutoAuth
 package import Primitives
-internal import WorkloadAccess
+package import WorkloadAccess
 
 /// Decides when one secret is read, when its lease is renewed or checked, and when it is read again.
 ///

@@ -46,7 +46,7 @@ extension ServerAccess {
     do throws(APIError) {
       return WatchFallback.Server(status: try client.object(APIRequest("GET", WatchFallback.statusPath)))
     } catch {
-      return (400..<500).contains(error.status ?? 0) ? .unnamed : .unavailable
+      return WatchFallback.Server(failure: error.status ?? 0)
     }
   }
 }

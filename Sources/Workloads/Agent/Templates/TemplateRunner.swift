@@ -1,5 +1,6 @@
 internal import AutoAuth
 internal import Primitives
+internal import WorkloadAccess
 
 /// Decides which secrets are read and which templates are rendered.
 ///

@@ -13,6 +13,9 @@ package struct WatchFallback: Sendable {
     case unnamed
     case unavailable
 
+    /// - Parameter status: of the failed request for `statusPath`; 0 without a response.
+    package init(failure status: Int) { self = (400..<500).contains(status) ? .unnamed : .unavailable }
+
     /// - Parameter status: the response at `statusPath`.
     package init(status: JSONObject) {
       let version = status["version"]?.stringValue ?? ""

@@ -2,7 +2,6 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 internal import WorkloadAccess
-internal import X509
 
 /// Requests, checks and revokes dynamic credentials for all kinds of resources.
 ///
@@ -17,9 +16,6 @@ extension Attempt {
     let topics: [Topic]
   }
 
-  /// How far in the future a certificate's validity may begin, because the clocks of server and operator can differ.
-  private static let longestSkew: TimeSpan = .minutes(5)
-
   /// Sends a request that can create a credential. The resource is reconciled again when the credential, or the
   /// operator's token that it depends on, ends.
   package func requestCredentials(
@@ -32,7 +28,9 @@ extension Attempt {
     follow(credential, of: request)
     let topics = credential.value.isEmpty ? Array(triggers.topics[earlier...]) : []
     undelivered.append(NewCredential(request: request, lease: credential.lease, topics: topics))
-    if !credential.serial.isEmpty, credential.end.map({ $0 <= now }) == true || beginsLater(response.data) {
+    if !credential.serial.isEmpty,
+      credential.end.map({ $0 <= now }) == true || IssuedCredential.certificate(in: response.data, beginsAfter: now)
+    {
       try revokeUndelivered()
       throw .failed(
         reason: "VaultClientError",
@@ -96,32 +94,42 @@ extension Attempt {
       return CurrentCredential.digest(data) == credential.value
         ? .valid(remaining: nil) : .ended(reason: .secretChanged)
     }
-    if let reason = try defect(ofCertificate: credential.serial, issuedBy: request, in: secret) {
-      return .ended(reason: reason)
+    let issued = IssuedCredential(lease: credential.lease, serial: credential.serial, issuedAt: request.path)
+    let state = try issued.state(asking: questions(like: request), now: now) { () throws(Interruption) in
+      guard let secret else { return nil }
+      return try certificate(in: secret, serial: credential.serial, delivery: credential.serial)
     }
-    if credential.lease.isEmpty { return .valid(remaining: nil) }
-    let ended: CredentialState = .ended(reason: .leaseEnded)
-    if endedLeases.contains(credential.lease) { return ended }
-    let lookup = ServerRequest(request.login, "PUT", "sys/leases/lookup", body: ["lease_id": .string(credential.lease)])
-    do throws(Interruption) {
-      return .valid(remaining: try check(lookup, like: request).data?["ttl"]?.int64Value.map { .seconds($0) })
-    } catch {
-      if case .server(.refused(400, _)) = error { return ended }
-      throw error
+    switch state {
+    case .valid(let remaining): return .valid(remaining: remaining)
+    case .leaseEnded: return .ended(reason: .leaseEnded)
+    case .certificateRevoked: return .ended(reason: .certificateRevoked)
+    case .certificateNotYetValid: return .ended(reason: .certificateNotYetValid)
+    case .issuerDeleted: return .ended(reason: .issuerDeleted)
     }
   }
 
-  func check(_ question: ServerRequest, like request: ServerRequest) throws(Interruption) -> ServerResponse {
+  private func questions(like request: ServerRequest) -> IssuedCredential.Questions<Interruption> {
+    IssuedCredential.Questions(
+      read: { [self] path throws(Interruption) in
+        let question = ServerRequest(request.login, path.hasSuffix("/") ? "LIST" : "GET", path)
+        do throws(Interruption) { return try check(question, like: request).data } catch {
+          guard case .server(.absent) = error else { throw error }
+          return nil
+        }
+      },
+      lookUp: { [self] lease throws(Interruption) in
+        if endedLeases.contains(lease) { return nil }
+        let lookup = ServerRequest(request.login, "PUT", "sys/leases/lookup", body: ["lease_id": .string(lease)])
+        return try check(lookup, like: request).data ?? [:]
+      },
+      isInvalidRequest: { if case .server(.refused(400, _)) = $0 { true } else { false } })
+  }
+
+  private func check(_ question: ServerRequest, like request: ServerRequest) throws(Interruption) -> ServerResponse {
     var question = question
     question.namespace = request.namespace
     question.isCheck = true
     return try sendUnexplained(question)
-  }
-
-  func beginsLater(_ data: JSONObject?) -> Bool {
-    guard let text = data?["certificate"]?.stringValue, let first = try? Certificate.all(pem: text).first
-    else { return false }
-    return first.notBefore > now + Self.longestSkew
   }
 
   private func follow(_ credential: CurrentCredential, of request: ServerRequest) {

@@ -250,7 +250,7 @@ final class SessionPool: Sendable {
     call.namespace = ""
     call.isForStatus = true
     do throws(ServerError) { return WatchFallback.Server(status: try client.send(call).json) } catch {
-      return (400..<500).contains(error.status) ? .unnamed : .unavailable
+      return WatchFallback.Server(failure: error.status)
     }
   }
 

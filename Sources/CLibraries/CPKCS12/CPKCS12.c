@@ -20,6 +20,7 @@ static void *contents(BIO *bio, size_t *count) {
 }
 
 char *coffer_pkcs12_read(const void *der, size_t count, const char *password, int keys) {
+  coffer_pkcs12_add_rc2();
   const unsigned char *position = der;
   char *result = NULL;
   EVP_PKEY *key = NULL;
@@ -46,6 +47,7 @@ char *coffer_pkcs12_read(const void *der, size_t count, const char *password, in
   return result;
 }
 
+/// NULL if one of them is damaged.
 static STACK_OF(X509) *read_certificates(const char *pem) {
   STACK_OF(X509) *certificates = sk_X509_new_null();
   BIO *in = BIO_new_mem_buf(pem, -1);
@@ -53,7 +55,9 @@ static STACK_OF(X509) *read_certificates(const char *pem) {
   while (certificates != NULL && in != NULL && (certificate = PEM_read_bio_X509(in, NULL, NULL, NULL)) != NULL)
     if (!sk_X509_push(certificates, certificate)) X509_free(certificate);
   BIO_free(in);
-  return certificates;
+  if (ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE) return certificates;
+  sk_X509_pop_free(certificates, X509_free);
+  return NULL;
 }
 
 /// An archive of certificates only. Java takes those for trusted that have an attribute of its own.

@@ -3,6 +3,9 @@
 
 // PKCS #12 archives (RFC 7292) through OpenSSL. Results are freed with free(3). Errors leave nothing in OpenSSL's queue.
 
+/// Lets OpenSSL decrypt the parts of archives that RC2 protects. Only the first call has an effect.
+void coffer_pkcs12_add_rc2(void);
+
 /// Reads an archive. Returns its certificates and keys in PEM, the leaf certificate first; NULL if the archive or the
 /// password is wrong. `keys` chooses keys (PKCS #8) instead of certificates.
 char *coffer_pkcs12_read(const void *der, size_t count, const char *password, int keys);

@@ -20,7 +20,9 @@ struct IssuedCertificate: TemplateObject {
     let days: Int64
   }
 
-  init(certificate: String, key: String) {
+  init(certificate: String, key: String) throws(TemplateError) {
+    _ = try Self.parsed(certificate)
+    _ = try Self.privateKey(key)
     self.certificate = certificate
     self.key = key
   }

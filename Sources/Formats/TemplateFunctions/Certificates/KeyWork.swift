@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import CPKCS12
 internal import Cryptography
 internal import GoTemplate
 internal import Primitives
@@ -23,6 +24,13 @@ struct KeyWork {
 
   private let password: String
   private let execution: TemplateExecution
+
+  private init(password: String, execution: TemplateExecution) {
+    // Whatever OpenSSL can decrypt afterwards must be readable here, or its contents would cost nothing.
+    coffer_pkcs12_add_rc2()
+    self.password = password
+    self.execution = execution
+  }
 
   static func pay(archive: [UInt8], password: String, _ execution: TemplateExecution) throws(TemplateError) {
     let work = KeyWork(password: password, execution: execution)

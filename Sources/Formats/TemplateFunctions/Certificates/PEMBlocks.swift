@@ -4,12 +4,21 @@ internal import Primitives
 /// The blocks of a PEM text, which can contain certificates and keys in any order.
 struct PEMBlocks {
   private var blocks: [PEM.Block] = []
+  /// Whether anything follows the line that ends the last valid block, or there is text and no block.
+  private(set) var endsWithOtherText: Bool
 
   init(_ text: String) {
+    endsWithOtherText = !text.isEmpty
     let marker = "-----BEGIN "
     // Other text can stand between the blocks.
     for part in text.split(separator: marker, omittingEmptySubsequences: false).dropFirst() {
-      if let block = PEM.first(in: marker + part) { blocks.append(block) }
+      guard let block = PEM.first(in: marker + part) else {
+        endsWithOtherText = true
+        continue
+      }
+      blocks.append(block)
+      let end = Array((part.split(separator: "-----END ", omittingEmptySubsequences: false).last ?? "").utf8)
+      endsWithOtherText = end.dropLast().contains(UInt8(ascii: "\n"))
     }
   }
 

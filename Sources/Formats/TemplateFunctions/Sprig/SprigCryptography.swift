@@ -87,12 +87,8 @@ extension Sprig {
       guard let certificate = try? Base64.decode(call.text(0)), let key = try? Base64.decode(call.text(1)) else {
         throw TemplateError("unable to decode base64 certificate")
       }
-      let certificatePEM = ByteString(certificate).text
-      let keyPEM = ByteString(key).text
-      guard PEM.first(in: certificatePEM) != nil, PEM.first(in: keyPEM) != nil else {
-        throw TemplateError("unable to decode certificate")
-      }
-      return .object(IssuedCertificate(certificate: certificatePEM, key: keyPEM))
+      try KeyWork.pay(key: ByteString(key).text, call.execution)
+      return .object(try IssuedCertificate(certificate: ByteString(certificate).text, key: ByteString(key).text))
     }
   }
 

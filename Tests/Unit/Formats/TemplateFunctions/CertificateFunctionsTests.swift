@@ -67,4 +67,50 @@ import Testing
     #expect(try render(#"{{ (fromYaml "a: {b: 5}").a.b }} {{ hexdec "6162" }}"#) == "5 ab")
     #expect(try render(#"{{ htpasswd "u" "p" "sha" }}"#) == "u:{SHA}UWuXg/ylF+7L0dBk2i0WUxCxl1k=")
   }
+
+  /// An empty result would replace a working certificate.
+  @Test(arguments: [
+    #"{{ $pem | b64enc | filterPEM "CERTIFICATE" }}"#, #"{{ $pem | trunc 200 | filterPEM "CERTIFICATE" }}"#,
+    #"{{ print $pem "more" | filterPEM "PRIVATE KEY" }}"#, #"{{ filterCertChain "leaf" "" }}"#, #"{{ certSANs "" }}"#,
+    #"{{ print $pem (genCAWithKey "other" 1 $key).Cert | filterCertChain "leaf" }}"#,
+    #"{{ print $pem (trunc 200 $pem) | pemTruststoreToPKCS12 }}"#,
+    #"{{ fullPemToPkcs12 (print $pem (trunc 200 $pem)) $key }}"#,
+    #"{{ buildCustomCert (b64enc $key) (b64enc $key) }}"#, #"{{ buildCustomCert (b64enc $pem) (b64enc $pem) }}"#,
+  ])
+  func badInputIsAnError(text: String) throws {
+    let start = #"{{ $key := genPrivateKey "ecdsa" }}{{ $pem := (genCAWithKey "root" 1 $key).Cert }}"#
+    let valid = #"{{ $_ := buildCustomCert (b64enc $pem) (b64enc $key) }}{{ $_ := fullPemToPkcs12 $pem $key }}"#
+    #expect(try render(start + valid + #"{{ $pem | filterPEM "PRIVATE KEY" }}{{ filterPEM "A" "" }}"#) == "")
+    #expect(throws: TemplateError.self) { try render(start + text) }
+  }
+
+  @Test func theTypeOfABlockHasAnyLetterCase() throws {
+    #expect(try render(#"{{ $key := genPrivateKey "ed25519" }}{{ eq $key (filterPEM "private key" $key) }}"#) == "true")
+  }
+
+  /// From `openssl pkcs12 -export -legacy -nokeys`, with keys of 40 and 128 bits.
+  @Test(arguments: [
+    """
+    MIICHAIBAzCCAeIGCSqGSIb3DQEHAaCCAdMEggHPMIIByzCCAccGCSqGSIb3DQEHBqCCAbgwggG0AgEAMIIBrQYJKoZIhvcNAQcBMBwGCiqGSIb3\
+    DQEMAQYwDgQInVGy9vbafWACAggAgIIBgODCVWQEZEsUFe8E/kO4JRACW+S6hcpbHGiq4EP21sD7UkXHyvtuk2EhMQXbAjsWKZdMLUxOtocq7tVY\
+    Hu504yWZrBjej58SBIwQ4ZYp4opbvathDPJVfPZSrDIYpbE0JTwz4rmEUmRDwiFgbfV97WHYWYedx3D+G2krRUkWxZzc+tyNiGOsv4KaY06z1+9b\
+    8cgOkLFd4DW65WG+bvp+B2x+11wlA2W2WMH44u7IlWMrx02m3ROQk4stAF8vqX8wHPlbnasq0IvOy40ua2khwIj3ezYgp2hwX77Yg4dr9lR1ycUE\
+    7arE5xIqhZbPUsxov+KlMyEtshw/FePYi5HjKs6I64/ZTCqBlGVk0NnTsDXFegLHiW91GHee7NXyUXd2O+GnKxQWDwG50H+4xVs+hdF5yUpMY/NW\
+    NVw6kLAA4X/FlZNqE5ePav7VffgJlDvdmuDhBGywGUfpOwTOrEwPF2Kb32v6fdyLB5RP1/pG/X9/BAnUDc3o52t/2rcZPn9OQjAxMCEwCQYFKw4D\
+    AhoFAAQU9XaCfkAZkkeJLSeYEOT44lPEldsECDn+xmTUVsnNAgIIAA==
+    """,
+    """
+    MIICHAIBAzCCAeIGCSqGSIb3DQEHAaCCAdMEggHPMIIByzCCAccGCSqGSIb3DQEHBqCCAbgwggG0AgEAMIIBrQYJKoZIhvcNAQcBMBwGCiqGSIb3\
+    DQEMAQUwDgQIO95oaBlLcGACAggAgIIBgPJcj5/WO2qerp2zyT3clTEt2SVGQmDFJoq86lg5KNVrhBKP/7c3Q3jfw2jHchHKtPf5yuxSEXuQq25s\
+    REayriURX1kvqTQW/83S2IBOluqUBmxqDXZTTUs8jbyJv8fJt+Bp2IwNR6xR8RLwwImLxFtv7EOw7yii/NBEsXXnMvP9GktzECvY7PYAAhlFIZfa\
+    rXTL6EiK9y8S0FeJFgzBsFNqEakzGRlNdjNED/608lJ1HP7B63xJLzhfnyxsKoCu3g0ym7sXGosKVqkCUdLNAZqiZpg1jSw0UKvULR5BZOkn/J7X\
+    TP8HPfMAGBbnGfxy7MJwKLIekJLnfOodMuTu+TidIxE8jfehiSGQ2Dg9fu7tDe2kkFaGn8hJ8XulbuPTPBDqQf8yY7HTh8qHaEflcXBWoXTD6wdc\
+    VWPWSu6f3APLqGuqhhipvv+VVgK/TQPelQXJ1Mag4CjAgs96BgKWAej1M36JYpI4+s84z6HQTz0sUVbzzlMD2gY3YQ0zB7BGDzAxMCEwCQYFKw4D\
+    AhoFAAQUfyf2w/sUIMsI78PabyN2sSO7zBMECM4mdyDDvev/AgIIAA==
+    """,
+  ])
+  func archivesWithRC2Open(archive: String) throws {
+    let text = #"{{ .archive | b64dec | pkcs12certPass "pw" | certSANs }}"#
+    #expect(try render(text, ["archive": .string(archive)]) == "[old.example.com]")
+  }
 }

@@ -22,7 +22,7 @@ struct ContentRendering {
   }
 
   func render(_ data: SecretData) throws(Interruption) -> SecretContents {
-    try template?.render(data) ?? SecretContents(data, copying: object, except: ObjectChange.isIgnored)
+    try template?.render(data) ?? SecretContents(data, copying: object, except: TrackingNames.contains)
   }
 
   /// Gives the parts of new contents that differ at each rendering the values that the Secret has. See

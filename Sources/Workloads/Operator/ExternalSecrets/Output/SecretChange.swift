@@ -17,7 +17,7 @@ package enum SecretChange: Sendable, Equatable {
 
   /// - Parameters:
   ///   - live: the Secret in the cluster with its whole contents.
-  ///   - isForeign: labels and annotations of deployment tools, which are never changed.
+  ///   - isForeign: labels and annotations that stay, because only another operator can have copied them.
   package static func plan(
     _ resource: ExternalSecret, _ contents: SecretContents, live: KubernetesObject?, isForeign: (String) -> Bool
   ) throws(SyncFailure) -> SecretChange {

@@ -114,7 +114,10 @@ struct SecretWriter {
 
   private func plan(_ contents: SecretContents, live: KubernetesObject?) throws(Interruption) -> SecretChange {
     try checked { () throws(SyncFailure) in
-      try SecretChange.plan(resource, contents, live: live, isForeign: ObjectChange.isIgnored)
+      // With a template, the resource has written only what that has named.
+      try SecretChange.plan(resource, contents, live: live) {
+        resource.target.template == nil && TrackingNames.contains($0)
+      }
     }
   }
 

@@ -16,7 +16,7 @@ package enum ObjectChange {
   package static let bookkeeping: [String] = [restartState, PollingReporter.annotation]
   package static let restartState: String = "coffer.dev/rollout-restart-state"
 
-  /// True for labels and annotations that deployment tools manage.
+  /// True for labels and annotations that deployment tools manage. Their change never asks for a new value.
   package static func isIgnored(_ name: String) -> Bool { ignoredPrefixes.contains { name.hasPrefix($0) } }
 
   /// Whether the status of this type has a hash of all labels and annotations, for the External Secrets Operator.
@@ -29,6 +29,8 @@ package enum ObjectChange {
     if hashesAllMetadata(type), keepsValues(new.spec), old.labels != new.labels || old.annotations != new.annotations {
       return true
     }
+    // The Secret gets these labels.
+    if type == .externalSecret, old.labels != new.labels { return true }
     return old.uid != new.uid || old.generation != new.generation || old.isBeingDeleted != new.isBeingDeleted
       || relevant(old.labels) != relevant(new.labels) || relevant(old.annotations) != relevant(new.annotations)
       || (new.generation == 0 && old.spec != new.spec)

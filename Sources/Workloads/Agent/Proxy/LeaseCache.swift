@@ -83,10 +83,13 @@ package final class LeaseCache: Sendable {
         guard error.isRefusal, error.status == 403 else { return nil }
       }
     }
-    do throws(APIError) { _ = try server.client(token: token).read("auth/token/lookup-self") } catch {
-      return error.isRefusal && error.status == 403 ? true : nil
+    // A policy can deny its own lookup to a valid token, but not the list of its mounts.
+    for path in ["auth/token/lookup-self", TokenView.mountsPath] {
+      do throws(APIError) { return try server.client(token: token).read(path).map { _ in false } } catch {
+        guard error.isRefusal, error.status == 403 else { return nil }
+      }
     }
-    return false
+    return true
   }
 
   /// Equal requests wait for the first one, so that they do not create a lease each.

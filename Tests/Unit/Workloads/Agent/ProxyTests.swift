@@ -190,6 +190,10 @@ import Testing
     }
     #expect([result(), result()] == ["MISS", "HIT"])
     server["GET /v1/auth/token/lookup-self"] = { _ in .json(#"{"errors":["permission denied"]}"#, status: 403) }
+    // Only the policy has changed.
+    server["GET /v1/sys/internal/ui/mounts"] = { _ in .json(#"{"data":{"secret":{}}}"#) }
+    #expect(result() == "HIT")
+    server["GET /v1/sys/internal/ui/mounts"] = { _ in .json(#"{"errors":["permission denied"]}"#, status: 403) }
     #expect(result() == "MISS")
   }
 

@@ -160,7 +160,7 @@ struct SourceReader {
       if let expression {
         let isFound = try checked { () throws(SyncFailure) in try resolver.budget.finds(expression, in: place.name) }
         guard isFound else { continue }
-      } else {
+      } else if !search.tags.isEmpty {
         guard store.provider.version == .v2 else {
           throw .failed(.reading, "find by tags needs version v2 of the KV engine, and \(store.name) has v1")
         }

@@ -50,7 +50,7 @@ package struct DataSource: Sendable, Equatable {
   }
 }
 
-/// `dataFrom[].find`: all secrets below a path with a matching name or with these tags.
+/// `dataFrom[].find`: all secrets below a path with a matching name, with these tags, or else all of them.
 package struct Search: Sendable, Equatable {
   package let path: String?
   /// A regular expression. If there is one, tags do not count.
@@ -63,6 +63,5 @@ package struct Search: Sendable, Equatable {
     name = fields.object("name")?.text("regexp")
     tags = fields.textMap("tags")
     values = try ValueRules(fields)
-    if name == nil && tags.isEmpty { throw SyncFailure("find needs name.regexp or tags") }
   }
 }

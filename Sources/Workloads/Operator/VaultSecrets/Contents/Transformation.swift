@@ -13,8 +13,8 @@ struct Transformation {
   private static let referenceError = "TransformationError"
 
   private var templates: TemplateSet
-  /// The Secret's keys with the names of their templates.
-  private var outputs: [(key: String, template: String)] = []
+  /// The Secret's keys with the names and texts of their templates.
+  private var outputs: [(key: String, template: String, text: String)] = []
   private var filter: FieldFilter
   private let excludesRaw: Bool
   /// The settings and the texts of all templates, as JSON.
@@ -50,7 +50,11 @@ struct Transformation {
         throw .failed(reason: Self.buildError, "template \"\(key)\": \(error)")
       }
       outputs.removeAll { $0.key == key }
-      outputs.append((key, name))
+      outputs.append((key, name, template.text("text")))
+    }
+    var texts: StringMap<String> = [:]
+    for (_, name, text) in outputs where texts.updateValue(text, forKey: name) ?? text != text {
+      throw .failed(reason: Self.buildError, "two templates have the name \"\(name)\": rename one")
     }
   }
 
@@ -81,10 +85,10 @@ struct Transformation {
       let name = template.text("name").isEmpty ? "\(shared.name)/\(key)" : template.text("name")
       try templates.parse(name, template.text("text"))
       if selected.isEmpty {
-        outputs.append((key, name))
+        outputs.append((key, name, template.text("text")))
       } else if let chosen = selected.first(where: { Self.selects($0, key, template) }) {
         let override = chosen.text("keyOverride")
-        outputs.append((override.isEmpty ? key : override, name))
+        outputs.append((override.isEmpty ? key : override, name, template.text("text")))
       }
     }
   }
@@ -160,7 +164,7 @@ struct Transformation {
     ])
     var budget = TemplateBudget()
     var gaps: [String] = []
-    for (key, template) in outputs {
+    for (key, template, _) in outputs {
       do throws(TemplateError) {
         contents[key] = try templates.render(template, data, within: &budget) { action in
           gaps.append("template \"\(key)\" renders <no value> for \(action)")
@@ -207,7 +211,7 @@ struct Transformation {
   /// - Throws: if a template needs something that none gets.
   func requiredFields() throws(Interruption) -> [String] {
     var names: [String] = []
-    for (key, template) in outputs {
+    for (key, template, _) in outputs {
       for field in templates.requiredFields(of: template) {
         guard let root = field.first, ["Secrets", "Metadata", "Annotations", "Labels"].contains(root) else {
           throw .failed(

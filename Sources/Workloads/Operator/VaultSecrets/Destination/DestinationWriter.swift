@@ -41,8 +41,19 @@ struct DestinationWriter {
     attempt.object(.secret, destination.name).flatMap { OwnerLabels.isOwned($0, by: owner) ? $0 : nil }
   }
 
-  /// Whether this resource has written the Secret, whatever its status says.
-  var isOwned: Bool { watched != nil }
+  /// Whether this resource, or one that no longer exists, has written the Secret, whatever its status says.
+  var isOwned: Bool { watched != nil || attempt.object(.secret, destination.name).map(isOrphan) == true }
+
+  /// A restore of the cluster gives resources new uids, and drops the owner references of their Secrets. So does a
+  /// deletion with `--cascade=orphan`.
+  private func isOrphan(_ secret: KubernetesObject) -> Bool {
+    destination.isCreated && OwnerLabels.isOwned(secret) && secret.owners.isEmpty && labelledOwner(of: secret) == nil
+  }
+
+  private func labelledOwner(of secret: KubernetesObject) -> KubernetesObject? {
+    ResourceKind.types(.writesSecret, of: .vso).flatMap { attempt.objects($0, namespace: secret.name.namespace) }
+      .first { $0.uid == secret.labels[OwnerLabels.uid] }
+  }
 
   /// The data of the Secret as it is now; nil if it has none or does not exist.
   func liveData() throws(Interruption) -> StringMap<[UInt8]>? {
@@ -221,11 +232,13 @@ struct DestinationWriter {
   }
 
   private func checkTakeover(_ live: KubernetesObject) throws(Interruption) {
+    if isOrphan(live) { return }
     if OwnerLabels.isOwned(live) {
-      let other = live.owners.first
+      let other =
+        labelledOwner(of: live).map { "\($0.kind) \($0.name.name)" }
+        ?? live.owners.map { "\($0.text("kind")) \($0.text("name"))" }.joined(separator: ", ")
       throw .failed(
-        reason: "SecretSyncError",
-        "the Secret \(live.name) belongs to \(other?.text("kind") ?? "another resource") \(other?.text("name") ?? "")")
+        reason: "SecretSyncError", "the Secret \(live.name) belongs to \(other); choose another destination.name")
     }
     if destination.overwrites || live.annotations[Self.placeholder] == "true" { return }
     throw .failed(

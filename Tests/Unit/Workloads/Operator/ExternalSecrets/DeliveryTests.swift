@@ -416,4 +416,17 @@ import Testing
       #expect(shop.condition("web-\(index)")?.status == .yes)
     }
   }
+
+  @Test func aSearchWithOnlyAPathFindsAllBelowIt() throws {
+    let shop = try SimulatedShop()
+    try shop.createStore()
+    shop.vault.write("secret/data/folder/one", ["a": "b"])
+    shop.vault.proxy = {
+      $0.method == "LIST" ? .success(ServerResponse(status: 200, json: ["data": ["keys": ["one"]]])) : nil
+    }
+    try shop.create(
+      .externalSecret, "web", #"{"secretStoreRef": {"name": "vault"}, "dataFrom": [{"find": {"path": "folder"}}]}"#)
+    shop.simulation.run(.seconds(2))
+    #expect(shop.data("web") == ["folder_one": #"{"a":"b"}"#])
+  }
 }

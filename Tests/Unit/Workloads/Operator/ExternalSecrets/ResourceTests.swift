@@ -84,7 +84,7 @@ import Testing
   @Test(arguments: [
     "{}", #"{"data": [{"secretKey": "a"}]}"#,
     #"{"dataFrom": [{"extract": {"key": "a"}, "find": {"name": {"regexp": "a"}}}]}"#,
-    #"{"dataFrom": [{"find": {"path": "a"}}]}"#, #"{"dataFrom": [{"extract": {"key": "a"}, "rewrite": [{}]}]}"#,
+    #"{"dataFrom": [{"extract": {"key": "a"}, "rewrite": [{}]}]}"#,
     #"{"dataFrom": [{"extract": {"key": "a"}}], "refreshInterval": "1d"}"#,
     #"{"dataFrom": [{"extract": {"key": "a"}}], "target": {"creationPolicy": "Sometimes"}}"#,
     #"{"dataFrom": [{"extract": {"key": "a"}}], "target": {"creationPolicy": "None", "deletionPolicy": "Merge"}}"#,

@@ -147,4 +147,15 @@ import VaultSecrets
     team.simulation.run(.seconds(3))
     #expect(team.field("web", "password") == "first")
   }
+
+  @Test func twoTemplatesWithOneNameAreRefused() throws {
+    let team = try SimulatedTeam()
+    team.vault.write("secret/data/shop/web", ["password": "first"])
+    let templates: JSONValue = ["x": ["name": "n", "text": "1"], "y": ["name": "n", "text": "2"]]
+    try team.createStaticSecret(
+      "web", spec: ["destination": ["name": "web", "create": true, "transformation": ["templates": templates]]])
+    team.simulation.run(.seconds(2))
+    #expect(team.status(.secret, "web") == nil)
+    #expect(team.status(.vaultStaticSecret, "web")?.condition("Ready")?.message.contains("two templates") == true)
+  }
 }

@@ -4,6 +4,8 @@ internal import Primitives
 package enum SyncReason: String, Sendable {
   case initialSync = "InitialSync"
   case resourceUpdated = "ResourceUpdated"
+  /// A SecretTransformation that the resource names was edited.
+  case transformationChanged = "TransformationChanged"
   case forceSync = "ForceSync"
   /// Somebody has edited or deleted the Secret.
   case drift = "SecretDataDrift"

@@ -66,11 +66,22 @@ struct Transformation {
 
   // MARK: Shared templates
 
+  /// The specs of the SecretTransformations that a resource names, with null for each that is missing.
+  static func sharedSpecs(of object: KubernetesObject, _ attempt: Attempt) -> [JSONValue] {
+    object.spec.object("destination").object("transformation").objects("transformationRefs").map {
+      attempt.object(.secretTransformation, name(in: $0, namespace: object.name.namespace))?["spec"] ?? .null
+    }
+  }
+
+  private static func name(in reference: JSONObject, namespace: String) -> ObjectName {
+    let own = reference.text("namespace")
+    return ObjectName(namespace: own.isEmpty ? namespace : own, name: reference.text("name"))
+  }
+
   private static func shared(
     _ reference: JSONObject, namespace: String, _ attempt: Attempt
   ) throws(Interruption) -> KubernetesObject {
-    let own = reference.text("namespace")
-    let name = ObjectName(namespace: own.isEmpty ? namespace : own, name: reference.text("name"))
+    let name = Self.name(in: reference, namespace: namespace)
     guard let shared = attempt.object(.secretTransformation, name) else {
       throw .failed(reason: referenceError, "SecretTransformation.secrets.hashicorp.com \"\(name)\" not found")
     }

@@ -35,8 +35,13 @@ struct CredentialDelivery {
   /// Computes the digest of the resource's spec and of a Secret's data.
   /// - Parameter isStaticRole: whether the data is from a static role. If nil, the resource's status decides.
   func digest(_ data: StringMap<[UInt8]>, isStaticRole: Bool? = nil) -> DeliveryDigest {
-    DeliveryDigest(stable(data, isStaticRole), spec: resource.spec, key)
+    DeliveryDigest(stable(data, isStaticRole), spec: resource.spec, shared: shared, key)
   }
+
+  private var shared: String { DeliveryDigest.shared(Transformation.sharedSpecs(of: resource.object, attempt), key) }
+
+  /// Whether a SecretTransformation was edited since the Secret was written.
+  var hasNewTransformation: Bool { stored.map { !$0.shared.isEmpty && $0.shared != shared } ?? false }
 
   private func stable(_ data: StringMap<[UInt8]>, _ isStaticRole: Bool?) -> StringMap<[UInt8]> {
     StableContents.of(data, isStaticRole: isStaticRole ?? (resource.status["staticCredsMetaData"]?.objectValue != nil))
@@ -52,7 +57,8 @@ struct CredentialDelivery {
     guard needsAdoption, let data = try writer.liveData(), isRight(data) else { return }
     var status: JSONObject = [:]
     if let login { status["vaultClientMeta"] = ["cacheKey": .string(login.id)] }
-    status["secretMAC"] = DeliveryDigest(stable(data, nil), spec: resource.isEdited ? nil : resource.spec, key).text
+    status["secretMAC"] =
+      DeliveryDigest(stable(data, nil), spec: resource.isEdited ? nil : resource.spec, shared: shared, key).text
     try resource.update(status)
   }
 
@@ -62,10 +68,16 @@ struct CredentialDelivery {
   func reasonInCluster() throws(Interruption) -> SyncReason? {
     let isForced = hasNewLabels
     if isFirst { return .initialSync }
-    guard let stored else { return .drift }
+    guard var stored else { return .drift }
     if resource.isEdited, !stored.isFor(resource.spec, key) { return .resourceUpdated }
     if isForced { return .forceSync }
     guard try writer.isIntact(stored.data, digest: { digest($0).data }) else { return .drift }
+    if hasNewTransformation { return .transformationChanged }
+    if stored.shared != shared {
+      // Nothing tells which text the Secret was made with, and an upgrade must replace no credential.
+      stored.shared = shared
+      try resource.update(["secretMAC": stored.text])
+    }
     try writer.applyEdit(digest: stored.data)
     return nil
   }
@@ -76,7 +88,7 @@ struct CredentialDelivery {
   func reason(inspect: () throws(Interruption) -> SyncReason?) throws(Interruption) -> SyncReason? {
     let reason = try reasonInCluster()
     do throws(Interruption) {
-      if !isFirst, let end = try inspect(), reason == nil || reason == .drift { return end }
+      if !isFirst, let end = try inspect(), [nil, .drift, .transformationChanged].contains(reason) { return end }
     } catch {
       guard reason != nil, case .server = error else { throw error }
     }

@@ -157,6 +157,11 @@ struct DynamicSecretSync {
     let isKnown = !delivery.isFirst || delivery.writer.isOwned
     // With `create: false`, the Secret can have the data of others before the first sync.
     let delivered = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
+    if [.drift, .transformationChanged].contains(reason), delivery.hasNewTransformation, let delivered,
+      try hasIrreplaceableValue(request)
+    {
+      return try reshape(delivered, with: transformation)
+    }
     var request = request
     if reason != .due { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
@@ -217,6 +222,26 @@ struct DynamicSecretSync {
     if expiry != nil, let due = try Expiry(delivery, request).renewal(spec, issued: lease.time) {
       attempt.lookAgain(at: due)
     }
+  }
+
+  private func hasIrreplaceableValue(_ request: ServerRequest) throws(Interruption) -> Bool {
+    let ends = !lease.id.isEmpty || resource.object.condition(Expiry.conditionType) != nil
+    return ends || CredentialPaths.issuesCertificates(request.path) ? false : try !attempt.isRepeatable(request)
+  }
+
+  /// Applies an edited SecretTransformation to a generated value. Its editor has not asked for another value.
+  private func reshape(_ delivered: StringMap<[UInt8]>, with transformation: Transformation) throws(Interruption) {
+    guard let fields = delivered["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue else {
+      throw .failed(
+        reason: "SecretSyncError",
+        "a SecretTransformation has changed, but the generated value cannot be read again, and the Secret has no key "
+          + "_raw: undo the change, or delete the Secret to get new values")
+    }
+    let contents = try transformation.contents(
+      fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
+    let digest = delivery.digest(contents)
+    _ = try delivery.writer.write(contents, digest: digest.data)
+    try delivery.record(["secretMAC": digest.text], [], hasChanged: digest.data != delivery.stored?.data)
   }
 
   private func hasChanged(_ digest: DeliveryDigest, from delivered: StringMap<[UInt8]>?, isStaticRole: Bool) -> Bool {

@@ -17,11 +17,14 @@ struct DeliveryDigest {
 
   let request: String
   let data: String
+  /// Of the SecretTransformations that the resource names. Empty if it names none, or Coffer 0.4.0 has delivered it.
+  var shared: String
   private let mark: String
 
   /// Computes the digests of a resource's request for a credential, and of the data that was written to its Secret.
   /// - Parameter spec: the resource's spec, or nil if the data was delivered for an earlier spec.
-  init(_ data: StringMap<[UInt8]>, spec: JSONObject?, _ key: ContentDigestKey) {
+  init(_ data: StringMap<[UInt8]>, spec: JSONObject?, shared: String, _ key: ContentDigestKey) {
+    self.shared = shared
     request = Self.request(spec ?? [:], key)
     self.data = key.digest(data)
     mark = key.mark
@@ -31,14 +34,20 @@ struct DeliveryDigest {
   /// and of Coffer 0.2.
   init?(of object: KubernetesObject, _ key: ContentDigestKey) {
     guard let rest = object.status.text("secretMAC").after(prefix: key.mark),
-      rest.utf8.count == Self.requestLength + Self.dataLength
+      [0, Self.requestLength].contains(rest.utf8.count - Self.requestLength - Self.dataLength)
     else { return nil }
     request = String(rest.prefix(Self.requestLength))
-    data = String(rest.dropFirst(Self.requestLength))
+    data = String(rest.dropFirst(Self.requestLength).prefix(Self.dataLength))
+    shared = String(rest.dropFirst(Self.requestLength + Self.dataLength))
     mark = key.mark
   }
 
-  var text: JSONValue { .string(mark + request + data) }
+  var text: JSONValue { .string(mark + request + data + shared) }
+
+  /// Returns the value of `shared` for the specs of these SecretTransformations.
+  static func shared(_ specs: [JSONValue], _ key: ContentDigestKey) -> String {
+    specs.isEmpty ? "" : String(key.digest(["shared": JSONText(sorting: .array(specs)).bytes]).prefix(requestLength))
+  }
 
   /// Whether the spec still requests the same credential as when this digest was made.
   func isFor(_ spec: JSONObject, _ key: ContentDigestKey) -> Bool { request == Self.request(spec, key) }

@@ -4,8 +4,10 @@ package import Primitives
 extension FunctionTable {
   /// The functions of templates in resources of the Vault Secrets Operator: Sprig without all that reads the
   /// environment, the clock or the network, and without keys and certificates.
-  package static func vaultSecretsOperator(random: RandomSource = .system) -> FunctionTable {
-    Sprig.table(clock: .system, random: random).without(Sprig.nonHermetic).without([
+  package static func vaultSecretsOperator(clock: WallClock = .system, random: RandomSource = .system)
+    -> FunctionTable
+  {
+    Sprig.table(clock: clock, random: random).without(Sprig.nonHermetic).without([
       "decryptAES", "derivePassword", "encryptAES", "genCA", "genCAWithKey", "genPrivateKey", "genSelfSignedCert",
       "genSelfSignedCertWithKey", "genSignedCert", "genSignedCertWithKey", "hello", "mustDateModify",
       "must_date_modify", "toDate", "unixEpoch",

@@ -88,7 +88,7 @@ extension TemplateValue {
     case .string(let text): text.bytes.count + 32
     case .bytes(let bytes): bytes.count + 32
     case .list(let list): list.values.count * 24 + 64
-    case .map(let map): map.count * 64 + 64
+    case .map(let map): map.unrecordedEntries.count * 64 + 64
     default: 8
     }
   }

@@ -34,8 +34,9 @@ extension TemplateExecution {
         try spend(steps: 4 * list.values.count)
         for value in list.values { bytes += value.textBytes }
       case .map(let map):
-        try spend(steps: 16 * map.count)
-        for (key, value) in map.entries { bytes += key.value.textBytes + value.textBytes }
+        let entries = map.unrecordedEntries
+        try spend(steps: 16 * entries.count)
+        for (key, value) in entries { bytes += key.value.textBytes + value.textBytes }
       default: bytes += argument.textBytes
       }
       guard bytes <= freeBytes else { break }

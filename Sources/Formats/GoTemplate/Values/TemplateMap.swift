@@ -5,6 +5,9 @@ package final class TemplateMap: Sendable {
   private struct State {
     var entries: [TemplateMapKey: TemplateValue]
     var height: Int
+    /// The keys that templates have looked at. Nil unless they are recorded.
+    var reads: Set<TemplateMapKey>?
+    var isChanged: Bool = false
   }
 
   /// The declared type of the values.
@@ -32,14 +35,39 @@ package final class TemplateMap: Sendable {
     self.init(strings.mapValues { .string($0) }, elements: .string)
   }
 
-  package var entries: [TemplateMapKey: TemplateValue] { state.withLock { $0.entries } }
-  package var count: Int { state.withLock { $0.entries.count } }
+  package var entries: [TemplateMapKey: TemplateValue] {
+    state.withLock { state in
+      let entries = state.entries
+      state.reads?.formUnion(entries.keys)
+      return entries
+    }
+  }
+  package var count: Int { entries.count }
+  /// For the cost of a call, which no result depends on.
+  var unrecordedEntries: [TemplateMapKey: TemplateValue] { state.withLock { $0.entries } }
   package var typeName: String { "map[\(hasAnyKeys ? "interface {}" : "string")]\(elements.name)" }
   /// How deeply lists and maps are nested, this one included. Can be too small for maps that changed later.
   var height: Int { state.withLock { $0.height } }
 
-  package subscript(key: TemplateMapKey) -> TemplateValue? { state.withLock { $0.entries[key] } }
+  package subscript(key: TemplateMapKey) -> TemplateValue? {
+    state.withLock { state in
+      state.reads?.insert(key)
+      return state.entries[key]
+    }
+  }
   package subscript(key: String) -> TemplateValue? { self[.string(ByteString(key))] }
+
+  /// Begins a new record of the entries that templates look at.
+  package func recordReads() { state.withLock { $0.reads = [] } }
+
+  /// The names that templates have looked up since `recordReads`, whether the map has them or not. Whatever counts,
+  /// prints or copies the map looks at all of its entries.
+  package var reads: [String] {
+    state.withLock { $0.reads ?? [] }.compactMap { key in if case .string(let name) = key { name.text } else { nil } }
+  }
+
+  /// Whether a template has set or removed an entry.
+  package var isChanged: Bool { state.withLock { $0.isChanged } }
 
   /// The entries in the order in which Go prints and ranges over them.
   package func sorted(
@@ -56,6 +84,7 @@ package final class TemplateMap: Sendable {
   ) throws(TemplateError) {
     try execution.allocate(bytes: 100)
     try execution.pay(.copying, bytes: key.value.textBytes)
+    state.withLock { $0.isChanged = true }
     guard let value else {
       state.withLock { $0.entries[key] = nil }
       return

@@ -14,9 +14,11 @@ struct GenerationRecord {
   private let hash: String
   /// The hash of the data that the ExternalSecret has read from secret stores, as opposed to generators.
   let stored: String
-  /// For each templated key of the Secret that contains a generated value, such as a password, a digest of everything
-  /// else that the key is made of. See `KeptValues.inputs`.
-  var inputs: StringMap<String> = [:]
+  /// For each key of the Secret whose template reads a generated value, such as a password, the digest of everything
+  /// else that it has read.
+  var reads: StringMap<String> = [:]
+  /// What Coffer 0.4.0 has recorded instead: digests of these keys with a placeholder for the generated values.
+  private(set) var placeholderResults: StringMap<String> = [:]
 
   /// Returns the name of the annotation with an ExternalSecret's record. Each resource has its own, because several can
   /// merge into one Secret.
@@ -41,7 +43,8 @@ struct GenerationRecord {
     keys = json.texts("keys")
     hash = json.text("hash") ?? ""
     stored = json.text("stored") ?? ""
-    inputs = json.textMap("inputs")
+    reads = json.textMap("reads")
+    placeholderResults = json.textMap("inputs")
   }
 
   /// Returns when to replace new credentials: after two thirds of the shortest lifetime among them.
@@ -53,7 +56,7 @@ struct GenerationRecord {
     let json: JSONObject = [
       "credentials": .array(credentials.map(\.json)), "renewal": .string(renewal?.rfc3339 ?? ""),
       "keys": .strings(keys), "hash": .string(hash), "stored": .string(stored),
-      "inputs": .object(JSONObject(inputs.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })),
+      "reads": .object(JSONObject(reads.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })),
     ]
     return JSONText(json).string
   }

@@ -5,71 +5,84 @@ internal import SecretMemory
 /// Renders the contents of a Secret while keeping the generated values, such as passwords, that it already has.
 ///
 /// These values exist nowhere else, so only a refresh that the ExternalSecret asks for may replace them. If the Secret
-/// has them as keys of their own, the template is rendered with them again. Otherwise each key that depends on them
-/// keeps its current value, and the sync fails if such a key is missing or its other inputs have changed.
+/// has them as keys of their own, the template is rendered with them again. Otherwise each key that reads them keeps
+/// its current value, and the sync fails if such a key is missing or its other inputs have changed.
 struct KeptValues {
   let sources: SourceReader.Result
-  /// The data that the Kubernetes Secret has now.
-  let live: SecretData
-  /// For each templated key that contains a generated value, a digest of everything else that the key was made of at
-  /// the last write of the Secret.
-  let lastInputs: StringMap<String>
-  let render: (SecretData) throws(Interruption) -> SecretContents
+  let rendering: ContentRendering
+  let key: ContentDigestKey
 
   /// Returns the Secret's new contents with its existing generated values, or nil if it has no generated value to keep.
-  func contents(hasTemplate: Bool) throws(Interruption) -> SecretContents? {
-    let generated = sources.irreplaceable.sorted(by: <)
-    let present = generated.filter { live[$0] != nil }
+  /// - Parameters:
+  ///   - fresh: the contents with new generated values.
+  ///   - live: the data that the Secret has now.
+  func contents(insteadOf fresh: SecretContents, live: SecretData, _ record: GenerationRecord?, hasTemplate: Bool)
+    throws(Interruption) -> SecretContents?
+  {
+    let recorded = (record?.reads ?? [:]).filter { key.hasMarked($0.value) }
     var values = sources.data
-    for key in present { values[key] = live[key] }
-    var contents = try render(values)
-    // If the Secret has each generated value as a key of its own, all keys derived from them can be rendered again.
-    let isRecovered = present.count == generated.count && present.allSatisfy { contents.data[$0] == live[$0] }
-    if isRecovered || !hasTemplate { return present.isEmpty ? nil : contents }
-
-    // Render the Secret's template again with altered generated values, such as passwords, to find out which keys
-    // depend on them.
-    for key in generated { values[key] = SecretBytes(copying: (values[key]?.bytes ?? []) + [UInt8(ascii: "x")]) }
-    let other = try render(values).data
-    let dependent = contents.data.keys.filter { contents.data[$0] != other[$0] }.sorted(by: <)
-    guard dependent.contains(where: { live[$0] != nil }) else { return nil }
-    let inputs = try Self.inputs(sources, render)
-    for key in dependent {
-      if let last = lastInputs[key], let input = inputs[key], input != last {
-        throw .failed(
-          .writing,
-          "the key \"\(key)\" is outdated, and its generated value is in no key of its own: add one for "
-            + "\(generated.joined(separator: " and ")) to the Secret and the template, or delete the Secret")
+    var lost: [String] = []
+    for name in sources.irreplaceable.sorted(by: <) {
+      if let value = holders(of: name, in: fresh, recorded).compactMap({ live[$0] }).first {
+        values[name] = value
+      } else {
+        lost.append(name)
       }
-      guard let value = live[key] else {
+    }
+    let isAnyFound = lost.count < sources.irreplaceable.count
+    var contents = isAnyFound ? try rendering.render(values) : fresh
+    let dependent = hasTemplate ? keys(of: contents, reading: lost) : []
+    guard dependent.contains(where: { live[$0] != nil }) || isAnyFound else { return nil }
+    let current = reads(of: contents)
+    let outdated = outdatedKeys(since: record?.placeholderResults ?? [:])
+    for name in dependent {
+      if outdated.contains(name) || recorded[name].map({ $0 != current[name] }) == true {
         throw .failed(
           .writing,
-          "the Secret lacks the key \"\(key)\", which cannot be made from its generated values: add it, or delete the "
+          "the key \"\(name)\" is outdated, and its generated value is in no key of its own: add one for "
+            + "\(lost.joined(separator: " and ")) to the Secret and the template, or delete the Secret")
+      }
+      guard let value = live[name] else {
+        throw .failed(
+          .writing,
+          "the Secret lacks the key \"\(name)\", which cannot be made from its generated values: add it, or delete the "
             + "Secret to get new values")
       }
-      contents.data[key] = value
+      contents.data[name] = value
     }
     return contents
   }
 
-  /// Returns, for each templated key that contains a generated value, a digest of everything else that the key is made
-  /// of. Keys with a random result, such as a salted hash, get no digest.
-  static func inputs(
-    _ sources: SourceReader.Result, _ render: (SecretData) throws(Interruption) -> SecretContents
-  ) throws(Interruption) -> StringMap<String> {
-    guard !sources.irreplaceable.isEmpty, sources.data.count > sources.irreplaceable.count else { return [:] }
-    func rendered(with text: String) throws(Interruption) -> SecretData {
-      var values = sources.steady
-      for key in sources.irreplaceable { values[key] = SecretBytes(copying: text.utf8) }
-      do throws(Interruption) { return try render(values).data } catch {
-        guard case .failed = error else { throw error }
-        return [:]
-      }
-    }
-    let first = try rendered(with: "AAAA")
-    let second = try rendered(with: "AAAA")
-    let other = try rendered(with: "BBBB")
-    return first.filter { second[$0.key] == $0.value && other[$0.key] != $0.value }
-      .mapValues { String(DataHash.ofData(["value": $0]).prefix(16)) }
+  /// Returns the value of `GenerationRecord.reads`.
+  func reads(of contents: SecretContents) -> StringMap<String> {
+    let inputs = rendering.inputs(sources)
+    let names = keys(of: contents, reading: Array(sources.irreplaceable))
+    return StringMap(uniqueKeysWithValues: names.map { ($0, inputs.digest(of: contents.source(of: $0), key)) })
   }
+
+  private func keys(of contents: SecretContents, reading names: [String]) -> [String] {
+    contents.data.keys.filter { contents.source(of: $0).reads.contains(where: names.contains) }.sorted(by: <)
+  }
+
+  /// The keys that have nothing but this generated value. One with another name counts only if the same template has
+  /// written it, because it could have something else otherwise.
+  private func holders(of name: String, in fresh: SecretContents, _ recorded: StringMap<String>) -> [String] {
+    let plain = keys(of: fresh, reading: [name]).filter { fresh.data[$0] == sources.data[name] }
+    return plain.filter { $0 == name }
+      + plain.filter { recorded[$0]?.hasPrefix(RenderingInputs.templateDigest(of: fresh.source(of: $0), key)) == true }
+  }
+
+  /// A key that was outdated before an upgrade from Coffer 0.4.0 must not look current after it.
+  private func outdatedKeys(since results: StringMap<String>) -> [String] {
+    var values = sources.steady
+    for name in sources.irreplaceable { values[name] = SecretBytes("AAAA") }
+    guard !results.isEmpty, let data = try? rendering.render(values).data else { return [] }
+    return results.keys.filter { name in
+      data[name].map { DataHash.ofData(["value": $0]).hasPrefix(results[name] ?? "") } == false
+    }
+  }
+}
+
+extension SecretContents {
+  fileprivate func source(of key: String) -> KeySource { sources[key] ?? KeySource(copying: [key]) }
 }

@@ -25,6 +25,16 @@ struct ContentRendering {
     try template?.render(data) ?? SecretContents(data, copying: object, except: TrackingNames.contains)
   }
 
+  /// Without generated values that exist only in the Secret, because each read gives other ones.
+  func inputs(_ sources: SourceReader.Result) -> RenderingInputs {
+    var inputs = RenderingInputs(
+      values: sources.steady.filter { !sources.irreplaceable.contains($0.key) }.mapValues(\.bytes),
+      settings: [JSONText(sorting: object.spec["target"]?["template"] ?? .null).string] + (template?.allTexts ?? []),
+      of: object)
+    inputs.counters = StringSet(sources.steady.keys.filter { sources.steady[$0] != sources.data[$0] })
+    return inputs
+  }
+
   /// Gives the parts of new contents that differ at each rendering the values that the Secret has. See
   /// `StableRendering`.
   func stabilized(
@@ -34,20 +44,11 @@ struct ContentRendering {
     guard template != nil || sources.steady != sources.data else { return contents }
     // Each resource has its own, because several can merge into one Secret.
     let annotation = "rendered.coffer.dev/" + DataHash.digest(resource.name.name).prefix(16)
-    let inputs = StableRendering.Inputs(
-      values: sources.steady.filter { !sources.irreplaceable.contains($0.key) }.mapValues(\.bytes),
-      settings: [JSONText(sorting: object.spec["target"]?["template"] ?? .null).string] + (template?.allTexts ?? []))
     let secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
-    let result = try StableRendering(annotation: annotation, of: secret, key: key, attempt).stabilized(
-      contents.parts, inputs, history,
-      values: { SecretContents(data: $0.secretData, labels: $0.labels, annotations: $0.annotations).parts }
-    ) { () throws(Interruption) in
-      // The contents can have generated values of the Secret, which are not those of the sources.
-      let first = sources.irreplaceable.isEmpty ? contents : try render(sources.data)
-      let second =
-        if let template { template.renderAtAnotherTime(sources.steady) } else { try render(sources.steady) }
-      return StableRendering.differences(first.parts, second?.parts ?? [:])
-    }
+    let result = try StableRendering(annotation: annotation, of: secret, inputs(sources), key: key, attempt)
+      .stabilized(contents.parts, sources: contents.sources, history) {
+        SecretContents(data: $0.secretData, labels: $0.labels, annotations: $0.annotations).parts
+      }
     guard let record = result.record else { return contents }
     var stable = contents
     stable.parts = result.values
@@ -57,21 +58,21 @@ struct ContentRendering {
 }
 
 extension SecretContents {
-  /// The data, labels and annotations in one map. No key of the data has the colon of a compound key.
+  /// The data, labels and annotations in one map.
   fileprivate var parts: StableRendering.Values {
     get {
       var parts = data.mapValues(\.bytes)
-      for (name, text) in labels { parts[CompoundKey.of(["label", name])] = Array(text.utf8) }
-      for (name, text) in annotations { parts[CompoundKey.of(["annotation", name])] = Array(text.utf8) }
+      for (name, text) in labels { parts[Self.part(name, of: .labels)] = Array(text.utf8) }
+      for (name, text) in annotations { parts[Self.part(name, of: .annotations)] = Array(text.utf8) }
       return parts
     }
     set {
-      func text(_ kind: String, _ name: String) -> String? {
-        newValue[CompoundKey.of([kind, name])].map { String(decoding: $0, as: UTF8.self) }
+      func text(_ target: SecretTemplate.Target, _ name: String) -> String? {
+        newValue[Self.part(name, of: target)].map { String(decoding: $0, as: UTF8.self) }
       }
       for name in Array(data.keys) { data[name] = newValue[name].map { SecretBytes(copying: $0) } }
-      for name in Array(labels.keys) { labels[name] = text("label", name) }
-      for name in Array(annotations.keys) { annotations[name] = text("annotation", name) }
+      for name in Array(labels.keys) { labels[name] = text(.labels, name) }
+      for name in Array(annotations.keys) { annotations[name] = text(.annotations, name) }
     }
   }
 }

@@ -1,5 +1,6 @@
 package import KubernetesClient
 package import Primitives
+internal import Reconciliation
 internal import SecretMemory
 
 /// What an ExternalSecret puts into its Secret.
@@ -10,6 +11,8 @@ package struct SecretContents: Sendable, Equatable {
   package var labels: StringMap<String>
   package var annotations: StringMap<String>
   package var finalizers: [String]
+  /// Of what templates have made, by `part`.
+  var sources: StringMap<KeySource> = [:]
 
   package init(
     type: String? = nil, data: SecretData, labels: StringMap<String> = [:], annotations: StringMap<String> = [:],
@@ -20,6 +23,11 @@ package struct SecretContents: Sendable, Equatable {
     self.labels = labels
     self.annotations = annotations
     self.finalizers = finalizers
+  }
+
+  /// Names data, labels and annotations in one map. No key of the data has the colon of a compound key.
+  static func part(_ name: String, of target: SecretTemplate.Target) -> String {
+    target == .data ? name : CompoundKey.of([target == .labels ? "label" : "annotation", name])
   }
 
   /// Without a template, the Secret gets the labels and annotations of the ExternalSecret.

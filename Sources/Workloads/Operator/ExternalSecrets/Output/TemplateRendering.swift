@@ -1,47 +1,45 @@
 internal import GoTemplate
 internal import JSONText
-package import Primitives
+internal import Primitives
+internal import Reconciliation
 internal import SecretMemory
 internal import TemplateFunctions
 internal import YAML
 
 extension SecretTemplate {
-  static func emptySet(_ clock: WallClock = .system) -> TemplateSet {
+  static func emptySet(_ functions: FunctionTable = .externalSecretsOperator()) -> TemplateSet {
     var options = TemplateSet.Options()
     options.missingKey = .error
-    return TemplateSet(functions: .externalSecretsOperator(clock: clock), options: options)
+    return TemplateSet(functions: functions, options: options)
   }
 
   /// - Parameters:
   ///   - values: the data of the stores, which templates see as `.KEY`.
   ///   - files: the texts of the entries that `files` lists.
-  package func render(_ values: SecretData, files: [TemplateFile: String], clock: WallClock = .system)
+  package func render(_ values: SecretData, files: [TemplateFile: String])
     throws(SyncFailure) -> SecretContents
   {
-    var renderer = TemplateRenderer(values, clock)
+    var renderer = TemplateRenderer(values)
     var contents = SecretContents(type: type, data: replacesData ? [:] : values, finalizers: finalizers)
     for source in sources {
-      var rendered = SecretData()
       if case .literal(let text) = source.text {
-        rendered = try renderer.document(text, "literal", source.decoding)
+        try contents.add(
+          try renderer.document(text, "literal", source.decoding), from: renderer.source, to: source.target)
       }
       for (file, isDocument) in source.files {
         let name = "\(file.name)/\(file.key)"
         let text = files[file] ?? ""
-        if isDocument {
-          rendered.merge(try renderer.document(text, name, source.decoding)) { $1 }
-        } else {
-          rendered[file.key] = try renderer.value(text, name, source.decoding)
-        }
+        let rendered: SecretData =
+          if isDocument { try renderer.document(text, name, source.decoding) } else {
+            [file.key: try renderer.value(text, name, source.decoding)]
+          }
+        try contents.add(rendered, from: renderer.source, to: source.target)
       }
-      try contents.add(rendered, to: source.target)
     }
     for (target, templates) in [(Target.data, data), (.labels, labels), (.annotations, annotations)] {
-      var rendered = SecretData()
       for (key, text) in templates.sorted(by: { $0.key < $1.key }) {
-        rendered[key] = try renderer.value(text, key, .none)
+        try contents.add([key: try renderer.value(text, key, .none)], from: renderer.source, to: target)
       }
-      try contents.add(rendered, to: target)
     }
     return contents
   }
@@ -89,32 +87,48 @@ extension SecretTemplate.Source {
 private struct TemplateRenderer {
   private var templates: TemplateSet
   private var budget = TemplateBudget()
-  private let data: TemplateValue
+  private let data: TemplateMap
+  private let trace: TemplateTrace = TemplateTrace { .externalSecretsOperator(clock: $0, random: $1) }
+  /// Of the templates so far. Later ones can call them.
+  private var texts: [String] = []
+  /// Of the last result.
+  private(set) var source: KeySource = KeySource(copying: [])
 
-  init(_ values: SecretData, _ clock: WallClock) {
-    templates = SecretTemplate.emptySet(clock)
+  init(_ values: SecretData) {
+    templates = SecretTemplate.emptySet(trace.functions)
     var entries: StringMap<TemplateValue> = [:]
     for (key, value) in values { entries[key] = .string(ByteString(value.bytes)) }
-    data = .map(TemplateMap(entries, elements: .string))
+    data = TemplateMap(entries, elements: .string)
   }
 
   mutating func value(
     _ text: String, _ name: String, _ decoding: ValueRules.Decoding
   ) throws(SyncFailure) -> SecretBytes {
+    try ValueRules(decoding: decoding).applied(
+      to: SecretBytes(copying: try render(text, name, decoding)), of: "the result of the template \"\(name)\"")
+  }
+
+  private mutating func render(_ text: String, _ name: String, _ decoding: ValueRules.Decoding) throws(SyncFailure)
+    -> [UInt8]
+  {
+    trace.begin(reading: [data])
     let rendered: ByteString
     do throws(TemplateError) {
       try templates.parse(name, text)
-      rendered = try templates.render(name, data, within: &budget)
+      rendered = try templates.render(name, .map(data), within: &budget)
     } catch { throw SyncFailure(.writing, "the template \"\(name)\": \(error)") }
-    return try ValueRules(decoding: decoding).applied(
-      to: SecretBytes(copying: rendered.bytes), of: "the result of the template \"\(name)\"")
+    source = KeySource(
+      name: CompoundKey.of([name, decoding.rawValue]), text: text, others: texts, reads: data.reads,
+      usesClock: trace.usesClock, usesChance: trace.usesChance)
+    texts.append(text)
+    return rendered.bytes
   }
 
   /// The template gives a YAML document of keys and values.
   mutating func document(
     _ text: String, _ name: String, _ decoding: ValueRules.Decoding
   ) throws(SyncFailure) -> SecretData {
-    let rendered = try value(text, name, .none).bytes
+    let rendered = try render(text, name, decoding)
     let document: JSONValue
     do throws(YAMLError) { document = try YAMLReader.readLiterally(rendered).value } catch {
       throw SyncFailure(.writing, "the result of the template \"\(name)\" is not YAML: \(error)")
@@ -133,8 +147,11 @@ private struct TemplateRenderer {
 }
 
 extension SecretContents {
-  fileprivate mutating func add(_ values: SecretData, to target: SecretTemplate.Target) throws(SyncFailure) {
+  fileprivate mutating func add(_ values: SecretData, from source: KeySource, to target: SecretTemplate.Target)
+    throws(SyncFailure)
+  {
     for (key, value) in values {
+      sources[Self.part(key, of: target)] = source
       guard target != .data else {
         data[key] = value
         continue

@@ -1,3 +1,4 @@
+internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
@@ -10,8 +11,8 @@ struct PushedData {
   /// Set by `read`, if a server has made the data.
   private(set) var credential: CurrentCredential?
 
-  /// Set by `read`, if the template gives another result each time: what it has read, and the texts of its files.
-  private(set) var varyingInputs: (values: SecretData, texts: [String])?
+  /// Set by `read`, if the template gives another result each time.
+  private(set) var varyingInputs: RenderingInputs?
 
   init(push: PushSecret, attempt: Attempt, resolver: StoreResolver) {
     self.push = push
@@ -19,13 +20,16 @@ struct PushedData {
     self.resolver = resolver
   }
 
-  mutating func read() throws(Interruption) -> SecretData {
+  mutating func read(for object: KubernetesObject) throws(Interruption) -> SecretData {
     let data = try source()
     guard let template = push.template else { return data }
     let files = try TemplateFiles(template, namespace: push.name.namespace, attempt)
     let rendered = try files.render(data)
-    if !push.generatesData, files.renderAtAnotherTime(data)?.data != rendered.data {
-      varyingInputs = (data, files.allTexts)
+    let inputs = RenderingInputs(
+      values: data.mapValues(\.bytes), settings: [JSONText(sorting: .object(object.spec)).string] + files.allTexts,
+      of: object)
+    if !push.generatesData, rendered.data.keys.contains(where: { rendered.sources[$0]?.varies(with: inputs) == true }) {
+      varyingInputs = inputs
     }
     // Here, templates add to the data of the Secret.
     return data.merging(rendered.data) { $1 }

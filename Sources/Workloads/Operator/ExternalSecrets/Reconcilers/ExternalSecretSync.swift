@@ -205,19 +205,21 @@ struct ExternalSecretSync {
       }
     }
     let rendering = try ContentRendering(resource, object, attempt)
-    let render = rendering.render
+    let fresh = try rendering.render(sources.data)
+    let values = KeptValues(sources: sources, rendering: rendering, key: key)
     var kept: SecretContents?
     if keepsGenerated, !sources.irreplaceable.isEmpty {
       let (live, record) = try writer.written(binding: binding)
-      let values = KeptValues(sources: sources, live: live, lastInputs: record?.inputs ?? [:], render: render)
-      kept = try values.contents(hasTemplate: target.template != nil)
+      kept = try values.contents(insteadOf: fresh, live: live, record, hasTemplate: target.template != nil)
     }
-    var contents: SecretContents = if let kept { kept } else { try render(sources.data) }
+    var contents = kept ?? fresh
     let history = self.history(of: sources, hasKeptValues: kept != nil)
     contents = try rendering.stabilized(contents, of: sources, history, key: key)
     var record = GenerationRecord(sources, written: contents.data, now: attempt.now)
-    if target.template != nil { record.inputs = try KeptValues.inputs(sources, render) }
-    if !record.credentials.isEmpty || !record.inputs.isEmpty {
+    if target.template != nil, !sources.irreplaceable.isEmpty, sources.data.count > sources.irreplaceable.count {
+      record.reads = values.reads(of: contents)
+    }
+    if !record.credentials.isEmpty || !record.reads.isEmpty {
       contents.annotations[GenerationRecord.annotation(of: resource)] = record.text
     }
     var delivery = Delivery("SecretSynced", "secret synced", binding: target.name)

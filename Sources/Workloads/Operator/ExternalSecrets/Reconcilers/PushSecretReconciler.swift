@@ -56,20 +56,19 @@ package struct PushSecretReconciler: Reconciler {
     let resolver = StoreResolver(attempt: attempt, selection: selection)
     if token.isUnchanged, let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
     var source = PushedData(push: push, attempt: attempt, resolver: resolver)
-    let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read() }
+    let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read(for: object) }
     var synced = JSONObject()
-    let inputs = source.varyingInputs.map { inputs in
-      let settings = [JSONText(sorting: .object(object.spec)).string] + inputs.texts
-      return JSONValue.string(
-        key.markedDigest(StableRendering.Inputs(values: inputs.values.mapValues(\.bytes), settings: settings)))
-    }
+    let digest = source.varyingInputs?.digest(key)
+    let inputs = source.varyingInputs.map { JSONValue.string($0.digest(key) + $0.forceSync) }
     let record = push.onlyIfAbsent ? nil : record(source.credential, attempt) ?? inputs.map { ["inputs": $0] }
     var declared: [PushCleanup.Declared] = []
     for store in stores {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
       // A template with a salt or a random value would add a version at each sync.
       let last = self.synced(object)[store.statusKey]?.objectValue?.members.first?.value["metadata"]?["inputs"]
-      let keepsValues = push.onlyIfAbsent || (inputs != nil && inputs == last)
+      // Coffer 0.4.0 has left out `force-sync`.
+      let isSame = inputs == last || (token.isUnchanged && digest == last?.stringValue)
+      let keepsValues = push.onlyIfAbsent || (inputs != nil && isSame)
       let entries = try attempt.revokingOnFailure { () throws(Interruption) in
         try write(data, of: push, to: store, onlyIfAbsent: keepsValues, writer, resolver)
       }

@@ -6,8 +6,6 @@ internal import SecretMemory
 
 /// A template with the texts that it has in ConfigMaps and Secrets.
 struct TemplateFiles {
-  /// Changes each part of a date, from the year to the second.
-  private static let otherTime: TimeSpan = .seconds(((400 * 24 + 13) * 60 + 31) * 60 + 17)
 
   private let template: SecretTemplate
   private var texts: [TemplateFile: String] = [:]
@@ -36,8 +34,4 @@ struct TemplateFiles {
     try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
   }
 
-  /// Shows which results depend on the clock or on chance. Nil if the template fails then.
-  func renderAtAnotherTime(_ data: SecretData) -> SecretContents? {
-    try? template.render(data, files: texts, clock: WallClock { WallClock.system.now() + Self.otherTime })
-  }
 }

@@ -15,7 +15,7 @@ struct HandoverPlanner {
 
   /// - Parameter perform: performs an action for real.
   init(
-    _ request: HandoverRequest, _ setup: OperatorSetup, cache: ObjectCache, now: Timestamp, seed: UInt64,
+    _ request: HandoverRequest, _ setup: OperatorSetup, cache: ObjectCache, now: Timestamp,
     perform: @escaping (Action, KubernetesObject, ResourceType) -> ActionResult
   ) {
     self.request = request
@@ -30,8 +30,8 @@ struct HandoverPlanner {
       }
       return result
     }
-    actual = Rehearsal.World(cache: cache, assume: { $1 }, perform: sparing, now: now, seed: seed)
-    assumed = Rehearsal.World(cache: cache, assume: request.assume, perform: sparing, now: now, seed: seed)
+    actual = Rehearsal.World(cache: cache, assume: { $1 }, perform: sparing, now: now)
+    assumed = Rehearsal.World(cache: cache, assume: request.assume, perform: sparing, now: now)
   }
 
   /// - Parameter isCancelled: ends the work. The result is incomplete then.

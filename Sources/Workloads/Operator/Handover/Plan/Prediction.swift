@@ -33,6 +33,9 @@ struct Prediction {
       set(.different, "it writes \(child), and so asks for a refresh", blocks: true)
     } else {
       compareSecrets(rehearsal)
+      if report.change == .unchanged, reconciler.type == .externalSecret, !rehearsal.varyingKeys.isEmpty {
+        report.reason = "its random values, salts and times stay until an input or force-sync changes"
+      }
       if rehearsal.restarts { report.restarts = object.restartTargets(reconciler.type) }
       if report.change == .unchanged, reconciler.type.deliversSecrets, !rehearsal.hasReadData { tryNextRefresh() }
     }
@@ -65,7 +68,6 @@ struct Prediction {
 
   private mutating func compareSecrets(_ rehearsal: Rehearsal) {
     var reasons: [String] = []
-    var second: Rehearsal?
     for (name, write) in rehearsal.secrets.sorted(by: { $0.key.name < $1.key.name }) where write.after != write.before {
       guard let after = write.after else {
         report.blocks = true
@@ -73,8 +75,7 @@ struct Prediction {
         continue
       }
       let changed = write.before.keys.filter { after[$0] != nil && after[$0] != write.before[$0] }
-      if !changed.isEmpty, second == nil { second = Rehearsal(reconciler, object, world) }
-      let random = changed.filter { key in second?.secrets[name]?.after?[key].map { $0 != after[key] } ?? false }
+      let random = changed.filter(rehearsal.varyingKeys.contains)
       let groups: [(keys: [String], text: String, blocks: Bool)] = [
         (changed.filter { !random.contains($0) }, "gets another value in", true),
         (write.before.keys.filter { after[$0] == nil }, "loses", true),

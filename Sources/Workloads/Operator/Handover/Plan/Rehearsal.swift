@@ -13,8 +13,6 @@ final class Rehearsal {
     let assume: (ResourceType, KubernetesObject) -> KubernetesObject
     let perform: (Action, KubernetesObject, ResourceType) -> ActionResult
     let now: Timestamp
-    /// For generated values, which are then equal in two rehearsals. Those of templates are not.
-    let seed: UInt64
   }
 
   /// The request that was not sent.
@@ -37,6 +35,8 @@ final class Rehearsal {
   /// Whether a server has let the login read a secret, or has said that there is none.
   private(set) var hasReadData: Bool = false
   private(set) var restarts: Bool = false
+  /// The keys of the Secret that differ at each rendering.
+  private(set) var varyingKeys: [String] = []
   /// The objects that the resource needs.
   private(set) var used: [KubernetesObject] = []
   private(set) var failure: String?
@@ -61,6 +61,7 @@ final class Rehearsal {
       self.withheld == nil ? nil : "withheld"
     }
     restarts = attempt.hasAnnouncedRestart
+    varyingKeys = attempt.varyingKeys
     used += attempt.uses.compactMap { world.cache[$0] }
     if withheld == nil { failure = outcome.failure(of: written[key] ?? object) }
   }
@@ -78,7 +79,7 @@ final class Rehearsal {
 
   private static func attempt(for object: KubernetesObject, _ world: World) -> Attempt {
     Attempt(
-      now: world.now, namespace: object.name.namespace, random: .seeded(world.seed),
+      now: world.now, namespace: object.name.namespace,
       cache: { key in world.cache[key].map { world.assume(key.type, $0) } },
       search: { type, namespace in world.cache.objects(type, namespace: namespace).map { world.assume(type, $0) } })
   }

@@ -94,7 +94,7 @@ package final class HandoverResponder: Sendable {
     while !runtime.isReady, pause() {}
     if runtime.isReady, request.step == .plan {
       let planner = HandoverPlanner(
-        request, setup, cache: runtime.cache, now: WallClock.system.now(), seed: RandomSource.system.below(.max)
+        request, setup, cache: runtime.cache, now: WallClock.system.now()
       ) { self.runtime.perform($0, for: $1, of: $2) }
       let plan = planner.plan { !pause(.zero) }
       if pause(.zero) { try write(plan.encoded, to: secret) }

@@ -31,6 +31,8 @@ package final class Attempt {
   package internal(set) var hasAnnouncedRestart: Bool = false
   /// Identifies the inputs of a Secret whose data can differ although they are equal.
   package internal(set) var renderedInputs: String?
+  /// The keys of the Secret that differ at each rendering.
+  package internal(set) var varyingKeys: [String] = []
   /// The Secret had no record of its inputs, and differs only in keys that vary. That is no reason for a restart.
   package internal(set) var hasInheritedRendering: Bool = false
   /// The objects that the attempt has written, as the API server returned them.

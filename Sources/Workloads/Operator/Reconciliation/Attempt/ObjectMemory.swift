@@ -59,8 +59,8 @@ package struct ObjectMemory: Sendable {
   package var writtenSecret: KnownSecret?
   /// The hash of the data that an ExternalSecret has delivered last.
   package var deliveredData: String?
-  /// The inputs of the last rendering if no key varies, and empty otherwise.
-  var steadyInputs: String?
+  /// After the first rendering, a Secret without a record of its inputs is no longer that of another operator.
+  var hasRendered: Bool = false
   /// The annotation of `SecretOrigin`. Empty if the Secret has none.
   var origin: String?
   var hasReportedHold: Bool = false

@@ -2,29 +2,18 @@ internal import JSONText
 package import KubernetesClient
 package import Primitives
 internal import ResourceDefinitions
-internal import WorkloadAccess
 
 /// Keeps the values of a Secret that differ at each rendering, for as long as their inputs stay the same.
 ///
 /// A salt, a random value, the time or a static role's `ttl` makes each result new. Comparing results would then write
-/// the Secret and restart its workloads for ever. So an annotation of the Secret records which keys vary, and a digest
+/// the Secret and restart its workloads for ever. So an annotation of the Secret records which keys vary, and digests
 /// of their inputs. It changes atomically with the data, and the next leader reads it. Other Secrets need no record:
 /// their results tell whether their inputs have changed.
+///
+/// A random value exists nowhere else, so it stays until something changes that its own template has read. The time
+/// and counters follow each change of an input.
 package struct StableRendering {
-  package typealias Values = StringMap<[UInt8]>
-
-  /// Everything that decides the result.
-  package struct Inputs {
-    /// The values that were read, with counters as in `SecretValue.steady`.
-    let values: Values
-    /// The templates, and the settings that choose and name keys.
-    let settings: [String]
-
-    package init(values: Values, settings: [String]) {
-      self.values = values
-      self.settings = settings
-    }
-  }
+  package typealias Values = RenderingInputs.Values
 
   /// What the caller knows about the inputs, apart from the record.
   package enum History {
@@ -32,7 +21,7 @@ package struct StableRendering {
     case followed
     /// They can be others than those of the Secret.
     case unknown
-    /// There are new ones that `Inputs` leaves out, such as generated passwords.
+    /// There are new ones that `RenderingInputs` leaves out, such as generated passwords.
     case replaced
   }
 
@@ -47,101 +36,134 @@ package struct StableRendering {
     }
   }
 
+  /// The keys that one template makes, such as a certificate and its private key. They stay or go together.
+  private struct Part {
+    let source: KeySource
+    var keys: [String]
+  }
+
   private struct Record {
+    /// The digest of all inputs.
     let inputs: String
     let keys: [String]
     /// The digest of these keys and their values.
     let values: String
+    /// For each random part, a digest of its values and of what it has read.
+    let parts: [String]
+    /// A digest of `RenderingInputs.forceSync`. Nil in the records of Coffer 0.4.0.
+    let forceSync: String?
 
     var text: String {
-      JSONText(["inputs": .string(inputs), "keys": .strings(keys), "values": .string(values)] as JSONObject).string
+      let json: JSONObject = [
+        "inputs": .string(inputs), "keys": .strings(keys), "values": .string(values), "parts": .strings(parts),
+        "force_sync": .string(forceSync ?? ""),
+      ]
+      return JSONText(json).string
     }
   }
 
   private let annotation: String
   private let secret: ObjectName
+  private let inputs: RenderingInputs
   private let key: ContentDigestKey
   private let attempt: Attempt
 
-  package init(annotation: String, of secret: ObjectName, key: ContentDigestKey, _ attempt: Attempt) {
+  package init(
+    annotation: String, of secret: ObjectName, _ inputs: RenderingInputs, key: ContentDigestKey, _ attempt: Attempt
+  ) {
     self.annotation = annotation
     self.secret = secret
+    self.inputs = inputs
     self.key = key
     self.attempt = attempt
   }
 
-  /// The keys that two renderings of the same inputs give other values.
-  package static func differences(_ first: Values, _ second: Values) -> [String] {
-    first.keys.filter { first[$0] != second[$0] }.sorted(by: <)
-  }
-
   /// Returns what to write instead of a new rendering.
   /// - Parameters:
+  ///   - sources: of the rendered keys. Others are copies of the input with their name.
   ///   - values: returns the values of an existing Secret, in the form of `rendered`.
-  ///   - varyingKeys: renders again, at another time and with steady counters, and returns the `differences`.
   package func stabilized(
-    _ rendered: Values, _ inputs: Inputs, _ history: History, values: (KubernetesObject) -> Values,
-    varyingKeys: () throws(Interruption) -> [String]
+    _ rendered: Values, sources: StringMap<KeySource>, _ history: History, values: (KubernetesObject) -> Values
   ) throws(Interruption) -> Result {
-    let digest = key.markedDigest(inputs)
-    if history != .replaced { attempt.renderedInputs = digest }
-    let remembered = attempt.memory.steadyInputs
-    if remembered == digest { return Result(values: rendered, record: nil) }
-
-    var varying: [String]?
-    if attempt.object(.secret, secret)?.annotations[annotation] == nil {
-      varying = try varyingKeys()
-      if varying?.isEmpty == true { return steady(rendered, digest) }
-    }
-    let live = history == .replaced ? nil : try attempt.get(.secret, secret)
+    if history != .replaced { attempt.renderedInputs = CompoundKey.of([inputs.digest(key), inputs.forceSync]) }
+    let parts = varyingParts(of: rendered, sources)
+    let live = parts.isEmpty || history == .replaced ? nil : try attempt.get(.secret, secret)
     let present = live.map(values) ?? [:]
-    let record = live?.annotations[annotation].flatMap(record)
-    if let record, record.inputs == digest, record.values == self.digest(record.keys, of: present) {
-      return result(rendered, keeping: record.keys, of: present, digest)
+    attempt.varyingKeys = parts.flatMap(\.keys).sorted(by: <)
+    var kept: [String] = []
+    if let record = live?.annotations[annotation].flatMap(parsed) {
+      kept = keys(keptBy: record, of: parts, present, history)
+    } else if live != nil, history == .followed, !attempt.memory.hasRendered {
+      kept = inheritedKeys(of: parts, rendered, present)
     }
-    let keys = if let varying { varying } else { try varyingKeys() }
-    if keys.isEmpty { return steady(rendered, digest) }
-
-    // An earlier release or another operator has written the Secret, or the key of the digests was lost.
-    let isInherited =
-      history == .followed && record == nil && remembered == nil
-      && rendered.allSatisfy { keys.contains($0.key) ? present[$0.key] != nil : present[$0.key] == $0.value }
-    guard isInherited else { return result(rendered, keeping: keys, of: rendered, digest) }
-    attempt.hasInheritedRendering = true
-    // A hash may be that of an older password, unless the Secret also has the password.
-    let counter = Array(String(SecretValue.stoppedCounter).utf8)
-    let showsInputs = inputs.values.allSatisfy { present[$0.key] == $0.value || $0.value == counter }
-    return result(rendered, keeping: keys, of: showsInputs ? present : rendered, digest)
-  }
-
-  private func steady(_ rendered: Values, _ digest: String) -> Result {
-    attempt.memory.steadyInputs = digest
-    return Result(values: rendered, record: nil)
-  }
-
-  private func result(_ rendered: Values, keeping keys: [String], of kept: Values, _ inputs: String) -> Result {
-    attempt.memory.steadyInputs = ""
+    attempt.memory.hasRendered = true
     var values = rendered
-    for key in keys { values[key] = kept[key] }
-    return Result(values: values, record: Record(inputs: inputs, keys: keys, values: digest(keys, of: values)).text)
+    for key in kept where rendered[key] != nil { values[key] = present[key] }
+    return Result(values: values, record: parts.isEmpty ? nil : record(of: parts, values).text)
+  }
+
+  private func varyingParts(of rendered: Values, _ sources: StringMap<KeySource>) -> [Part] {
+    var parts: [Part] = []
+    for name in rendered.keys.sorted(by: <) {
+      let source = sources[name] ?? KeySource(copying: [name])
+      guard source.varies(with: inputs) else { continue }
+      if let index = parts.firstIndex(where: { $0.source == source }) {
+        parts[index].keys.append(name)
+      } else {
+        parts.append(Part(source: source, keys: [name]))
+      }
+    }
+    return parts
+  }
+
+  private func keys(keptBy record: Record, of parts: [Part], _ present: Values, _ history: History) -> [String] {
+    let isForced = record.forceSync.map { $0 != forceSync } ?? (history != .followed && !inputs.forceSync.isEmpty)
+    if isForced { return [] }
+    if record.inputs == inputs.digest(key), record.values == digest(record.keys, of: present) { return record.keys }
+    return parts.filter { record.parts.contains(digest($0, of: present)) }.flatMap(\.keys)
+  }
+
+  /// For a Secret of another operator or an earlier release, or after the key of the digests was lost.
+  private func inheritedKeys(of parts: [Part], _ rendered: Values, _ present: Values) -> [String] {
+    let varying = attempt.varyingKeys
+    let isCurrent = rendered.allSatisfy {
+      varying.contains($0.key) ? present[$0.key] != nil : present[$0.key] == $0.value
+    }
+    attempt.hasInheritedRendering = isCurrent
+    // A hash may be that of an older password, unless the Secret also has the password.
+    return parts.filter { part in
+      (isCurrent || part.source.usesChance) && part.keys.allSatisfy { present[$0] != nil }
+        && inputs.areShown(to: part.source, in: present)
+    }.flatMap(\.keys)
+  }
+
+  // MARK: The record
+
+  private var forceSync: String {
+    inputs.forceSync.isEmpty ? "" : String(key.digest(["force-sync": Array(inputs.forceSync.utf8)]).prefix(16))
   }
 
   private func digest(_ keys: [String], of values: Values) -> String {
     key.digest(values.filter { keys.contains($0.key) })
   }
 
-  private func record(_ text: String) -> Record? {
+  private func digest(_ part: Part, of values: Values) -> String {
+    inputs.digest(of: part.source, key) + digest(part.keys, of: values).prefix(16)
+  }
+
+  private func record(of parts: [Part], _ values: Values) -> Record {
+    let keys = attempt.varyingKeys
+    return Record(
+      inputs: inputs.digest(key), keys: keys, values: digest(keys, of: values),
+      parts: parts.filter(\.source.usesChance).map { digest($0, of: values) }, forceSync: forceSync)
+  }
+
+  private func parsed(_ text: String) -> Record? {
     guard let json = try? JSONParser.parse(text), let inputs = json["inputs"]?.stringValue, key.hasMarked(inputs)
     else { return nil }
+    func texts(_ name: String) -> [String] { json[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
     return Record(
-      inputs: inputs, keys: json["keys"]?.arrayValue?.compactMap(\.stringValue) ?? [],
-      values: json["values"]?.stringValue ?? "")
-  }
-}
-
-extension ContentDigestKey {
-  /// It needs the key, because the inputs can have values that the Secret has only as hashes.
-  package func markedDigest(_ inputs: StableRendering.Inputs) -> String {
-    markedDigest(["values": Array(digest(inputs.values).utf8), "settings": Array(CompoundKey.of(inputs.settings).utf8)])
+      inputs: inputs, keys: texts("keys"), values: json["values"]?.stringValue ?? "", parts: texts("parts"),
+      forceSync: json["force_sync"]?.stringValue)
   }
 }

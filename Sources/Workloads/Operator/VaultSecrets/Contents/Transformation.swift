@@ -12,6 +12,7 @@ struct Transformation {
   private static let buildError = "SecretDataBuilderError"
   private static let referenceError = "TransformationError"
 
+  private let trace: TemplateTrace = TemplateTrace { .vaultSecretsOperator(clock: $0, random: $1) }
   private var templates: TemplateSet
   /// The Secret's keys with the names and texts of their templates.
   private var outputs: [(key: String, template: String, text: String)] = []
@@ -24,7 +25,7 @@ struct Transformation {
   init(
     _ spec: JSONObject, of object: ObjectName, excludesRaw: Bool, attempt: Attempt
   ) throws(Interruption) {
-    templates = Self.emptySet
+    templates = TemplateSet(functions: trace.functions)
     filter = .all
     self.excludesRaw = excludesRaw || spec.flag("excludeRaw")
     sources = [JSONText(sorting: .object(spec)).string, String(excludesRaw)]
@@ -57,8 +58,6 @@ struct Transformation {
       throw .failed(reason: Self.buildError, "two templates have the name \"\(name)\": rename one")
     }
   }
-
-  private static var emptySet: TemplateSet { TemplateSet(functions: .vaultSecretsOperator()) }
 
   private static func sorted(_ templates: JSONObject) -> [(String, JSONObject)] {
     templates.sorted.members.map { ($0.name, $0.value.objectValue ?? [:]) }
@@ -125,7 +124,7 @@ struct Transformation {
   }
 
   private init() {
-    templates = Self.emptySet
+    templates = TemplateSet(functions: trace.functions)
     filter = .all
     excludesRaw = false
   }
@@ -142,19 +141,14 @@ struct Transformation {
   func contents(
     fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject, _ attempt: Attempt
   ) throws(Interruption) -> StringMap<[UInt8]> {
-    let (contents, gaps) = try render(fields: fields, raw: raw, metadata: metadata, of: object)
-    if !gaps.isEmpty {
-      let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
-      try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
-    }
-    return contents
+    try render(fields: fields, raw: raw, metadata: metadata, of: object, attempt).contents
   }
 
-  /// - Returns: with the places at which a template renders `<no value>`.
   private func render(
-    fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject
-  ) throws(Interruption) -> (contents: StringMap<[UInt8]>, gaps: [String]) {
+    fields: JSONObject, raw: JSONValue, metadata: JSONObject, of object: KubernetesObject, _ attempt: Attempt
+  ) throws(Interruption) -> (contents: StringMap<[UInt8]>, sources: StringMap<KeySource>) {
     var contents: StringMap<[UInt8]> = [:]
+    var keySources: StringMap<KeySource> = excludesRaw ? [:] : ["_raw": KeySource(copying: fields.names)]
     if !excludesRaw {
       guard fields["_raw"] == nil else {
         throw .failed(
@@ -166,23 +160,45 @@ struct Transformation {
     for field in fields.members where try filter.admits(field.name) {
       contents[field.name] = SecretFields.bytes(field.value)
     }
-    guard !outputs.isEmpty else { return (contents, []) }
-    let data = TemplateValue.map([
-      "Secrets": TemplateValue(.object(fields), numbers: .text),
-      "Metadata": TemplateValue(.object(metadata), numbers: .text),
-      "Annotations": Self.strings(object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) }),
-      "Labels": Self.strings(object.labels),
-    ])
+    guard !outputs.isEmpty else { return (contents, keySources) }
+    let secrets = Self.map(fields)
+    let context = Self.context(metadata, object).mapValues(Self.map)
+    let data = TemplateValue.map(context.merging(["Secrets": secrets]) { $1 }.mapValues { TemplateValue.map($0) })
     var budget = TemplateBudget()
     var gaps: [String] = []
-    for (key, template, _) in outputs {
+    for (key, template, text) in outputs {
+      trace.begin(reading: [secrets] + Array(context.values))
       do throws(TemplateError) {
         contents[key] = try templates.render(template, data, within: &budget) { action in
           gaps.append("template \"\(key)\" renders <no value> for \(action)")
         }.bytes
       } catch { throw .failed(reason: Self.buildError, "template \"\(key)\": \(error)") }
+      let reads = secrets.reads + context.flatMap { part in part.value.reads.map { CompoundKey.of([part.key, $0]) } }
+      keySources[key] = KeySource(
+        name: key, text: text, others: sources, reads: reads, usesClock: trace.usesClock, usesChance: trace.usesChance)
     }
-    return (contents, gaps)
+    if !gaps.isEmpty {
+      let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
+      try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
+    }
+    return (contents, keySources)
+  }
+
+  /// What templates get beside `.Secrets`.
+  private static func context(_ metadata: JSONObject, _ object: KubernetesObject) -> StringMap<JSONObject> {
+    func json(_ texts: StringMap<String>) -> JSONObject {
+      JSONObject(texts.map { ($0.key, JSONValue.string($0.value)) })
+    }
+    return ["Metadata": metadata, "Labels": json(object.labels), "Annotations": json(annotations(of: object))]
+  }
+
+  private static func annotations(of object: KubernetesObject) -> StringMap<String> {
+    object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) }
+  }
+
+  private static func map(_ object: JSONObject) -> TemplateMap {
+    let entries = object.members.map { ($0.name, TemplateValue($0.value, numbers: .text)) }
+    return TemplateMap(StringMap(entries, uniquingKeysWith: { $1 }))
   }
 
   /// Like `contents`, for a secret that each read returns again. Keys that differ at each rendering keep the values
@@ -193,29 +209,34 @@ struct Transformation {
   ) throws(Interruption) -> StableRendering.Result {
     let object = resource.object
     let attempt = resource.attempt
-    let rendered = try contents(fields: fields, raw: raw, metadata: metadata, of: object, attempt)
-    let hasCounter = SecretValue.hasCounter(fields)
-    guard hasCounter || !outputs.isEmpty else { return StableRendering.Result(values: rendered, record: nil) }
-
-    let steady = SecretValue.steady(fields)
-    let context: [(name: String, text: String)] = [
-      ("Metadata", JSONText(sorting: .object(metadata)).string), ("Labels", CompoundKey.of(map: object.labels)),
-      ("Annotations", CompoundKey.of(map: object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) })),
-    ]
-    // A new version with equal values, or a request for a sync, is no new input for a template that does not name it.
-    let used = context.filter { part in sources.contains { $0.contains(part.name) } }
-    let inputs = StableRendering.Inputs(
-      values: StringMap(steady.members.map { ($0.name, SecretFields.bytes($0.value)) }, uniquingKeysWith: { $1 }),
-      settings: sources + used.map(\.text))
-    let rendering = StableRendering(
-      annotation: VaultResources.renderingAnnotation, of: Destination(object).name, key: resource.settings.digestKey,
-      attempt)
-    return try rendering.stabilized(rendered, inputs, history, values: DestinationWriter.decoded) {
-      () throws(Interruption) in
-      let whole = hasCounter ? JSONValue.object(SecretValue.steady(raw.objectValue ?? [:])) : raw
-      let other = try? render(fields: steady, raw: whole, metadata: metadata, of: object)
-      return StableRendering.differences(rendered, other?.contents ?? [:])
+    let rendered = try render(fields: fields, raw: raw, metadata: metadata, of: object, attempt)
+    if outputs.isEmpty, !SecretValue.hasCounter(fields) {
+      return StableRendering.Result(values: rendered.contents, record: nil)
     }
+    let rendering = StableRendering(
+      annotation: VaultResources.renderingAnnotation, of: Destination(object).name,
+      inputs(fields: fields, metadata: metadata, of: object), key: resource.settings.digestKey, attempt)
+    return try rendering.stabilized(
+      rendered.contents, sources: rendered.sources, history, values: DestinationWriter.decoded)
+  }
+
+  private func inputs(fields: JSONObject, metadata: JSONObject, of object: KubernetesObject) -> RenderingInputs {
+    let texts: [(name: String, text: String)] = [
+      ("Metadata", JSONText(sorting: .object(metadata)).string), ("Labels", CompoundKey.of(map: object.labels)),
+      ("Annotations", CompoundKey.of(map: Self.annotations(of: object))),
+    ]
+    // A new version with equal values is no new input for a template that does not name it.
+    let used = texts.filter { part in sources.contains { $0.contains(part.name) } }
+    let values = SecretValue.steady(fields).members.map { ($0.name, SecretFields.bytes($0.value)) }
+    var inputs = RenderingInputs(
+      values: StringMap(values, uniquingKeysWith: { $1 }), settings: sources + used.map(\.text), of: object)
+    if SecretValue.hasCounter(fields) { inputs.counters = ["ttl"] }
+    for (name, part) in Self.context(metadata, object) {
+      for member in part.members {
+        inputs.context[CompoundKey.of([name, member.name])] = SecretFields.bytes(member.value)
+      }
+    }
+    return inputs
   }
 
   /// The fields of the secret that the templates always need.
@@ -236,7 +257,4 @@ struct Transformation {
     return names
   }
 
-  private static func strings(_ texts: StringMap<String>) -> TemplateValue {
-    .map(TemplateMap(texts.mapValues { TemplateValue.string($0) }))
-  }
 }

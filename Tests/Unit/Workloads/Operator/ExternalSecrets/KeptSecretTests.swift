@@ -149,4 +149,50 @@ import Testing
     #expect(shop.data("app") == ["key": "p"])
     #expect(shop.condition("app")?.status == .no)
   }
+
+  private func generate(beside fields: JSONObject, _ data: JSONObject) throws {
+    shop.vault.write("secret/data/app", fields)
+    try shop.create(
+      .externalSecret, "app",
+      #"""
+      {"secretStoreRef": {"name": "vault"},
+        "dataFrom": [{"extract": {"key": "app"}}, {"sourceRef": {"generatorRef": {"kind": "Password", "name": "pw"}}}],
+        "target": {"template": {"data": \#(JSONText(data).string)}}}
+      """#)
+    settle()
+  }
+
+  @Test(arguments: ["{{ .password }}", "{{ .password | b64enc }}", "{{ .password | trunc 8 }}"] as [JSONValue])
+  func aSaltedKeyFollowsItsStoreBesideAGeneratedValue(session: JSONValue) throws {
+    try generate(beside: ["word": "old"], ["session": session, "users": "{{ .word }} {{ uuidv4 }}"])
+    let before = try #require(shop.data("app")?["session"])
+    shop.vault.write("secret/data/app", ["word": "new"])
+    shop.simulation.run(.minutes(2))
+    #expect(shop.data("app")?["users"]?.hasPrefix("new ") == true)
+    #expect(shop.data("app")?["session"] == before)
+    #expect(shop.condition("app")?.status == .yes)
+  }
+
+  @Test func aPasswordUnderAnotherNameIsRenderedAgain() throws {
+    try generate(beside: ["host": "a"], ["PASSWORD": "{{ .password }}", "url": "{{ .password }}@{{ .host }}"])
+    let password = try #require(shop.data("app")?["PASSWORD"])
+    shop.vault.write("secret/data/app", ["host": "b"])
+    shop.simulation.run(.minutes(2))
+    #expect(shop.data("app") == ["PASSWORD": password, "url": password + "@b"])
+  }
+
+  /// The annotation has what Coffer 0.4.0 records for `AAAA@a`.
+  @Test(arguments: ["a", "b"]) func aKeyThatWasOutdatedBeforeAnUpgradeIsReported(host: String) throws {
+    try generate(beside: ["host": "a"], ["url": "{{ .password }}@{{ .host }}"])
+    let before = shop.data("app")
+    var secret = try #require(shop.object(.secret, "app"))
+    let annotation = try #require(secret.annotations.keys.first { $0.hasPrefix("generated.coffer.dev/") })
+    secret.annotations[annotation] = #"{"inputs": {"url": "b2eaac07a9b9c71a"}}"#
+    try shop.cluster.replace(.secret, secret)
+    shop.vault.write("secret/data/app", ["host": .string(host)])
+    shop.simulation.changeLeader()
+    settle()
+    #expect(shop.data("app") == before)
+    #expect((shop.condition("app")?.status == .yes) == (host == "a"))
+  }
 }

@@ -75,4 +75,57 @@ import Testing
     shop.simulation.run(.seconds(15))
     #expect(shop.vault.fields("secret/data/pushed")?["hash"]?.stringValue?.hasPrefix("second ") == true)
   }
+
+  private func create(data: JSONObject) throws {
+    try shop.createExternalSecret("web", reads: "web", target: #"{"template": {"data": \#(JSONText(data).string)}}"#)
+    shop.simulation.run(.seconds(2))
+  }
+
+  @Test(arguments: ["{{ randAlpha 20 }}", "{{ index . `user` }}{{ genPrivateKey `ed25519` }}"] as [JSONValue])
+  func aRandomValueStaysWhenAnInputChangesThatItHasNotRead(text: JSONValue) throws {
+    try create(data: ["random": text, "password": "{{ .password }}"])
+    let random = try #require(shop.data("web")?["random"])
+    shop.vault.write("secret/data/web", ["password": "second"])
+    shop.simulation.run(.seconds(15))
+    #expect(shop.data("web") == ["random": random, "password": "second"])
+  }
+
+  @Test func aRandomValueOfAnotherOperatorStays() throws {
+    try create(data: ["random": "{{ randAlpha 20 }}"])
+    var secret = try #require(shop.object(.secret, "web"))
+    secret.annotations = secret.annotations.filter { !$0.key.hasPrefix("rendered.coffer.dev/") }
+    try shop.cluster.replace(.secret, secret)
+    shop.simulation.changeLeader()
+    shop.simulation.run(.seconds(15))
+    #expect(shop.object(.secret, "web")?["data"] == secret["data"])
+  }
+
+  @Test(arguments: ["{{ randAlphaNum 20 }}", "{{ now }}"]) func forceSyncRendersOnceMore(text: String) throws {
+    try create(text)
+    let before = shop.data("web")
+    try shop.cluster.patch(.externalSecret, Self.name, ["metadata": ["annotations": ["force-sync": "1"]]])
+    shop.simulation.run(.seconds(5))
+    let after = shop.data("web")
+    shop.simulation.changeLeader()
+    shop.simulation.run(.seconds(30))
+    #expect(after != before)
+    #expect(shop.data("web") == after)
+    #expect(restarts == 1)
+  }
+
+  @Test func theRecordOfAnEarlierReleaseKeepsItsValues() throws {
+    try create("{{ randAlphaNum 20 }}")
+    try shop.cluster.patch(.externalSecret, Self.name, ["metadata": ["annotations": ["force-sync": "1"]]])
+    shop.simulation.run(.seconds(5))
+    let restarted = restarts
+    var secret = try #require(shop.object(.secret, "web"))
+    let (name, text) = try #require(secret.annotations.first { $0.key.hasPrefix("rendered.coffer.dev/") })
+    let members = parsed(text).members.filter { ["inputs", "keys", "values"].contains($0.name) }
+    secret.annotations[name] = JSONText(JSONObject(members: members)).string
+    try shop.cluster.replace(.secret, secret)
+    shop.simulation.changeLeader()
+    shop.simulation.run(.seconds(30))
+    #expect(shop.object(.secret, "web")?["data"] == secret["data"])
+    #expect(restarts == restarted)
+  }
 }

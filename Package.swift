@@ -391,7 +391,8 @@ let workloads = Folder(
       "WorkloadStatus",
       at: "Operator/Status",
       imports: [
-        "ExternalSecrets", "Injector", "KubernetesClient", "Reconciliation", "ResourceDefinitions", "VaultSecrets",
+        "ExternalSecrets", "Handover", "Injector", "KubernetesClient", "Reconciliation", "ResourceDefinitions",
+        "VaultSecrets",
       ]),
   ], tests: ["CertificateFixture", "CheckoutFixture", "ClusterFixture", "EngineFixture"])
 

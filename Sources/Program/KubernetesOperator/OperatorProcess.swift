@@ -166,7 +166,7 @@ struct OperatorProcess {
     var options = OperatorRuntime.Settings(addresses: addresses, account: settings.account)
     options.keepsTokens = settings.keepsTokens
     let setup = OperatorSetup(
-      namespace: settings.account.namespace, responsibility: Responsibility { [others] in others.isRunning($0) }
+      namespace: settings.account.namespace, responsibility: Responsibility { [others] in others.state(of: $0) }
     ) { [secrets] in reconcilers(secrets, $0) }
     let runtime = OperatorRuntime(
       api: api, watches: api, http: http, events: RecordedEvents(recorder: recorder(api, instance: instance)),
@@ -190,7 +190,7 @@ struct OperatorProcess {
     }
     if serves(.eso) {
       let identity = OwnIdentity(account: settings.account, namespaces: settings.tenants.identityNamespaces)
-      var selection = StoreSelection(identity: identity) { responsibility.isOriginalRunning(.eso) }
+      var selection = StoreSelection(identity: identity) { responsibility.original(.eso).isPresent }
       selection.ownServer = OwnServer(
         address: secrets.defaultAddress,
         authority: ObjectName(namespace: settings.account.namespace, name: secrets.defaultAuthoritySecret))

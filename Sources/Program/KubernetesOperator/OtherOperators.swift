@@ -10,7 +10,7 @@ final class OtherOperators: Sendable {
   private struct State: Sendable {
     var presences: [ResourceFamily: OperatorPresence] = [:]
     /// What was reported last. Without an entry, it is not known yet whether the operator runs.
-    var isRunning: [ResourceFamily: Bool] = [:]
+    var reported: [ResourceFamily: OriginalState] = [:]
     var watches: [any RunningWatch] = []
     var hasNews: Bool = false
     var isStopped: Bool = false
@@ -30,7 +30,7 @@ final class OtherOperators: Sendable {
   }
 
   /// Watches the pods and Leases of the whole cluster.
-  /// - Parameter changed: called when it becomes known whether an operator runs, and when it begins or stops to run.
+  /// - Parameter changed: called when the state of an operator becomes known, and when it changes.
   ///   There is a message if people should know.
   func start(
     _ source: any WatchSource, _ families: [ResourceFamily],
@@ -62,9 +62,9 @@ final class OtherOperators: Sendable {
     for watch in watches { watch.stop() }
   }
 
-  /// True until the first lists are there, so that never two operators serve an object. False if nobody watches.
-  func isRunning(_ family: ResourceFamily) -> Bool {
-    state.withLock { $0.presences[family] != nil && $0.isRunning[family] ?? true }
+  /// Unknown until the first lists are there, so that never two operators serve an object. Gone if nobody watches.
+  func state(of family: ResourceFamily) -> OriginalState {
+    state.withLock { $0.presences[family] == nil ? .gone : $0.reported[family] ?? .unknown }
   }
 
   private func observe(_ family: ResourceFamily, _ scope: WatchScope, _ event: WatchEvent) {
@@ -95,16 +95,18 @@ final class OtherOperators: Sendable {
       let now = WallClock.uptime.now()
       let changes = state.withLock { state in
         state.hasNews = false
-        var changes: [(family: ResourceFamily, before: Bool?, isRunning: Bool)] = []
+        var changes: [(family: ResourceFamily, before: OriginalState?, current: OriginalState)] = []
         for (family, presence) in state.presences {
-          guard let isRunning = presence.isRunning(now: now), isRunning != state.isRunning[family] else { continue }
-          changes.append((family, state.isRunning.updateValue(isRunning, forKey: family), isRunning))
+          let current = presence.state(now: now)
+          guard current != .unknown, current != state.reported[family] else { continue }
+          changes.append((family, state.reported.updateValue(current, forKey: family), current))
         }
         return changes
       }
-      for (family, before, isRunning) in changes {
+      for (family, before, current) in changes {
+        let isRunning = current.isPresent
         metrics.gauge("vault.operator.other_operator_running", [("operator", family.rawValue)]).set(isRunning ? 1 : 0)
-        let message = isRunning || before != nil ? Self.message(family, isRunning: isRunning) : nil
+        let message = isRunning == (before?.isPresent ?? false) ? nil : Self.message(family, isRunning: isRunning)
         if let message { log.info(message) }
         changed(family, message)
       }
@@ -113,7 +115,7 @@ final class OtherOperators: Sendable {
 
   private static func message(_ family: ResourceFamily, isRunning: Bool) -> String {
     guard isRunning else { return "\(family.operatorName) is gone; its resources are served" }
-    return "\(family.operatorName) runs in this cluster, so its resources are left to it; "
+    return "\(family.operatorName) runs in this cluster, so resources that Coffer does not serve yet are left to it; "
       + "\"coffer kubernetes take-over \(family.rawValue)\" moves them"
   }
 }

@@ -32,8 +32,9 @@ struct TakeOverCommand: Command {
     of the operator that created them. The command refuses if a working resource would fail or get
     another value. Otherwise it hands over, and waits until Coffer has served each resource.
 
-    The exit status is 0 after a verified handover, 2 if the command refuses, 3 if single resources
-    fail afterwards, and 4 if Coffer has served nothing, so that the handover was undone.
+    The exit status is 0 after a verified handover, or if there is nothing to take. It is 2 if the
+    command refuses, or Coffer serves none of the resources that it was to take. It is 3 if single
+    resources fail afterwards, and 4 if all that worked have failed, so that the handover was undone.
 
     The plan needs list on the operator's resources, Deployments, pods and Leases, get on CRDs, and
     create, get and delete on Secrets in the operator's namespace. The handover needs patch on VSO's
@@ -92,6 +93,7 @@ struct TakeOverCommand: Command {
       let served = "Coffer serves \(plan.resources.count(where: \.mustWork)) of \(plan.resources.count) resources"
       report("Verified: \(call[Self.undo] ? family.title + " syncs again" : served).")
       return nil
+    case .nothingTaken(let reasons): return .remote(Self.list(reasons, "Coffer serves none of the resources:"))
     case .undone(let problems): return CommandFailure(status: 4, Self.list(problems, "The handover was undone:"))
     case .incomplete(let problems):
       if call[Self.undo] { return CommandFailure(status: 3, Self.list(problems, "The way back is not complete:")) }

@@ -17,6 +17,9 @@ package protocol KubernetesAPI: Sendable {
     _ type: ResourceType, namespace: String?, where isWanted: (KubernetesObject) -> Bool
   ) throws(KubernetesError) -> [KubernetesObject]
 
+  /// All objects with their `managedFields`, which tell who wrote which field.
+  func listWithManagers(_ type: ResourceType, namespace: String?) throws(KubernetesError) -> [KubernetesObject]
+
   /// Creates the object (POST). The name is in its metadata.
   func create(_ type: ResourceType, _ object: KubernetesObject) throws(KubernetesError) -> KubernetesObject
 
@@ -42,6 +45,11 @@ package protocol KubernetesAPI: Sendable {
 }
 
 extension KubernetesAPI {
+  package func listWithManagers(_ type: ResourceType, namespace: String?) throws(KubernetesError) -> [KubernetesObject]
+  {
+    try list(type, namespace: namespace, selector: "").objects
+  }
+
   /// For sources that have no pages.
   package func list(
     _ type: ResourceType, namespace: String?, where isWanted: (KubernetesObject) -> Bool

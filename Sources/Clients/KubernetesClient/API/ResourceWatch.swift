@@ -18,6 +18,9 @@ package struct WatchScope: Sendable, Equatable {
   package var name: String?
   /// Receives only `metadata`, for types with large or secret contents.
   package var onlyMetadata = false
+  /// Lists leave out pods without an image that contains this text. The API server cannot select by it, and all pods of
+  /// a cluster would need much memory. Changes of other pods are still reported.
+  package var image: String?
   /// Keeps the records of who wrote which field. They are often longer than the rest.
   var keepsManagedFields = false
 

@@ -16,7 +16,6 @@ extension APIServerClient {
     try list(WatchScope(type, namespace: namespace), where: isWanted).objects
   }
 
-  /// All objects with their `managedFields`, which tell who wrote which field.
   package func listWithManagers(_ type: ResourceType, namespace: String?) throws(KubernetesError) -> [KubernetesObject]
   {
     var scope = WatchScope(type, namespace: namespace)
@@ -62,7 +61,9 @@ extension APIServerClient {
         throw KubernetesError(status: 0, "the Kubernetes API server sent no list of \(scope.type.plural)")
       }
       for item in page["items"]?.arrayValue ?? [] {
-        if let object = item.objectValue.map(scope.complete), isWanted(object) { objects.append(object) }
+        if let object = item.objectValue.map(scope.complete), scope.hasImage(object), isWanted(object) {
+          objects.append(object)
+        }
       }
       continuing = page["metadata"]?["continue"]?.stringValue ?? ""
       if continuing.isEmpty { return (objects, page["metadata"]?["resourceVersion"]?.stringValue ?? "") }
@@ -75,6 +76,11 @@ extension WatchScope {
     var scope = self
     scope.type = type
     return scope
+  }
+
+  fileprivate func hasImage(_ pod: KubernetesObject) -> Bool {
+    guard let image else { return true }
+    return pod.spec["containers"]?.arrayValue?.contains { $0["image"]?.stringValue?.contains(image) == true } == true
   }
 
   func listCall(size: Int, continuing: String) throws(KubernetesError) -> APICall {

@@ -58,7 +58,8 @@ final class DeliveryCheck: Sendable {
       let subject = Self.subject(entry)
       // The resource's editors choose its texts, so they come last, and on one line.
       let text = String(decoding: entry.cause.utf8.prefix(300).map { max($0, 0x20) }, as: UTF8.self)
-      var problem = ServerProblem(.deliveryFailing, "\(subject) was ready, and now fails: \(text)", of: subject)
+      let state = entry.awaitsOperator ? "is not synced" : "was ready, and now fails"
+      var problem = ServerProblem(.deliveryFailing, "\(subject) \(state): \(text)", of: subject)
       problem.scope = ServerProblem.Scope(entry.name.namespace, limit: Self.maxOfNamespace)
       problem.isConsequence = failingMounts.contains { mount in
         mount.type == "kubernetes" && mount.path.hasPrefix("auth/")

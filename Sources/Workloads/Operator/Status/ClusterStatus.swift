@@ -1,4 +1,5 @@
 internal import ExternalSecrets
+internal import Handover
 internal import JSONText
 package import KubernetesClient
 package import Primitives
@@ -26,7 +27,7 @@ package struct ClusterStatus {
   {
     self.api = api
     self.namespace = namespace
-    let pods = try api.list(.pod, namespace: namespace) { Workload(.pod, $0) != nil }
+    let pods = try api.list(.pod, namespace: namespace) { Workload(.pod, $0) != nil || Self.isOfOriginal($0) }
     workloads = pods.compactMap { Workload(.pod, $0) }
     for type in Workload.types {
       workloads += try list(type) { Workload(type, $0) != nil }.compactMap { Workload(type, $0) }
@@ -36,6 +37,7 @@ package struct ClusterStatus {
     try addCauses()
     try addRefusedLogins()
     try addAgentProblems(now: now)
+    try addWaiting(pods: namespace == nil ? pods : nil)
     entries.sort { $0.name.namespace < $1.name.namespace }
   }
 
@@ -87,16 +89,19 @@ package struct ClusterStatus {
     }
   }
 
+  /// Reads an object only once. What cannot be read makes the paths incomplete.
+  private func find(_ type: ResourceType, _ name: ObjectName, _ known: inout [ObjectKey: KubernetesObject?])
+    -> KubernetesObject?
+  {
+    if let object = known[ObjectKey(type, name)] { return object }
+    let object = try? api.get(type, name)
+    known[ObjectKey(type, name)] = .some(object)
+    return object
+  }
+
   private mutating func addResources() throws(KubernetesError) {
     var known: [ObjectKey: KubernetesObject?] = [:]
-    let api = api
-    // What cannot be read makes the paths incomplete.
-    let find = { (type: ResourceType, name: ObjectName) -> KubernetesObject? in
-      if let object = known[ObjectKey(type, name)] { return object }
-      let object = try? api.get(type, name)
-      known[ObjectKey(type, name)] = .some(object)
-      return object
-    }
+    let find = { [self] in self.find($0, $1, &known) }
     for type in Self.types {
       for object in try list(type) {
         if type == .vaultAuth { known[ObjectKey(type, object.name)] = object }
@@ -132,6 +137,43 @@ package struct ClusterStatus {
       entry.workloads = StringSet(users.map(\.name)).sorted()
     }
     return entry
+  }
+
+  private static func isOfOriginal(_ pod: KubernetesObject) -> Bool {
+    ResourceFamily.allCases.contains { $0.isLiveController(pod) }
+  }
+
+  /// Marks the resources that Coffer leaves to an original operator without a ready pod. Nobody syncs them, so their
+  /// own status stays as it was.
+  /// - Parameter pods: those of the whole cluster, if they are listed already.
+  mutating func addWaiting(pods: [KubernetesObject]?) throws(KubernetesError) {
+    if entries.isEmpty { return }
+    var known: [ObjectKey: KubernetesObject?] = [:]
+    var causes: StringMap<String> = [:]
+    do throws(KubernetesError) {
+      let pods = if let pods { pods } else { try api.list(.pod, namespace: nil, where: Self.isOfOriginal) }
+      for family in ResourceFamily.allCases {
+        let state = OriginalState(pods: pods.filter(family.isLiveController))
+        guard case .notReady(let pod, _) = state else { continue }
+        let responsibility = Responsibility { _ in state }
+        for type in ResourceKind.types(.reportsReady, of: family)
+        where entries.contains(where: { $0.kind == type.kind }) {
+          for object in try api.listWithManagers(type, namespace: namespace) {
+            if responsibility.serves(object, type, api, find: { [self] in find($0, $1, &known) }) { continue }
+            causes[object.uid] = "it waits for \(family.title), whose pod \(pod) is not ready: repair or remove that"
+          }
+        }
+      }
+    } catch {
+      // The rights for one namespace do not cover the operators' pods.
+      guard error.status == 403 else { throw error }
+    }
+    for index in entries.indices where entries[index].state != .frozen {
+      guard let cause = causes[entries[index].uid] else { continue }
+      entries[index].state = .notReady
+      entries[index].cause = cause
+      entries[index].awaitsOperator = true
+    }
   }
 
   /// A VaultAuth does not log in, so its own conditions do not tell that its role is wrong. It is not ready while a

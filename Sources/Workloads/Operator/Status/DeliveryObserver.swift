@@ -6,7 +6,7 @@ package import Primitives
 package struct DeliveryReport: Sendable {
   /// The resources that deliver a secret and are not ready, including those that never were.
   package var unready: [StatusEntry] = []
-  /// Those of `unready` that were ready before.
+  /// Those of `unready` that were ready before, or wait for an original operator.
   package var failing: [StatusEntry] = []
   /// As `NAMESPACE/NAME`. Nil unless all kinds of resources could be listed.
   package var frozenSecrets: [String]?
@@ -23,6 +23,11 @@ package struct DeliveryObserver: Sendable {
   /// An operator that restarts takes its Lease again well within this time.
   private static let maxSilence: TimeSpan = .seconds(45)
 
+  /// A cluster can have many pods, so they are listed rarely, unless resources wait for one.
+  private static let podInterval: TimeSpan = .minutes(5)
+
+  /// When the pods were last listed, if no resource has waited for one then.
+  private var podsListed: Timestamp?
   /// The UIDs of the existing resources that have been seen ready.
   private var wereReady: StringSet = []
   /// By namespace.
@@ -33,11 +38,17 @@ package struct DeliveryObserver: Sendable {
   package mutating func observe(
     _ api: any KubernetesAPI, ownNamespace: String, now: Timestamp
   ) throws(KubernetesError) -> DeliveryReport {
-    let status = try ClusterStatus(resourcesOf: api)
+    var status = try ClusterStatus(resourcesOf: api)
+    if podsListed.map({ $0 <= now && now - $0 < Self.podInterval }) != true {
+      try status.addWaiting(pods: nil)
+      podsListed = status.entries.isEmpty || status.entries.contains(where: \.awaitsOperator) ? nil : now
+    }
     let entries = status.entries.filter { $0.target != nil || $0.kind == ResourceType.pushSecret.kind }
     var report = DeliveryReport()
     report.unready = entries.filter { $0.state == .notReady || $0.state == .unknown }
-    report.failing = report.unready.filter { $0.state == .notReady && ($0.hasDelivered || wereReady.contains($0.uid)) }
+    report.failing = report.unready.filter {
+      $0.state == .notReady && ($0.hasDelivered || $0.awaitsOperator || wereReady.contains($0.uid))
+    }
     wereReady = StringSet(entries.filter { $0.state == .ready || wereReady.contains($0.uid) }.map(\.uid))
     if status.forbidden.isEmpty {
       report.frozenSecrets = entries.filter { $0.state == .frozen }.map {

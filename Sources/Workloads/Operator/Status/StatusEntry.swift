@@ -25,6 +25,8 @@ package struct StatusEntry: Sendable {
   package let isWatchDown: Bool
   /// Whether its status shows that it has worked at some time.
   let hasDelivered: Bool
+  /// Coffer leaves it to an original operator that has no ready pod.
+  package internal(set) var awaitsOperator: Bool = false
   /// Why it is not ready, or what to do about its watch.
   package internal(set) var cause = ""
   package internal(set) var secrets = UsedSecrets()

@@ -325,6 +325,17 @@ class TestChecks:
         site.take_over("vso")
         assert (secret(site, "kv-1-plain")["password"], vso.unready()) == (b"s3cret", {})
 
+    def test_a_pod_that_never_starts_stops_nothing_that_coffer_serves(self, site, vso):
+        site.take_over("vso")
+        site.await_detection("vso", False)
+        with pod_in_phase(site.objects, "stuck", "vso", VSO_LABELS, "Pending"):
+            site.await_detection("vso", True)
+            site.objects.create(static("kv-new", "plain"))
+            await_sync(site, "kv-1-plain", "plain")
+            lines = site.coffer("kubernetes", "status", "-namespace=shop").stdout.splitlines()
+            waiting = [line.partition(":")[0] for line in lines if "pod vso/stuck is not ready" in line]
+            assert [name for name in waiting if "VaultStaticSecret" in name] == ["VaultStaticSecret shop/kv-new"]
+
     def test_a_store_whose_role_admits_only_the_account_of_eso_is_refused(self, site, eso):
         login = {"kubernetes": {"mountPath": "kubernetes", "role": "web"}, "appRole": None}
         site.objects.patch(manifest(ESO, "SecretStore", "kv1"), spec={"provider": {"vault": {"auth": login}}})
@@ -356,7 +367,8 @@ class TestChecks:
         store = manifest(ESO, "SecretStore", "kv1")
         site.objects.patch(store, metadata={"labels": {"argocd.argoproj.io/instance": "shop"}})
         assert any("SecretStore shop/kv1: Argo CD" in warning for warning in site.plan("eso")["warnings"])
-        assert "Coffer serves 0 of 2 resources" in site.take_over("eso").said
+        assert "shop/kv1 stays with" in site.take_over("eso", status=REFUSED).said
+        assert "Coffer serves 0 of 0 resources" in site.take_over("-namespace=eso", "eso").said
         assert "controller" not in site.objects.get(store)["spec"]
         assert "shpo does not exist" in site.take_over("-namespace=shpo", "eso", status=REFUSED).said
 

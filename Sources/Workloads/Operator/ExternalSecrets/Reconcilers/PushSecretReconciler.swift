@@ -21,7 +21,8 @@ package struct PushSecretReconciler: Reconciler {
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     do throws(Interruption) {
       let push = try checked { () throws(SyncFailure) in try PushSecret(object) }
-      let stores = self.stores(push, attempt)
+      let namesCoffer = try ControllerClass.all(of: object, type, attempt).contains(.coffer)
+      let stores = self.stores(push, attempt) { selection.serves($0, namesCoffer: namesCoffer) }
       if object.isBeingDeleted {
         if push.deletesFromStore { try PushCleanup(object, attempt, selection).delete(synced(object), declared: []) }
         _ = try attempt.setFinalizer(Finalizers.pushSecret, false, type, object)
@@ -127,16 +128,18 @@ package struct PushSecretReconciler: Reconciler {
   // MARK: Stores
 
   /// The stores of this operator that the resource names or selects.
-  private func stores(_ push: PushSecret, _ attempt: Attempt) -> [StoreReference] {
+  private func stores(_ push: PushSecret, _ attempt: Attempt, where isServed: (KubernetesObject) -> Bool)
+    -> [StoreReference]
+  {
     push.stores.flatMap { store -> [StoreReference] in
       if let name = store.name {
         let reference = StoreReference(kind: store.kind, name: name)
         let object = attempt.object(reference.type, reference.objectName(from: push.name.namespace))
-        return object.map(selection.serves) == true ? [reference] : []
+        return object.map(isServed) == true ? [reference] : []
       }
       let type = StoreReference(kind: store.kind, name: "").type
       return attempt.objects(type, namespace: store.kind == .cluster ? "" : push.name.namespace)
-        .filter { selection.serves($0) && store.selector?.matches($0.labels) == true }
+        .filter { isServed($0) && store.selector?.matches($0.labels) == true }
         .map { StoreReference(kind: store.kind, name: $0.name.name) }.sorted { $0.name < $1.name }
     }
   }

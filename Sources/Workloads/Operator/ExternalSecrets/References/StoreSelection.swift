@@ -4,7 +4,7 @@ internal import Primitives
 
 /// Which stores a resource that this operator serves may use.
 package struct StoreSelection: Sendable {
-  /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller.
+  /// Whether an External Secrets Operator runs, too.
   private let onlyNamed: @Sendable () -> Bool
   let identity: OwnIdentity
   package var ownServer: OwnServer?
@@ -14,8 +14,10 @@ package struct StoreSelection: Sendable {
     self.onlyNamed = onlyNamed
   }
 
-  func serves(_ store: KubernetesObject) -> Bool {
+  /// - Parameter namesCoffer: whether a store of the PushSecret names Coffer. The External Secrets Operator then still
+  ///   pushes to those that name no controller.
+  func serves(_ store: KubernetesObject, namesCoffer: Bool) -> Bool {
     let controller = ControllerClass(ofStore: store)
-    return controller == .coffer || (controller == .unnamed && !onlyNamed())
+    return controller == .coffer || (controller == .unnamed && !(namesCoffer && onlyNamed()))
   }
 }

@@ -63,7 +63,7 @@ struct HandoverPlanner {
             entry = moves ? prediction.report : Self.postponed(prediction.report, &report)
             if moves, let warning = prediction.warning { report.warnings.append("\(entry.title): \(warning)") }
             needed += prediction.used + [object]
-          } else if setup.responsibility.isOriginalRunning(family) {
+          } else if setup.responsibility.original(family).isPresent {
             entry.reason = "it stays with \(family.title), because it uses another provider or controller"
           } else {
             entry = ResourceReport(type, object.name, .failing, "it uses another provider or controller")

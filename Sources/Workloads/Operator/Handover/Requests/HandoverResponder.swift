@@ -120,7 +120,7 @@ package final class HandoverResponder: Sendable {
     report.resources = setup.results.all.filter { $0.key.type.family == family }.map { key, result in
       ResourceReport(key.type, key.name, result.failure == nil ? .unchanged : .failing, result.failure ?? "")
     }.sorted { $0.title < $1.title }
-    if family == .vso, setup.responsibility.isOriginalRunning(.vso) {
+    if family == .vso, setup.responsibility.original(.vso).isPresent {
       report.problems.append("the Vault Secrets Operator still has a pod, or renews its Lease")
     }
     return report

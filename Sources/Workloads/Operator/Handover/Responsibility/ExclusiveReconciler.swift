@@ -2,6 +2,7 @@ internal import ExternalSecrets
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Runs a reconciler only for the objects that Coffer serves, and that no other operator writes.
 package struct ExclusiveReconciler: Reconciler {
@@ -25,12 +26,20 @@ package struct ExclusiveReconciler: Reconciler {
     let party = try responsibility.party(for: object, type, attempt)
     if party == .other {
       // What this operator knows about the object is outdated when it gets the object again.
+      let hasNamedCoffer = attempt.memory.hasNamedCoffer
       attempt.memory = ObjectMemory()
+      attempt.memory.hasNamedCoffer = hasNamedCoffer
       return Outcome(ControllerClass.dependsOnGenerator(object) ? .after(Self.generatorInterval) : .never)
     }
+    let original = type.family.map(responsibility.original) ?? .gone
+    // What the original has written before it left does not show that another one runs.
+    if attempt.memory.isBesideOriginal, original == .gone { attempt.memory.writes = nil }
+    attempt.memory.isBesideOriginal = party == .coffer && original.isPresent
     let writes = party == .coffer ? ForeignWrites(object, type, round: results.round, attempt) : nil
     let outcome: Outcome
     do throws(Interruption) {
+      // A ready original reports on the object itself.
+      if original.isReady, try writes?.otherWriter() != nil { return Outcome(.never) }
       outcome = if let stopped = try writes?.standBack() { stopped } else { try reconciler.reconcile(object, attempt) }
     } catch {
       outcome = Outcome(.retry(error.description))

@@ -4,7 +4,7 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceDefinitions
 
-/// Notices that an operator which Coffer cannot see in the cluster serves a resource, too. Each would undo the other's
+/// Notices that another operator syncs a resource, too, even one without a pod here. Each would undo the other's
 /// writes and restart the workloads, so Coffer leaves the resource to it until the next take-over.
 struct ForeignWrites {
   static let reason: String = "OtherOperator"
@@ -32,13 +32,18 @@ struct ForeignWrites {
       ? [["status", "secretMAC"], ["status", "vaultClientMeta", "cacheKey"]] : [["status", "refreshTime"]]
   }
 
-  /// Reports another writer, and returns the outcome of the attempt. Nil if there is none.
-  func standBack() throws(Interruption) -> Outcome? {
+  /// The name of another operator that has synced the resource since Coffer began to; nil if there is none.
+  func otherWriter() throws(Interruption) -> String? {
     var writer = attempt.memory.writes?.otherWriter
     if writer == nil { writer = try writerOfStatus() }
     if writer == nil { writer = try writerOfSecret() }
-    guard let writer else { return nil }
     attempt.memory.writes?.otherWriter = writer
+    return writer
+  }
+
+  /// Reports another writer, and returns the outcome of the attempt. Nil if there is none.
+  func standBack() throws(Interruption) -> Outcome? {
+    guard let writer = try otherWriter() else { return nil }
     let message =
       "another operator (\(writer)) writes this resource, so Coffer has stopped: "
       + "stop that one, and run `coffer kubernetes take-over \(family.rawValue)`"
@@ -65,7 +70,8 @@ struct ForeignWrites {
     let changed = zip(Self.bookkeeping(of: family), attempt.memory.writes?.bookkeeping ?? [])
       .filter { path, known in known != Self.value(at: path, of: object) }.map(\.0)
     guard !changed.isEmpty, let live = try attempt.get(type, object.name) else { return nil }
-    return live.fieldManagers.first { manager in !manager.isCoffer && changed.contains(where: manager.manages) }?.name
+    return live.fieldManagers.first { manager in family.isOperator(manager) && changed.contains(where: manager.manages)
+    }?.name
   }
 
   /// The Vault Secrets Operator writes the Secret before the status. Coffer would take that for drift, and repair it.
@@ -75,7 +81,7 @@ struct ForeignWrites {
       watched.resourceVersion != known, let since = attempt.memory.writes?.since
     else { return nil }
     return try attempt.get(.secret, name)?.fieldManagers.first { manager in
-      manager.name == family.operatorName && manager.manages(["data"]) && manager.time.map { $0 >= since } == true
+      family.isOperator(manager) && manager.manages(["data"]) && manager.time.map { $0 >= since } == true
     }?.name
   }
 

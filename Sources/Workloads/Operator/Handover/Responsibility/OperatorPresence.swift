@@ -2,8 +2,7 @@ package import KubernetesClient
 package import Primitives
 package import ResourceDefinitions
 
-/// Follows whether an original operator runs: while its Lease is renewed, or its controller has a pod that has not
-/// ended. It is a plain state machine, to which watches report.
+/// Follows the pods and the Lease of an original operator. It is a plain state machine, to which watches report.
 package struct OperatorPresence: Sendable {
   /// A Lease that looks older at first sight has ended. One that looks younger may come from a clock that is behind.
   private static let maxClockSkew: TimeSpan = .minutes(10)
@@ -12,10 +11,10 @@ package struct OperatorPresence: Sendable {
   private static let restartTime: TimeSpan = .seconds(3)
 
   private let family: ResourceFamily
-  /// When the operator counts as gone if it has no pod by then.
-  private var end: Timestamp?
-  /// The uids of the live pods that each selector has found.
-  private var pods: StringMap<StringSet> = [:]
+  /// The state with the last pod, and when the operator counts as gone if it has no other by then.
+  private var last: (state: OriginalState, end: Timestamp)?
+  /// The live pods that each selector has found, by uid.
+  private var pods: StringMap<StringMap<KubernetesObject>> = [:]
   /// With the time at which each ends, by this process's steady clock. Nil before the first list.
   private var leases: [ObjectName: (state: LeaseState, end: Timestamp)]?
 
@@ -24,27 +23,28 @@ package struct OperatorPresence: Sendable {
   package var scopes: [WatchScope] {
     var lease = WatchScope(.lease)
     lease.name = family.leaseName
-    return family.podSelectors.map { WatchScope(.pod, selector: $0) } + [lease]
+    return family.podScopes + [lease]
   }
 
   package func hasListed(_ scope: WatchScope) -> Bool {
     scope.type == .lease ? leases != nil : pods[scope.selector] != nil
   }
 
-  /// Nil until all watches have listed their objects.
-  package func isRunning(now: Timestamp) -> Bool? {
-    guard let leases, pods.count == family.podSelectors.count else { return nil }
-    return hasPod || end.map { $0 > now } == true || leases.values.contains { $0.end > now }
+  package func state(now: Timestamp) -> OriginalState {
+    guard let leases, pods.count == family.podScopes.count else { return .unknown }
+    let state = OriginalState(pods: livePods, renewsLease: leases.values.contains { $0.end > now })
+    if state == .gone, let last, last.end > now { return last.state }
+    return state
   }
 
-  private var hasPod: Bool { pods.values.contains { !$0.isEmpty } }
+  private var livePods: [KubernetesObject] { pods.values.flatMap(\.values) }
 
   /// - Parameters:
   ///   - now: by a clock that does not jump.
   ///   - calendar: the time of day.
   package mutating func observe(_ scope: WatchScope, _ event: WatchEvent, now: Timestamp, calendar: Timestamp) {
     guard scope.type == .lease else {
-      if family == .eso, hasPod { end = now + Self.restartTime }
+      if family == .eso, !livePods.isEmpty { last = (OriginalState(pods: livePods), now + Self.restartTime) }
       return observePods(event, of: scope.selector)
     }
     var known = leases ?? [:]
@@ -69,9 +69,10 @@ package struct OperatorPresence: Sendable {
 
   private mutating func observePods(_ event: WatchEvent, of selector: String) {
     switch event {
-    case .replaced(let all): pods[selector] = StringSet(all.filter(family.isLiveController).map(\.uid))
-    case .changed(let pod) where family.isLiveController(pod): pods[selector, default: []].insert(pod.uid)
-    case .changed(let pod), .deleted(let pod): pods[selector, default: []].remove(pod.uid)
+    case .replaced(let all):
+      pods[selector] = StringMap(all.filter(family.isLiveController).map { ($0.uid, $0) }, uniquingKeysWith: { $1 })
+    case .changed(let pod) where family.isLiveController(pod): pods[selector, default: [:]][pod.uid] = pod
+    case .changed(let pod), .deleted(let pod): pods[selector, default: [:]][pod.uid] = nil
     }
   }
 }

@@ -11,22 +11,35 @@ extension ResourceFamily {
   /// The Lease that its leader renews. The External Secrets Operator has one only if its chart asks for that.
   package var leaseName: String { self == .vso ? "b0d477c0.hashicorp.com" : "external-secrets-controller" }
 
-  /// Label selectors that together select all pods of its controller, and some others.
-  package var podSelectors: [String] {
-    // Kustomize and the chart's `nameOverride` leave the Vault Secrets Operator only the second label.
-    ["\(Self.nameLabel)=\(operatorName)"] + (self == .vso ? ["control-plane=controller-manager"] : [])
+  /// The watches that together report all pods of its controller, and some others.
+  var podScopes: [WatchScope] {
+    // Kustomize and the charts' `nameOverride` change the first label.
+    var renamed = WatchScope(.pod, selector: self == .vso ? "control-plane=controller-manager" : Self.nameLabel)
+    if self == .eso { renamed.image = operatorName }
+    return [WatchScope(.pod, selector: "\(Self.nameLabel)=\(operatorName)"), renamed]
   }
 
-  /// Whether a pod, or the template of one, is that of its controller, as opposed to a CSI driver or a chart's hook.
+  /// Whether a pod, or the template of one, is that of its controller, as opposed to a CSI driver, a webhook or
+  /// a chart's hook.
   func isController(_ pod: KubernetesObject) -> Bool {
     let labels = pod.labels
     if labels["job-name"] != nil || labels["app.kubernetes.io/component"] == "csi-driver" { return false }
-    if labels[Self.nameLabel] == operatorName { return true }
     let containers = pod.spec["containers"]?.arrayValue ?? []
-    return self == .vso && containers.contains { $0["command"]?.arrayValue?.first == Self.program }
+    let words = containers.flatMap { ($0["command"]?.arrayValue ?? []) + ($0["args"]?.arrayValue ?? []) }
+    // The External Secrets Operator has one image for its three programs.
+    if self == .eso, words.contains("webhook") || words.contains("certcontroller") { return false }
+    return labels[Self.nameLabel] == operatorName
+      || containers.contains { container in
+        let image = container["image"]?.stringValue?.split(separator: "/").last?.prefix { $0 != ":" && $0 != "@" }
+        return image.map { String($0) } == operatorName
+          || (self == .vso && container["command"]?.arrayValue?.first == Self.program)
+      }
   }
 
-  func isLiveController(_ pod: KubernetesObject) -> Bool { isController(pod) && !pod.hasEnded }
+  /// Whether the API server has recorded these fields for the original operator, as opposed to a person or a backup tool.
+  func isOperator(_ manager: FieldManager) -> Bool { manager.name.hasPrefix(operatorName) }
+
+  package func isLiveController(_ pod: KubernetesObject) -> Bool { isController(pod) && !pod.hasEnded }
 
   /// The Deployments of its controller.
   func deployments(_ api: any KubernetesAPI) throws(KubernetesError) -> [KubernetesObject] {
@@ -37,11 +50,7 @@ extension ResourceFamily {
 
   /// Whether the original operator runs, by one look at its pods and its Lease.
   package func isOriginalRunning(_ api: any KubernetesAPI, now: Timestamp) throws(KubernetesError) -> Bool {
-    for selector in podSelectors {
-      if try api.list(.pod, namespace: nil, selector: selector).objects.contains(where: isLiveController) {
-        return true
-      }
-    }
+    if try !api.list(.pod, namespace: nil, where: isLiveController).isEmpty { return true }
     do throws(KubernetesError) { return try LeaseState.all(named: leaseName, api).contains { $0.end > now } } catch {
       // Without the right to list Leases, the pods decide.
       guard error.status == 403 else { throw error }

@@ -46,6 +46,12 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     }
   }
 
+  func leftBehind() throws(KubernetesError) -> [String] {
+    let managed = sources.filter { !$0.isCoffers && Management.tool($0.object) != nil }
+    if managed.isEmpty { return [] }
+    return try Self.family.isOriginalRunning(api, now: clock.now()) ? managed.map(\.title) : []
+  }
+
   /// Without `helm.sh/resource-policy`, `helm uninstall` deletes the CRDs, and with them all resources and Secrets.
   func problems(home: String?) throws(KubernetesError) -> [String] {
     guard let definition = try api.get(.customResourceDefinition, Self.definition),
@@ -115,9 +121,11 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     }
     // It no longer schedules the resources of a store that was foreign, and does not watch stores for them.
     let start = Timestamp(seconds: clock.now().seconds)
-    let restart: JSONObject = [
-      "spec": ["template": ["metadata": ["annotations": ["kubectl.kubernetes.io/restartedAt": .string(start.rfc3339)]]]]
+    let annotations: JSONObject = [
+      "kubectl.kubernetes.io/restartedAt": .string(start.rfc3339),
+      OriginalState.Handover.annotation: .string(OriginalState.Handover.givenBack.rawValue),
     ]
+    let restart: JSONObject = ["spec": ["template": ["metadata": ["annotations": .object(annotations)]]]]
     var pending = try requestSyncs(of: sources.filter { !$0.isCoffers } + returned, resources)
     for deployment in running {
       _ = try api.patch(.deployment, deployment.name, .merge(restart), subresource: "")
@@ -168,7 +176,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
   }
 
   private func hasPod(restartedAt time: Timestamp) throws(KubernetesError) -> Bool {
-    try api.list(.pod, namespace: nil, selector: Self.family.podSelectors[0]).objects.contains {
+    try api.list(.pod, namespace: nil, where: Self.family.isLiveController).contains {
       $0.annotations["kubectl.kubernetes.io/restartedAt"] == time.rfc3339 && $0.status["phase"] == "Running"
     }
   }

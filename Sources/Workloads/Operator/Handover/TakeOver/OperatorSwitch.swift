@@ -12,6 +12,9 @@ protocol OperatorSwitch {
   /// What a person should know before the handover.
   func warnings() throws(KubernetesError) -> [String]
 
+  /// The titles of the objects that `handOver` will leave with the original operator, although they should move.
+  func leftBehind() throws(KubernetesError) -> [String]
+
   /// What a person has to do before the handover.
   /// - Parameter home: the namespace of Coffer's operator; nil if that does not run.
   func problems(home: String?) throws(KubernetesError) -> [String]

@@ -9,6 +9,8 @@ package struct TakeOver {
     case verified
     /// The resources have moved, but for these reasons not all are known to work.
     case incomplete([String])
+    /// Nothing that worked has stopped, but for these reasons Coffer serves none of what it was to take.
+    case nothingTaken([String])
     /// Coffer has served nothing for these reasons, so the original operator has the resources again.
     case undone([String])
   }
@@ -87,6 +89,7 @@ package struct TakeOver {
   package mutating func handOver(
     _ plan: HandoverReport, mayUndo: Bool, report: (String) -> Void
   ) throws(KubernetesError) -> Result {
+    let leftBehind = try original.leftBehind()
     do throws(KubernetesError) { try original.handOver(report: report) } catch {
       guard original.hasMoved else { throw error }
       return .incomplete(["the handover has stopped halfway: \(error)"])
@@ -94,11 +97,12 @@ package struct TakeOver {
     guard let channel else { return .incomplete(["Coffer's operator has confirmed nothing"]) }
     let expected = plan.resources.filter(\.mustWork)
     let (served, problems) = verify(expected, channel)
-    if problems.isEmpty { return .verified }
-    // Connections and stores are served even if no secret gets through.
-    let delivering = expected.filter { entry in
-      ResourceKind.types().contains { $0.kind == entry.kind && $0.deliversSecrets }
+    if problems.isEmpty {
+      let reasons = whyNothingIsTaken(plan, leftBehind: leftBehind.filter { !served.contains($0) })
+      return reasons.isEmpty ? .verified : .nothingTaken(reasons)
     }
+    // Connections and stores are served even if no secret gets through.
+    let delivering = expected.filter(\.deliversSecrets)
     let hasServed = (delivering.isEmpty ? expected : delivering).contains { served.contains($0.title) }
     guard original.hasMoved, mayUndo, !hasServed else { return .incomplete(problems) }
     report("Coffer serves nothing, so the handover is undone.")
@@ -106,6 +110,14 @@ package struct TakeOver {
       report("\(entry.title) changes on the way back: \(entry.reason)")
     }
     return .undone(problems + (try original.giveBack(waiting, report: report)))
+  }
+
+  /// Empty if Coffer serves some of what it was to take, or if there was nothing to take.
+  private func whyNothingIsTaken(_ plan: HandoverReport, leftBehind: [String]) -> [String] {
+    guard original.hasMoved else { return leftBehind.map { "\($0) stays with \(family.title): move it in Git" } }
+    let delivering = plan.resources.filter(\.deliversSecrets)
+    let isAnyServed = delivering.contains { $0.mustWork || $0.change != .failing }
+    return isAnyServed ? [] : delivering.map { "\($0.title): \($0.reason)" }
   }
 
   /// - Returns: the titles of the resources that Coffer has served, and what is wrong with the other expected ones.
@@ -143,4 +155,8 @@ package struct TakeOver {
     let problems = try original.giveBack(waiting, report: report)
     return problems.isEmpty ? .verified : .incomplete(problems)
   }
+}
+
+extension ResourceReport {
+  fileprivate var deliversSecrets: Bool { ResourceKind.types().contains { $0.kind == kind && $0.deliversSecrets } }
 }

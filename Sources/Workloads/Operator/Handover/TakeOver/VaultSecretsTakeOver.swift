@@ -30,6 +30,8 @@ struct VaultSecretsTakeOver: OperatorSwitch {
     }
   }
 
+  func leftBehind() -> [String] { [] }
+
   func problems(home: String?) throws(KubernetesError) -> [String] {
     var problems = running.compactMap { Self.adviceForGit($0, replicas: 0) }
     if deployments.isEmpty, try Self.family.isOriginalRunning(api, now: clock.now()) {
@@ -66,9 +68,11 @@ struct VaultSecretsTakeOver: OperatorSwitch {
   private func scale(
     _ deployment: KubernetesObject, to replicas: Int64, remembered: JSONValue
   ) throws(KubernetesError) -> KubernetesObject {
+    let handover: OriginalState.Handover = replicas == 0 ? .takenOver : .givenBack
+    let annotations: JSONObject = [OriginalState.Handover.annotation: .string(handover.rawValue)]
     let patch: JSONObject = [
       "metadata": ["uid": .string(deployment.uid), "annotations": [Self.annotation: remembered]],
-      "spec": ["replicas": .int(replicas)],
+      "spec": ["replicas": .int(replicas), "template": ["metadata": ["annotations": .object(annotations)]]],
     ]
     return try api.patch(.deployment, deployment.name, .merge(patch), subresource: "")
   }
@@ -124,7 +128,8 @@ struct VaultSecretsTakeOver: OperatorSwitch {
       let former = deployment.annotations[Self.annotation].flatMap { Int64($0) }
       guard former != nil || deployments.count == 1 else { continue }
       _ = try scale(deployment, to: former ?? 1, remembered: .null)
-      report("Scaled \(deployment.name) to \(former ?? 1). Coffer leaves its resources alone as soon as a pod runs.")
+      report(
+        "Scaled \(deployment.name) to \(former ?? 1). Coffer leaves its resources alone as soon as a pod runs.")
     }
     var isBack = false
     _ = waiting.until { () throws(KubernetesError) in

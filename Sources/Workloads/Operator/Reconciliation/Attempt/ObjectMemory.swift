@@ -44,6 +44,10 @@ package struct ObjectMemory: Sendable {
   // MARK: The object
 
   package var writes: Writes?
+  /// Whether a store or generator of the object has had `controller: coffer` since the original operator was last gone.
+  package var hasNamedCoffer: Bool = false
+  /// Whether Coffer has last served the object beside a pod of the original operator.
+  package var isBesideOriginal: Bool = false
   /// The labels and annotations at the last sync, without those of deployment tools.
   package var syncedMetadata: String?
   /// What a VaultStaticSecret without an interval was last synced with, and the digest of its data.

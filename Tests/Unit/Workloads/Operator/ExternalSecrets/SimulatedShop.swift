@@ -15,13 +15,13 @@ struct SimulatedShop {
   var cluster: SimulatedCluster { simulation.cluster }
   var vault: SimulatedVault { simulation.vault }
 
-  /// - Parameter original: whether the External Secrets Operator runs. Change the leader when that changes.
+  /// - Parameter original: the state of the External Secrets Operator. Change the leader when that changes.
   init(
     seed: UInt64 = 1, identity: OwnIdentity = OwnIdentity(), leaseDuration: Int64 = 60,
-    original: Locked<Bool> = Locked(false)
+    original: Locked<OriginalState> = Locked(.gone)
   ) throws {
     let responsibility = Responsibility { _ in original.withLock { $0 } }
-    let selection = StoreSelection(identity: identity) { original.withLock { $0 } }
+    let selection = StoreSelection(identity: identity) { original.withLock { $0.isPresent } }
     let scopes = ExternalSecretsResources.scopes(namespace: nil) + [WatchScope(.serviceAccount)]
     simulation = OperatorSimulation(
       ExternalSecretsResources.reconcilers(

@@ -13,7 +13,7 @@ import Testing
 
   init() {
     for scope in presence.scopes {
-      #expect(presence.isRunning(now: Timestamp(seconds: 0)) == nil)
+      #expect(presence.state(now: Timestamp(seconds: 0)) == .unknown)
       presence.observe(scope, .replaced([]), now: Timestamp(seconds: 0), calendar: Self.calendar)
     }
   }
@@ -22,7 +22,10 @@ import Testing
     presence.observe(presence.scopes[scope], .changed(object), now: Timestamp(seconds: second), calendar: Self.calendar)
   }
 
-  private func runs(at second: Int64 = 0) -> Bool? { presence.isRunning(now: Timestamp(seconds: second)) }
+  private func runs(at second: Int64 = 0) -> Bool? {
+    let state = presence.state(now: Timestamp(seconds: second))
+    return state == .unknown ? nil : state.isPresent
+  }
 
   private func pod(_ labels: StringMap<String>, command: String = "", phase: String = "Running") -> KubernetesObject {
     var pod = KubernetesObject(.pod, ObjectName(namespace: "vso", name: "a"))
@@ -48,7 +51,8 @@ import Testing
 
   @Test mutating func theExternalSecretsOperatorMayReplaceItsPod() {
     presence = OperatorPresence(.eso)
-    report(1, lease(age: 7200))
+    report(1, pod([:]))
+    report(2, lease(age: 7200))
     report(0, pod(["app.kubernetes.io/name": "external-secrets"]))
     report(0, pod(["app.kubernetes.io/name": "external-secrets"], phase: "Succeeded"), at: 10)
     #expect(runs(at: 12) == true && runs(at: 13) == false)
@@ -77,5 +81,32 @@ import Testing
     #expect(runs() == true)
     report(2, lease(age: 0, holder: ""))
     #expect(runs() == false)
+  }
+
+  @Test(arguments: [
+    ("ghcr.io/external-secrets/external-secrets:v2.9.0", "--concurrent=1", true),
+    ("mirror:5000/external-secrets@sha256:00", "", true),
+    ("ghcr.io/external-secrets/external-secrets:v2", "webhook", false),
+    ("ghcr.io/external-secrets/external-secrets:v2", "certcontroller", false),
+    ("ghcr.io/external-secrets/bitwarden-sdk-server:v1", "", false),
+  ])
+  mutating func aRenamedControllerIsKnownByItsImage(image: String, argument: String, counts: Bool) {
+    presence = OperatorPresence(.eso)
+    var renamed = pod(["app.kubernetes.io/name": "eso"])
+    renamed["spec"] = ["containers": [["image": .string(image), "args": [.string(argument)]]]]
+    report(0, pod([:]))
+    report(1, renamed)
+    report(2, lease(age: 7200))
+    #expect(runs() == counts)
+  }
+
+  @Test mutating func aPodTellsWhetherItIsReadyAndWhatTheLastHandoverWas() {
+    var pod = pod(Self.chart)
+    pod.annotations = ["coffer.dev/handover": "given-back"]
+    report(0, pod)
+    #expect(presence.state(now: Timestamp(seconds: 0)) == .notReady(pod: pod.name, after: .givenBack))
+    pod["status"] = ["conditions": [["type": "Ready", "status": "True"]]]
+    report(0, pod)
+    #expect(presence.state(now: Timestamp(seconds: 0)) == .ready(after: .givenBack))
   }
 }

@@ -1,5 +1,6 @@
 import ClusterFixture
 import ExternalSecrets
+import Handover
 import JSONText
 import KubernetesClient
 import Primitives
@@ -15,7 +16,7 @@ import Testing
     """
   private static let child = #"{"dataFrom": [{"sourceRef": {"generatorRef": {"kind": "Password", "name": "a"}}}]}"#
 
-  private let original = Locked(true)
+  private let original = Locked(OriginalState.ready(after: nil))
   private let shop: SimulatedShop
 
   init() throws {
@@ -28,8 +29,10 @@ import Testing
 
   private func name(_ name: String) -> ObjectName { ObjectName(namespace: SimulatedShop.namespace, name: name) }
 
-  private func endOriginal() {
-    original.withLock { $0 = false }
+  private func endOriginal() { setOriginal(.gone) }
+
+  private func setOriginal(_ state: OriginalState) {
+    original.withLock { $0 = state }
     shop.simulation.changeLeader()
     shop.simulation.run(.seconds(2))
   }
@@ -137,5 +140,98 @@ import Testing
     try shop.cluster.delete(.pushSecret, name("push"))
     shop.simulation.run(.seconds(31))
     #expect(shop.object(.pushSecret, "push") == nil && shop.object(.secretStore, "vault") == nil)
+  }
+
+  // MARK: Objects that Coffer has served
+
+  private static let pending: OriginalState = .notReady(pod: ObjectName(namespace: "eso", name: "eso-1"), after: nil)
+
+  /// Records who has written a status, one second after the other, as the API server does.
+  private func setWriters(_ names: [String], _ type: ResourceType = .externalSecret, of object: String = "plain") throws
+  {
+    let managers = names.enumerated().map { index, name -> JSONValue in
+      let time = Timestamp(seconds: 1_800_000_000 + Int64(index)).rfc3339
+      return ["manager": .string(name), "time": .string(time), "fieldsV1": ["f:status": ["f:refreshTime": [:]]]]
+    }
+    try shop.cluster.patch(type, name(object), ["metadata": ["managedFields": .array(managers)]])
+  }
+
+  private func deliversAChange() -> Bool {
+    let value = "\(shop.simulation.now.seconds)"
+    shop.vault.write("secret/data/web", ["a": .string(value)])
+    shop.simulation.run(.seconds(15))
+    return shop.data("plain") == ["a": value]
+  }
+
+  @Test(
+    arguments: [
+      (["coffer"], pending, true), (["coffer"], .ready(after: nil), true),
+      (["coffer", "velero"], .ready(after: nil), true),
+      (["coffer"], .ready(after: .givenBack), false), (["coffer"], .unknown, false),
+      (["coffer"], .notReady(pod: ObjectName(name: "eso-2"), after: .givenBack), false),
+      (["coffer", "external-secrets"], pending, false),
+      (["coffer", "external-secrets"], .ready(after: .takenOver), false),
+      (["external-secrets", "coffer"], pending, true), (["external-secrets", "coffer"], .ready(after: nil), false),
+      (["external-secrets", "coffer"], .ready(after: .takenOver), true), (["velero"], pending, false),
+    ] as [([String], OriginalState, Bool)])
+  func theWritersOfAnObjectDecide(writers: [String], state: OriginalState, isKept: Bool) throws {
+    try shop.createExternalSecret("plain", reads: "web")
+    endOriginal()
+    try setWriters(writers)
+    setOriginal(state)
+    #expect(deliversAChange() == isKept)
+    #expect(shop.condition("plain")?.status == .yes)
+  }
+
+  @Test(
+    arguments: [["controller": .null], ["controller": .null, "provider": ["vault": .null, "aws": [:]]]] as [JSONValue])
+  func anEditOfTheStoreGivesItsResourcesBack(edit: JSONValue) throws {
+    try shop.cluster.patch(.secretStore, name("vault"), ["spec": ["controller": "coffer"]])
+    try shop.createExternalSecret("plain", reads: "web")
+    try setWriters(["coffer"])
+    #expect(deliversAChange())
+    try shop.cluster.patch(.secretStore, name("vault"), ["spec": edit])
+    #expect(!deliversAChange())
+    try shop.cluster.patch(.externalSecret, name("plain"), ["metadata": ["annotations": ["force-sync": "1"]]])
+    #expect(!deliversAChange())
+    #expect(shop.condition("plain")?.status == .yes)
+  }
+
+  @Test(arguments: ["velero", "external-secrets"]) func onlyTheStatusOfAnOperatorStopsCoffer(writer: String) throws {
+    try shop.createExternalSecret("plain", reads: "web")
+    endOriginal()
+    try setWriters([writer])
+    try shop.cluster.patch(
+      .externalSecret, name("plain"), ["status": ["refreshTime": "2026-01-01T00:00:00Z"]], subresource: "status")
+    #expect(deliversAChange() == (writer == "velero"))
+  }
+
+  @Test func aPushSecretGoesOnBesideAPendingPod() throws {
+    var secret = KubernetesObject(.secret, name("source"))
+    secret["data"] = ["a": "MQ=="]
+    try shop.cluster.create(.secret, secret)
+    try shop.create(
+      .pushSecret, "push",
+      """
+      {"secretStoreRefs": [{"name": "vault"}], "selector": {"secret": {"name": "source"}},
+       "data": [{"match": {"remoteRef": {"remoteKey": "pushed"}}}]}
+      """)
+    endOriginal()
+    try setWriters(["coffer"], .pushSecret, of: "push")
+    try shop.cluster.patch(.secret, secret.name, ["data": ["a": "Mg=="]])
+    setOriginal(Self.pending)
+    #expect(shop.vault.fields("secret/data/pushed") == ["a": "2"])
+  }
+
+  @Test(arguments: ["coffer", "external-secrets"]) func withinOneSecondTheFieldsOfASyncDecide(last: String) throws {
+    try shop.createExternalSecret("plain", reads: "web")
+    endOriginal()
+    let managers = ["coffer", "external-secrets"].map { name -> JSONValue in
+      let fields: JSONValue = name == last ? ["f:refreshTime": [:]] : ["f:binding": [:]]
+      return ["manager": .string(name), "time": "2027-01-01T00:00:00Z", "fieldsV1": ["f:status": fields]]
+    }
+    try shop.cluster.patch(.externalSecret, name("plain"), ["metadata": ["managedFields": .array(managers)]])
+    setOriginal(Self.pending)
+    #expect(deliversAChange() == (last == "coffer"))
   }
 }

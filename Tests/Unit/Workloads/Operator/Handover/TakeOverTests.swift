@@ -27,8 +27,13 @@ import Testing
     var takeOver = try VaultSecretsTakeOver(cluster, clock: clock)
     try takeOver.handOver { _ in }
     #expect(takeOver.hasMoved && cluster.object(.deployment, name)?.replicas == 0)
+    func mark() -> JSONValue? {
+      cluster.object(.deployment, name)?.spec["template"]?["metadata"]?["annotations"]?["coffer.dev/handover"]
+    }
+    #expect(mark() == "taken-over")
     #expect(try takeOver.giveBack(waiting) { _ in } == ["the Vault Secrets Operator has not started: look at its pods"])
     #expect(cluster.object(.deployment, name)?.replicas == 2)
+    #expect(mark() == "given-back")
     #expect(cluster.object(.deployment, name)?.annotations.isEmpty == true)
   }
 

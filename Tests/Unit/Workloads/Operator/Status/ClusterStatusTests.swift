@@ -88,4 +88,28 @@ import WorkloadStatus
       entries.map { "\($0.name.name) \($0.state.rawValue) \($0.cause.prefix(7))" }.sorted()
         == ["a Ready ", "b NotReady ended", "c NotReady refused", "d NoAgent the pod"])
   }
+
+  @Test func resourcesThatWaitForAnOperatorNameItsPod() throws {
+    let ready = #"{"conditions": [{"type": "Ready", "status": "True"}]}"#
+    for (name, writer) in [("ours", "coffer"), ("theirs", "vault-secrets-operator")] {
+      let object = try add(.vaultStaticSecret, name, #"{"destination": {"name": "a"}}"#, status: ready)
+      let manager: JSONValue = [
+        "manager": .string(writer), "time": "2027-01-01T00:00:00Z", "fieldsV1": ["f:status": [:]],
+      ]
+      try cluster.patch(.vaultStaticSecret, object.name, ["metadata": ["managedFields": [manager]]])
+    }
+    try add(.vaultStaticSecret, "new", #"{"destination": {"name": "b"}}"#)
+    let pod = try add(.pod, "vso-1", #"{"containers": [{"image": "hashicorp/vault-secrets-operator:1.4.1"}]}"#)
+    var observer = DeliveryObserver()
+    func waiting() throws -> [[String]] {
+      let lists = try [nil, "shop"].map { try ClusterStatus(cluster, namespace: $0).entries }
+      let failing = try observer.observe(cluster, ownNamespace: "coffer", now: Timestamp(seconds: 0)).failing
+      return (lists + [failing]).map { entries in
+        entries.filter { $0.state == .notReady && $0.cause.contains("pod shop/vso-1") }.map(\.name.name).sorted(by: <)
+      }
+    }
+    #expect(try waiting() == Array(repeating: ["new", "theirs"], count: 3))
+    try cluster.patch(.pod, pod.name, ["status": .object(parsed(ready))], subresource: "status")
+    #expect(try waiting() == [[], [], []])
+  }
 }

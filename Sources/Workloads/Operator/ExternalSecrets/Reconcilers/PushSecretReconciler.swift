@@ -21,7 +21,8 @@ package struct PushSecretReconciler: Reconciler {
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     do throws(Interruption) {
       let push = try checked { () throws(SyncFailure) in try PushSecret(object) }
-      let stores = self.stores(push, attempt)
+      let namesCoffer = try ControllerClass.all(of: object, type, attempt).contains(.coffer)
+      let stores = self.stores(push, attempt) { selection.serves($0, namesCoffer: namesCoffer) }
       if object.isBeingDeleted {
         if push.deletesFromStore { try PushCleanup(object, attempt, selection).delete(synced(object), declared: []) }
         _ = try attempt.setFinalizer(Finalizers.pushSecret, false, type, object)
@@ -30,7 +31,7 @@ package struct PushSecretReconciler: Reconciler {
       let object = try attempt.setFinalizer(Finalizers.pushSecret, push.deletesFromStore, type, object)
       return try sync(push, stores, object, attempt)
     } catch {
-      if let outcome = try ResourceStatus.outcomeWithoutStatus(error) { return outcome }
+      if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       try attempt.report(ObjectEvent(isWarning: true, reason: "Errored", message: error.description))
       if !object.isBeingDeleted {
         try ResourceStatus(type: type, object: object, attempt: attempt).write(
@@ -56,20 +57,19 @@ package struct PushSecretReconciler: Reconciler {
     let resolver = StoreResolver(attempt: attempt, selection: selection)
     if token.isUnchanged, let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
     var source = PushedData(push: push, attempt: attempt, resolver: resolver)
-    let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read() }
+    let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read(for: object) }
     var synced = JSONObject()
-    let inputs = source.varyingInputs.map { inputs in
-      let settings = [JSONText(sorting: .object(object.spec)).string] + inputs.texts
-      return JSONValue.string(
-        key.markedDigest(StableRendering.Inputs(values: inputs.values.mapValues(\.bytes), settings: settings)))
-    }
+    let digest = source.varyingInputs?.digest(key)
+    let inputs = source.varyingInputs.map { JSONValue.string($0.digest(key) + $0.forceSync) }
     let record = push.onlyIfAbsent ? nil : record(source.credential, attempt) ?? inputs.map { ["inputs": $0] }
     var declared: [PushCleanup.Declared] = []
     for store in stores {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
       // A template with a salt or a random value would add a version at each sync.
       let last = self.synced(object)[store.statusKey]?.objectValue?.members.first?.value["metadata"]?["inputs"]
-      let keepsValues = push.onlyIfAbsent || (inputs != nil && inputs == last)
+      // Coffer 0.4.0 has left out `force-sync`.
+      let isSame = inputs == last || (token.isUnchanged && digest == last?.stringValue)
+      let keepsValues = push.onlyIfAbsent || (inputs != nil && isSame)
       let entries = try attempt.revokingOnFailure { () throws(Interruption) in
         try write(data, of: push, to: store, onlyIfAbsent: keepsValues, writer, resolver)
       }
@@ -128,16 +128,18 @@ package struct PushSecretReconciler: Reconciler {
   // MARK: Stores
 
   /// The stores of this operator that the resource names or selects.
-  private func stores(_ push: PushSecret, _ attempt: Attempt) -> [StoreReference] {
+  private func stores(_ push: PushSecret, _ attempt: Attempt, where isServed: (KubernetesObject) -> Bool)
+    -> [StoreReference]
+  {
     push.stores.flatMap { store -> [StoreReference] in
       if let name = store.name {
         let reference = StoreReference(kind: store.kind, name: name)
         let object = attempt.object(reference.type, reference.objectName(from: push.name.namespace))
-        return object.map(selection.serves) == true ? [reference] : []
+        return object.map(isServed) == true ? [reference] : []
       }
       let type = StoreReference(kind: store.kind, name: "").type
       return attempt.objects(type, namespace: store.kind == .cluster ? "" : push.name.namespace)
-        .filter { selection.serves($0) && store.selector?.matches($0.labels) == true }
+        .filter { isServed($0) && store.selector?.matches($0.labels) == true }
         .map { StoreReference(kind: store.kind, name: $0.name.name) }.sorted { $0.name < $1.name }
     }
   }

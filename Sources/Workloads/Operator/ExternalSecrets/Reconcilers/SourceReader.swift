@@ -140,7 +140,7 @@ struct SourceReader {
     let path = (try checked { () throws(SyncFailure) in try store.paths.secret(key) }).first?.data ?? key
     let text = "\(store.name) has no secret \"\(key)\": nothing is at \(path)"
     if resource.target.deletionPolicy == .retain {
-      let cause = try attempt.causeOfAbsence(store.request("GET", path))
+      let cause = attempt.causeOfAbsence(store.request("GET", path))
       throw .failed(.reading, "\(text); \(cause ?? "correct the key, or write the secret")")
     }
     try attempt.report(ObjectEvent(reason: "MissingProviderSecret", message: text))
@@ -160,7 +160,7 @@ struct SourceReader {
       if let expression {
         let isFound = try checked { () throws(SyncFailure) in try resolver.budget.finds(expression, in: place.name) }
         guard isFound else { continue }
-      } else {
+      } else if !search.tags.isEmpty {
         guard store.provider.version == .v2 else {
           throw .failed(.reading, "find by tags needs version v2 of the KV engine, and \(store.name) has v1")
         }

@@ -15,7 +15,7 @@ struct HandoverPlanner {
 
   /// - Parameter perform: performs an action for real.
   init(
-    _ request: HandoverRequest, _ setup: OperatorSetup, cache: ObjectCache, now: Timestamp, seed: UInt64,
+    _ request: HandoverRequest, _ setup: OperatorSetup, cache: ObjectCache, now: Timestamp,
     perform: @escaping (Action, KubernetesObject, ResourceType) -> ActionResult
   ) {
     self.request = request
@@ -30,8 +30,8 @@ struct HandoverPlanner {
       }
       return result
     }
-    actual = Rehearsal.World(cache: cache, assume: { $1 }, perform: sparing, now: now, seed: seed)
-    assumed = Rehearsal.World(cache: cache, assume: request.assume, perform: sparing, now: now, seed: seed)
+    actual = Rehearsal.World(cache: cache, assume: { $1 }, perform: sparing, now: now)
+    assumed = Rehearsal.World(cache: cache, assume: request.assume, perform: sparing, now: now)
   }
 
   /// - Parameter isCancelled: ends the work. The result is incomplete then.
@@ -63,7 +63,7 @@ struct HandoverPlanner {
             entry = moves ? prediction.report : Self.postponed(prediction.report, &report)
             if moves, let warning = prediction.warning { report.warnings.append("\(entry.title): \(warning)") }
             needed += prediction.used + [object]
-          } else if setup.responsibility.isOriginalRunning(family) {
+          } else if setup.responsibility.original(family).isPresent {
             entry.reason = "it stays with \(family.title), because it uses another provider or controller"
           } else {
             entry = ResourceReport(type, object.name, .failing, "it uses another provider or controller")

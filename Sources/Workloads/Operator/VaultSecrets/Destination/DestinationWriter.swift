@@ -41,8 +41,19 @@ struct DestinationWriter {
     attempt.object(.secret, destination.name).flatMap { OwnerLabels.isOwned($0, by: owner) ? $0 : nil }
   }
 
-  /// Whether this resource has written the Secret, whatever its status says.
-  var isOwned: Bool { watched != nil }
+  /// Whether this resource, or one that no longer exists, has written the Secret, whatever its status says.
+  var isOwned: Bool { watched != nil || attempt.object(.secret, destination.name).map(isOrphan) == true }
+
+  /// A restore of the cluster gives resources new uids, and drops the owner references of their Secrets. So does a
+  /// deletion with `--cascade=orphan`.
+  private func isOrphan(_ secret: KubernetesObject) -> Bool {
+    destination.isCreated && OwnerLabels.isOwned(secret) && secret.owners.isEmpty && labelledOwner(of: secret) == nil
+  }
+
+  private func labelledOwner(of secret: KubernetesObject) -> KubernetesObject? {
+    ResourceKind.types(.writesSecret, of: .vso).flatMap { attempt.objects($0, namespace: secret.name.namespace) }
+      .first { $0.uid == secret.labels[OwnerLabels.uid] }
+  }
 
   /// The data of the Secret as it is now; nil if it has none or does not exist.
   func liveData() throws(Interruption) -> StringMap<[UInt8]>? {
@@ -58,7 +69,7 @@ struct DestinationWriter {
   ///   - known: the digest in the status.
   ///   - digest: identifies the data of the Secret.
   func isIntact(_ known: String, digest: (StringMap<[UInt8]>) -> String) throws(Interruption) -> Bool {
-    if let watched, attempt.memory["intact"] == Self.memory(watched, known) { return true }
+    if let watched, attempt.memory.intactSecret == .init(watched, digest: known) { return true }
     guard let live = try attempt.get(.secret, destination.name), digest(Self.decoded(live)) == known else {
       return false
     }
@@ -67,7 +78,7 @@ struct DestinationWriter {
   }
 
   private func remember(_ secret: KubernetesObject, digest: String) {
-    attempt.memory["intact"] = Self.memory(secret, digest)
+    attempt.memory.intactSecret = .init(secret, digest: digest)
     guard !OwnerLabels.isOwned(secret, by: owner) else { return }
     let interval = resource.spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } ?? .hours(1)
     attempt.lookAgain(after: attempt.within(min(interval, Self.checkInterval)))
@@ -122,18 +133,14 @@ struct DestinationWriter {
       resource.settings.digestKey.digest(data), destination.type, CompoundKey.of(map: destination.labels),
       CompoundKey.of(map: destination.annotations), rendering ?? "",
     ])
-    if let watched, attempt.memory["written"] == Self.memory(watched, desired) {
+    if let watched, attempt.memory.writtenSecret == .init(watched, digest: desired) {
       try origin.confirm(destination.name)
       return .none
     }
     let (secret, change) = try write(data, rendering, beforeChange)
-    attempt.memory["written"] = Self.memory(secret, desired)
+    attempt.memory.writtenSecret = .init(secret, digest: desired)
     remember(secret, digest: digest)
     return change
-  }
-
-  private static func memory(_ secret: KubernetesObject, _ digest: String) -> String {
-    CompoundKey.of([secret.uid, secret.resourceVersion, digest])
   }
 
   private func write(
@@ -195,12 +202,9 @@ struct DestinationWriter {
     }
     try attempt.delete(.secret, live.name, uid: live.uid, resourceVersion: live.resourceVersion)
     do throws(Interruption) { return try attempt.writeSecret(new, isNew: true) } catch {
-      if case .suspended = error { throw error }
       var old = live
       for name in ["uid", "resourceVersion", "creationTimestamp", "managedFields"] { old.metadata[name] = nil }
-      do throws(Interruption) { _ = try attempt.create(.secret, old) } catch {
-        if case .suspended = error { throw error }
-      }
+      _ = try? attempt.create(.secret, old)
       throw error
     }
   }
@@ -228,11 +232,13 @@ struct DestinationWriter {
   }
 
   private func checkTakeover(_ live: KubernetesObject) throws(Interruption) {
+    if isOrphan(live) { return }
     if OwnerLabels.isOwned(live) {
-      let other = live.owners.first
+      let other =
+        labelledOwner(of: live).map { "\($0.kind) \($0.name.name)" }
+        ?? live.owners.map { "\($0.text("kind")) \($0.text("name"))" }.joined(separator: ", ")
       throw .failed(
-        reason: "SecretSyncError",
-        "the Secret \(live.name) belongs to \(other?.text("kind") ?? "another resource") \(other?.text("name") ?? "")")
+        reason: "SecretSyncError", "the Secret \(live.name) belongs to \(other); choose another destination.name")
     }
     if destination.overwrites || live.annotations[Self.placeholder] == "true" { return }
     throw .failed(

@@ -6,9 +6,6 @@ internal import WorkloadAccess
 
 /// One sync of a VaultDynamicSecret.
 struct DynamicSecretSync {
-  /// The reason of a sync for which only the time has come.
-  private static let dueReason = "InRenewalWindow"
-  private static let changedReason: String = "SecretChanged"
 
   private let resource: SyncedResource
   private let delivery: CredentialDelivery
@@ -52,15 +49,16 @@ struct DynamicSecretSync {
   // MARK: Secrets without a lease
 
   /// Returns why the secret must be delivered again.
-  private func checkValue(_ request: ServerRequest) throws(Interruption) -> String? {
+  private func checkValue(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     // The Vault Secrets Operator writes 0 for secrets that are not static roles.
     let lastRotation = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
     let isStaticRole = lastRotation?.int64Value ?? 0 > 0
-    guard isStaticRole && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
+    let isRepeatable = if isStaticRole, request.method == "GET" { true } else { try attempt.isRepeatable(request) }
+    guard isRepeatable else {
       let expiry = try Expiry(delivery, request)
       if let reason = try expiry.defect() { return reason }
       guard let due = [due, expiry.renewal(spec, issued: lease.time)].compactMap(\.self).min() else { return nil }
-      if due <= attempt.now { return Self.dueReason }
+      if due <= attempt.now { return .due }
       attempt.lookAgain(at: due)
       return nil
     }
@@ -69,9 +67,9 @@ struct DynamicSecretSync {
     let rotation = StaticRotation(data)
     // Templates can show the remaining time, so the Secret's data would always differ.
     let isSame =
-      attempt.memory["value"].map { $0 == digest(of: data) }
+      attempt.memory.deliveredValue.map { $0 == digest(of: data) }
       ?? (rotation != nil && rotation?.status["lastVaultRotation"] == lastRotation)
-    guard isSame else { return Self.changedReason }
+    guard isSame else { return .secretChanged }
     remember(data)
     return nil
   }
@@ -81,19 +79,19 @@ struct DynamicSecretSync {
   }
 
   private func remember(_ data: JSONObject) {
-    attempt.memory["value"] = digest(of: data)
+    attempt.memory.deliveredValue = digest(of: data)
     if let rotation = StaticRotation(data) { attempt.lookAgain(after: rotation.wait) }
   }
 
   // MARK: Leases
 
   /// Renews the lease if that is due. Returns why it must be replaced.
-  private func keepLease(_ request: ServerRequest) throws(Interruption) -> String? {
+  private func keepLease(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     let client = resource.status.object("vaultClientMeta")
     if client.text("cacheKey") != request.login.id {
       // Settings that only say how the server is reached keep the token.
       guard !delivery.needsAdoption, try attempt.logIn(request.login) == client.text("id") else {
-        return "VaultClientConfigChanged"
+        return .otherLogin
       }
       try resource.update([
         "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(client.text("id"))]
@@ -109,7 +107,7 @@ struct DynamicSecretSync {
         due = min(due, attempt.now + remaining - max(.zero, reserve) + .seconds(2))
       }
       if due <= attempt.now {
-        guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return Self.dueReason }
+        guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return .due }
         due = next
       }
       attempt.lookAgain(at: due)
@@ -154,13 +152,18 @@ struct DynamicSecretSync {
 
   // MARK: New secrets
 
-  private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
+  private func replace(_ request: ServerRequest, reason: SyncReason) throws(Interruption) {
     let transformation = try resource.transformation()
     let isKnown = !delivery.isFirst || delivery.writer.isOwned
     // With `create: false`, the Secret can have the data of others before the first sync.
     let delivered = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
+    if [.drift, .transformationChanged].contains(reason), delivery.hasNewTransformation, let delivered,
+      try hasIrreplaceableValue(request)
+    {
+      return try reshape(delivered, with: transformation)
+    }
     var request = request
-    if reason != Self.dueReason { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
+    if reason != .due { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
     let (response, credential) = try attempt.requestCredentials(request)
     let (fields, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data else {
@@ -171,7 +174,7 @@ struct DynamicSecretSync {
       var rendering: String?
       if credential.isRepeatable {
         // The status tells a change of a static role. Other secrets count as changed whenever an operator begins.
-        let isFollowed = reason == Self.changedReason && !isStatic && attempt.memory["value"] == nil
+        let isFollowed = reason == .secretChanged && !isStatic && attempt.memory.deliveredValue == nil
         let stable = try transformation.stableContents(
           fields: fields, raw: .object(fields), metadata: [:], for: resource, isFollowed ? .followed : .unknown)
         contents = stable.values
@@ -180,12 +183,12 @@ struct DynamicSecretSync {
         contents = try transformation.contents(
           fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
       }
-      if credential.isIrreplaceable, reason == CredentialDelivery.drift || delivery.isFirst, let delivered {
+      if credential.isIrreplaceable, reason == .drift || delivery.isFirst, let delivered {
         contents = try keeping(delivered, insteadOf: contents)
       }
       let digest = delivery.digest(contents, isStaticRole: isStatic)
       // The Secret of another operator differs in the remaining time of a static role.
-      if isStatic, reason == Self.changedReason,
+      if isStatic, reason == .secretChanged,
         delivered.map({ delivery.digest($0, isStaticRole: true).data }) == digest.data
       {
         return (fields, digest)
@@ -194,11 +197,11 @@ struct DynamicSecretSync {
         try attempt.report(
           ObjectEvent(
             reason: delivery.isFirst ? "SecretSynced" : "SecretRotated",
-            message: "Secret synced, lease_id=\"\(credential.lease)\", sync_reason=\"\(reason)\""))
+            message: "Secret synced, lease_id=\"\(credential.lease)\", sync_reason=\"\(reason.rawValue)\""))
       }
       return (fields, digest)
     }
-    if reason == CredentialDelivery.drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
+    if reason == .drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
 
     let rotation = StaticRotation(fields)
     var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
@@ -207,7 +210,7 @@ struct DynamicSecretSync {
     status["staticCredsMetaData"] = rotation?.status ?? .null
     // Without restarts, nobody knows when the pods have let go of the old lease. That of another token ends with it.
     let isRetired =
-      RolloutRestart(resource).hasTargets && reason != "LeaseEnded"
+      RolloutRestart(resource).hasTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
     let expiry = Expiry.condition(for: credential)
     try delivery.record(
@@ -219,6 +222,26 @@ struct DynamicSecretSync {
     if expiry != nil, let due = try Expiry(delivery, request).renewal(spec, issued: lease.time) {
       attempt.lookAgain(at: due)
     }
+  }
+
+  private func hasIrreplaceableValue(_ request: ServerRequest) throws(Interruption) -> Bool {
+    let ends = !lease.id.isEmpty || resource.object.condition(Expiry.conditionType) != nil
+    return ends || CredentialPaths.issuesCertificates(request.path) ? false : try !attempt.isRepeatable(request)
+  }
+
+  /// Applies an edited SecretTransformation to a generated value. Its editor has not asked for another value.
+  private func reshape(_ delivered: StringMap<[UInt8]>, with transformation: Transformation) throws(Interruption) {
+    guard let fields = delivered["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue else {
+      throw .failed(
+        reason: "SecretSyncError",
+        "a SecretTransformation has changed, but the generated value cannot be read again, and the Secret has no key "
+          + "_raw: undo the change, or delete the Secret to get new values")
+    }
+    let contents = try transformation.contents(
+      fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
+    let digest = delivery.digest(contents)
+    _ = try delivery.writer.write(contents, digest: digest.data)
+    try delivery.record(["secretMAC": digest.text], [], hasChanged: digest.data != delivery.stored?.data)
   }
 
   private func hasChanged(_ digest: DeliveryDigest, from delivered: StringMap<[UInt8]>?, isStaticRole: Bool) -> Bool {
@@ -258,7 +281,6 @@ struct DynamicSecretSync {
     try retirement.performNow()
     if lease.id.isEmpty { return }
     do throws(Interruption) { try revokeOrThrow(lease.id) } catch {
-      if case .suspended = error { throw error }
       // Without the right to revoke a lease, its token can still go.
       let login = resource.status.object("vaultClientMeta").text("cacheKey")
       if case .server(.refused(403, _)) = error, try attempt.logOut(id: login) { return }
@@ -268,7 +290,6 @@ struct DynamicSecretSync {
 
   private func revoke(_ lease: String) throws(Interruption) {
     do throws(Interruption) { try revokeOrThrow(lease) } catch {
-      if case .suspended = error { throw error }
       try attempt.reportUnrevoked("the replaced lease", error)
     }
   }

@@ -46,6 +46,7 @@ extension RouteAccess {
         Fact(.sudo, "storage/raft/snapshot-auto/config/{name}"),
         Fact(.sudo, "storage/raft/snapshot-auto/files/{name}"),
         Fact(.sudo, "storage/raft/snapshot-auto/save/{name}"),
+        Fact(.sudo, "storage/raft/snapshot-auto/resume"),
         Fact(.sudo, "auth/{path...}"),
         Fact(.sudo, "remount"),
         Fact(.sudo, "leases"),

@@ -33,7 +33,11 @@ def rounds(request):
 
 @pytest.fixture(scope="module")
 def load(module_servers, session_seed, rounds):
-    return Load(module_servers.start(audit=True, environment=NO_SHUTDOWN_TIMEOUT), session_seed)
+    load = Load(module_servers.start(audit=True, environment=NO_SHUTDOWN_TIMEOUT), session_seed)
+    # A clean stop writes the state. Otherwise a log that is cut before the initialisation is that of a new server.
+    assert load.server.stop() == 0
+    load.server.start()
+    return load
 
 
 def test_acknowledged_writes_and_tokens_survive_kills(load, rounds):

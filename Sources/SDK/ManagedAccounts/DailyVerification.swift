@@ -56,7 +56,7 @@ package final class DailyVerification: Sendable {
       state.pending.removeAll { name in
         credentials.rotations.withExclusiveAccess(to: name, timeout: .zero) {
           verify(name, credentials, &failures, &inconclusive)
-        } ?? true
+        } ?? false
       }
       let needsSecondTry = inconclusive.contains { !state.inconclusive.contains($0) }
       state.inconclusive = inconclusive

@@ -127,9 +127,11 @@ final class StaticRoleMount: Sendable {
   let store = CrashingStore()
   let now = Locked(Timestamp(seconds: 1_780_000_000))
   private let random: RandomSource
+  private let verifiesCredentials: Bool
   private let current: Locked<DatabaseMount?> = Locked(nil)
 
-  init(seed: UInt64 = 1) throws {
+  init(seed: UInt64 = 1, verifiesCredentials: Bool = false) throws {
+    self.verifiesCredentials = verifiesCredentials
     random = .seeded(seed)
     restart()
     var connection = ConnectionRecord(pluginName: "pretended")
@@ -147,10 +149,11 @@ final class StaticRoleMount: Sendable {
   func restart() {
     store.remainingCommits.withLock { $0 = nil }
     let now = now
-    let context = MountContext(
+    var context = MountContext(
       path: { "database/" }, accessor: "database_1", uuid: "u", type: "database",
       storage: StorageView(store, prefix: "mount/"), clock: WallClock { now.withLock { $0 } }, random: random,
       settings: { MountSettings(defaultTTL: .hours(768), maxTTL: .hours(768), options: [:]) }, log: { _, _ in })
+    context.verifiesCredentials = verifiesCredentials
     let mount = DatabaseMount(context: context, plugins: [database.type])
     current.withLock { $0 = mount }
   }

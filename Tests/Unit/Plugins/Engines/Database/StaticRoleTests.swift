@@ -1,6 +1,8 @@
 import EngineAPI
 import JSONText
+import ManagedAccounts
 import Primitives
+import Rotations
 import StorageAPI
 import Testing
 
@@ -42,6 +44,23 @@ import Testing
     #expect(second != first)
     #expect(mounted.database.password(of: "app_static") == second)
     #expect(try mounted.call(.read, "static-creds/app")?["ttl"] == 3600)
+  }
+
+  @Test func theDailyCheckReturnsToABusyAccount() throws {
+    let mounted = try StaticRoleMount(verifiesCredentials: true)
+    mounted.database.add("app_static", password: "first")
+    try mounted.make("app", ["rotation_period": "100h"])
+    func check() throws { _ = try mounted.mount.checkCredentials(now: mounted.now.withLock { $0 }) }
+    try check()
+    mounted.database.add("app_static", password: "changed by hand")
+    mounted.step(.hours(24))
+    let name = try #require(try mounted.mount.credentialNames().first { $0.hasSuffix("app") })
+    let report = try #require(try mounted.mount.report(ofCredential: name))
+    try mounted.mount.rotations.withExclusiveAccess(to: name, timeout: .zero, check)
+    #expect(try report.reason(.refused) == nil)
+    mounted.step(.minutes(15))
+    try check()
+    #expect(try report.reason(.refused) != nil)
   }
 
   @Test(arguments: [false, true]) func aRotationInTheFutureIsDueNow(restarts: Bool) throws {

@@ -52,8 +52,12 @@ extension Evaluator {
   ) throws(TemplateError) -> TemplateValue {
     switch operand.kind {
     case .dot, .field, .variable, .function, .chain, .pipeline:
-      let value = try argument(operand, dot)
-      return try converted(value, type)
+      let slot = try slot(of: operand, dot)
+      // A null inside a map or list is no empty map or list, unlike a literal `nil`.
+      if slot.isInterface, case .null = plain(slot.value), !type.accepts(.missing) {
+        throw error("wrong type for value; expected \(type.name); got \(slot.typeName)")
+      }
+      return try converted(slot.value, type)
     case .null:
       begin(operand.offset, operand.description)
       if !type.canBeNil { throw error("cannot assign nil to \(type.name)") }

@@ -3,34 +3,36 @@ internal import Primitives
 extension Evaluator {
   mutating func evaluate(
     _ command: Command, _ dot: Slot, piped: TemplateValue?
-  ) throws(TemplateError) -> TemplateValue {
-    guard let first = command.operands.first else { return .missing }
+  ) throws(TemplateError) -> TemplateValue { try slot(command, dot, piped: piped).value }
+
+  private mutating func slot(_ command: Command, _ dot: Slot, piped: TemplateValue?) throws(TemplateError) -> Slot {
+    guard let first = command.operands.first else { return Slot(value: .missing) }
     let arguments = command.operands.dropFirst()
     switch first.kind {
     case .field(let names):
       begin(first.offset, first.description)
-      return try chain(names, of: dot, first, dot, arguments, piped).value
+      return try chain(names, of: dot, first, dot, arguments, piped)
     case .chain(let operand, let names):
       begin(first.offset, first.description)
       let receiver = Slot(value: try argument(operand, dot))
-      return try chain(names, of: receiver, first, dot, arguments, piped).value
+      return try chain(names, of: receiver, first, dot, arguments, piped)
     case .function(let name):
       begin(first.offset, name)
-      return try call(name, command, dot, arguments, piped)
+      return Slot(value: try call(name, command, dot, arguments, piped))
     case .variable(let name, let names):
       begin(first.offset, first.description)
       let variable = try variable(name)
       if names.isEmpty { try refuseArguments(first, arguments, piped) }
-      return try chain(names, of: variable, first, dot, arguments, piped).value
+      return try chain(names, of: variable, first, dot, arguments, piped)
     case .pipeline(let pipeline):
       // Go reports this error at what it evaluated before.
       try refuseArguments(first, arguments, piped)
-      return try evaluate(pipeline, dot)
+      return Slot(value: try evaluate(pipeline, dot))
     case .dot, .bool, .string, .number, .null:
       begin(first.offset, first.description)
       try refuseArguments(first, arguments, piped)
       if case .null = first.kind { throw error("nil is not a command") }
-      return try argument(first, dot)
+      return Slot(value: try argument(first, dot))
     }
   }
 
@@ -45,16 +47,20 @@ extension Evaluator {
 
   /// The value of an operand that is an argument.
   mutating func argument(_ operand: Operand, _ dot: Slot) throws(TemplateError) -> TemplateValue {
+    try slot(of: operand, dot).value
+  }
+
+  mutating func slot(of operand: Operand, _ dot: Slot) throws(TemplateError) -> Slot {
     begin(operand.offset, operand.description)
-    switch operand.kind {
-    case .dot: return dot.value
-    case .null: return .null
-    case .bool(let value): return .bool(value)
-    case .number(let value, _): return value
-    case .string(let text, _): return .string(text)
-    case .pipeline(let pipeline): return try evaluate(pipeline, dot)
+    return switch operand.kind {
+    case .dot: dot
+    case .null: Slot(value: .null)
+    case .bool(let value): Slot(value: .bool(value))
+    case .number(let value, _): Slot(value: value)
+    case .string(let text, _): Slot(value: .string(text))
+    case .pipeline(let pipeline): Slot(value: try evaluate(pipeline, dot))
     case .field, .variable, .function, .chain:
-      return try evaluate(Command(offset: operand.offset, operands: [operand]), dot, piped: nil)
+      try slot(Command(offset: operand.offset, operands: [operand]), dot, piped: nil)
     }
   }
 
@@ -92,7 +98,7 @@ extension Evaluator {
       if let value = map[name] { return Slot(value: value, isInterface: map.elements == .any) }
       switch templates.options.missingKey {
       case .default: return Slot(value: .missing)
-      case .zero: return Slot(value: map.elements.zero)
+      case .zero: return Slot(value: map.elements.zero, isInterface: map.elements == .any)
       case .error: throw error("map has no entry for key \(GoQuote.quote(name.utf8))")
       }
     case .object(let object):

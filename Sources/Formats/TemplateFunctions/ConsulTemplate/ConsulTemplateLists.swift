@@ -7,25 +7,33 @@ extension ConsulTemplate {
       .bool(try contains(call[1], call[0], call))
     }
     table.define("in", [.any, .any]) { call throws(TemplateError) in .bool(try contains(call[0], call[1], call)) }
-    // Whether all, some or none of the first list's elements are in the second one.
-    func define(_ name: String, _ test: @escaping @Sendable (_ found: Int, _ wanted: Int) -> Bool) {
+    // Each looks for the first list's elements in the second one, until one decides the result.
+    func define(_ name: String, stopsIfFound: Bool, with result: Bool) {
       table.define(name, [.list, .any]) { call throws(TemplateError) in
-        let wanted = call.list(0)
-        var found = 0
-        for value in wanted where try contains(call[1], value, call) { found += 1 }
-        return .bool(test(found, wanted.count))
+        for value in call.list(0) where try contains(call[1], value, call) == stopsIfFound { return .bool(result) }
+        return .bool(!result)
       }
     }
-    define("containsAll") { found, wanted in found == wanted }
-    define("containsAny") { found, _ in found > 0 }
-    define("containsNone") { found, _ in found == 0 }
-    define("containsNotAll") { found, wanted in found < wanted }
+    define("containsAll", stopsIfFound: false, with: false)
+    define("containsAny", stopsIfFound: true, with: true)
+    define("containsNone", stopsIfFound: true, with: false)
+    define("containsNotAll", stopsIfFound: false, with: true)
   }
 
   /// In a string, a part of it counts.
   private static func contains(
     _ container: TemplateValue, _ value: TemplateValue, _ call: FunctionCall
   ) throws(TemplateError) -> Bool {
+    func isText(_ value: TemplateValue) -> Bool {
+      switch value {
+      case .string, .number: true
+      default: false
+      }
+    }
+    // Go cannot compare nil with a string. Going on would take a mistyped field for a value that is not there.
+    if value.isNull, ([container] + (container.elements ?? [])).contains(where: isText) {
+      throw TemplateError("the value to look for is nil")
+    }
     if case .string(let text) = container {
       guard case .string(let part) = value else { return false }
       try call.execution.pay(.bytes, bytes: text.bytes.count + part.bytes.count)

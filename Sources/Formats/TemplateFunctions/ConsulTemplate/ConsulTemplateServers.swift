@@ -25,6 +25,14 @@ extension ConsulTemplate {
     define("keyExistsGet") { _ in .null }
     define("nomadVarExists") { _ in .bool(false) }
     define("keyOrDefault") { $0[1] }
-    for name in ["byKey", "byMeta", "byPort", "byTag", "explode"] { define(name) { _ in .map([:]) } }
+    // These take what the functions above return, which is an empty list at most.
+    for name in ["byKey", "byMeta", "byPort", "byTag", "explode"] {
+      table.define(name, name == "byMeta" ? [.string, .list] : [.list]) { call throws(TemplateError) in
+        guard call.list(call.arguments.count - 1).isEmpty else {
+          throw TemplateError("Consul and Nomad are not supported")
+        }
+        return .map([:])
+      }
+    }
   }
 }

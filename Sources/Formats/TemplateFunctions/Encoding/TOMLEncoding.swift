@@ -86,6 +86,7 @@ struct TOMLEncoding {
         try inline(entry.value)
       }
       try append("}".utf8)
+    case .null, .missing: throw TemplateError("toml: cannot encode nil")
     default: try append(try value.printed(execution).bytes)
     }
   }

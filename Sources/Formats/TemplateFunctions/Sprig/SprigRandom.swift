@@ -17,7 +17,8 @@ extension Sprig {
       }
     }
     table.define("randBytes", [.int]) { call throws(TemplateError) in
-      let count = Int(clamping: max(0, call.integer(0)))
+      let count = Int(clamping: call.integer(0))
+      guard count >= 0 else { throw TemplateError("the number of bytes is negative") }
       try charge(count, call)
       return .string(Base64.encode(random.bytes(count)))
     }

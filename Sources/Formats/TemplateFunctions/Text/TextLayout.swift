@@ -68,9 +68,12 @@ enum TextLayout {
 
   static func substring(_ text: ByteString, _ start: Int64, _ end: Int64) throws(TemplateError) -> ByteString {
     let count = Int64(text.bytes.count)
-    let last = end < 0 || end > count ? count : end
+    // Sprig corrects only one of the two ends.
+    let last = start >= 0 && (end < 0 || end > count) ? count : end
     let first = start < 0 ? 0 : start
-    guard first <= last else { throw TemplateError("runtime error: slice bounds out of range [\(first):\(last)]") }
+    guard first <= last, last <= count else {
+      throw TemplateError("runtime error: slice bounds out of range [\(first):\(last)]")
+    }
     return ByteString(text.bytes[Int(first)..<Int(last)])
   }
 }

@@ -40,6 +40,9 @@ struct URLParts {
       opaque = url.path
       return
     }
+    if scheme.isEmpty, url.path.utf8.prefix(while: { $0 != UInt8(ascii: "/") }).contains(UInt8(ascii: ":")) {
+      throw failure("first path segment in URL cannot contain colon")
+    }
     userinfo = url.userInfo ?? ""
     host = url.hostAndPort
     if let invalid = host.utf8.first(where: { " \"<>\\^`{|}".utf8.contains($0) }) {

@@ -11,7 +11,7 @@ struct DeliveryDigest {
     "allowStaticCreds", "clear", "expiryOffset", "refreshAfter", "renewalPercent", "revoke", "rolloutRestartTargets",
     "syncConfig",
   ]
-  /// The lengths of the request's digest and the data's digest, in characters of Base64 without padding.
+  /// The lengths of the request's digest and the data's digest, in characters of Base64.
   private static let requestLength: Int = 8
   private static let dataLength: Int = 44
 
@@ -37,12 +37,14 @@ struct DeliveryDigest {
       [0, Self.requestLength].contains(rest.utf8.count - Self.requestLength - Self.dataLength)
     else { return nil }
     request = String(rest.prefix(Self.requestLength))
-    data = String(rest.dropFirst(Self.requestLength).prefix(Self.dataLength))
-    shared = String(rest.dropFirst(Self.requestLength + Self.dataLength))
+    shared = String(rest.dropFirst(Self.requestLength).dropLast(Self.dataLength))
+    data = String(rest.suffix(Self.dataLength))
     mark = key.mark
   }
 
-  var text: JSONValue { .string(mark + request + data + shared) }
+  /// `data` comes last, because it ends with padding. The Vault Secrets Operator stops checking a Secret whose digest is
+  /// not valid Base64.
+  var text: JSONValue { .string(mark + request + shared + data) }
 
   /// Returns the value of `shared` for the specs of these SecretTransformations.
   static func shared(_ specs: [JSONValue], _ key: ContentDigestKey) -> String {

@@ -44,9 +44,12 @@ import Testing
     let type = try create(mount, path)
     let before = try #require(team.status(.secret, "web"))
     let generated = team.field("web", "value")
-    // The digest of Coffer 0.4.0 ends with the data.
-    let digest = try #require(team.status(type, "web")?.status["secretMAC"]?.stringValue).prefix(60)
-    try team.cluster.patch(type, Self.name, ["status": ["secretMAC": .string(String(digest))]], subresource: "status")
+    let digest = try #require(team.status(type, "web")?.status["secretMAC"]?.stringValue)
+    // The Vault Secrets Operator decodes it when it gets the resource back.
+    #expect(Base64.encode(try Base64.decode(digest)) == digest)
+    // That of Coffer 0.4.0 has nothing between the request and the data.
+    let earlier = String(digest.prefix(16) + digest.suffix(44))
+    try team.cluster.patch(type, Self.name, ["status": ["secretMAC": .string(earlier)]], subresource: "status")
     team.simulation.changeLeader()
     team.simulation.run(.seconds(10))
     #expect(team.status(.secret, "web") == before)

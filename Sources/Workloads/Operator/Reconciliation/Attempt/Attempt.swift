@@ -33,7 +33,7 @@ package final class Attempt {
   package internal(set) var renderedInputs: String?
   /// The keys of the Secret that differ at each rendering.
   package internal(set) var varyingKeys: [String] = []
-  /// The Secret had no record of its inputs, and differs only in keys that vary. That is no reason for a restart.
+  /// The Secret had no record of its inputs, and differs only in times and counters. That is no reason for a restart.
   package internal(set) var hasInheritedRendering: Bool = false
   /// The objects that the attempt has written, as the API server returned them.
   package private(set) var written: [ObjectKey: KubernetesObject] = [:]

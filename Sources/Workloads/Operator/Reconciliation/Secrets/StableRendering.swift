@@ -129,12 +129,15 @@ package struct StableRendering {
     let isCurrent = rendered.allSatisfy {
       varying.contains($0.key) ? present[$0.key] != nil : present[$0.key] == $0.value
     }
-    attempt.hasInheritedRendering = isCurrent
     // A hash may be that of an older password, unless the Secret also has the password.
-    return parts.filter { part in
+    let kept = parts.filter { part in
       (isCurrent || part.source.usesChance) && part.keys.allSatisfy { present[$0] != nil }
         && inputs.areShown(to: part.source, in: present)
-    }.flatMap(\.keys)
+    }
+    // Pods have the old value of a random key that is replaced, so they need a restart.
+    attempt.hasInheritedRendering =
+      isCurrent && kept.count(where: \.source.usesChance) == parts.count(where: \.source.usesChance)
+    return kept.flatMap(\.keys)
   }
 
   // MARK: The record

@@ -44,14 +44,17 @@ import Testing
     #expect(shop.data("web")?["key"]?.hasPrefix("second ") == true && restarts == 1)
   }
 
-  @Test func aSecretWithoutARecordRestartsNothing() throws {
+  /// Nothing shows which password the key was made with, so it is rendered again.
+  @Test func aSecretWithoutARecordRestartsOnceForItsNewRandomKey() throws {
     try create("{{ randAlphaNum 20 }}")
+    let before = shop.data("web")?["key"]
     var secret = try #require(shop.object(.secret, "web"))
     secret.annotations = secret.annotations.filter { !$0.key.hasPrefix("rendered.coffer.dev/") }
     try shop.cluster.replace(.secret, secret)
     shop.simulation.changeLeader()
     shop.simulation.run(.minutes(1))
-    #expect(restarts == 0)
+    #expect(shop.data("web")?["key"] != before)
+    #expect(restarts == 1)
     #expect(shop.object(.secret, "web")?.annotations.keys.contains { $0.hasPrefix("rendered.coffer.dev/") } == true)
   }
 

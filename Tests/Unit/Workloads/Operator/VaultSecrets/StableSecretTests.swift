@@ -53,15 +53,15 @@ import VaultSecrets
   }
 
   /// As after an upgrade from 0.3.0, or a handover.
-  @Test(arguments: [true, false]) func aSecretWithoutARecordRestartsNothing(showsPassword: Bool) throws {
+  @Test(arguments: [true, false]) func aSecretWithoutARecordRestartsOnlyForANewHash(showsPassword: Bool) throws {
     try createSalted(showsPassword: showsPassword)
     let hash = try #require(team.field("web", "hash"))
     try team.cluster.patch(.secret, Self.name, ["metadata": ["annotations": .null]])
     team.simulation.changeLeader()
     team.simulation.run(.minutes(5))
-    #expect(restarts == 0)
     // Without the password, the hash could be that of an older one.
     #expect((team.field("web", "hash") == hash) == showsPassword)
+    #expect(restarts == (showsPassword ? 0 : 1))
   }
 
   @Test func aChangeBeforeTheFirstRecordRestarts() throws {

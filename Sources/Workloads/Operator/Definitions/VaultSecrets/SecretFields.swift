@@ -76,7 +76,9 @@ extension VaultSecretsDefinitions {
         "vaultAuthRef": authReference, "namespace": vaultNamespace,
         "mount": .text("The path of the PKI engine.").required,
         "role": .text("The engine's role.").required,
-        "revoke": .flag("Revokes a replaced certificate after the rollout, and the last one with this resource."),
+        "revoke": .flag(
+          "Revokes a replaced certificate when the rollout of its restart targets has finished, or at once if it has "
+            + "none. The last certificate is revoked when this resource is deleted."),
         "clear": .flag("Empties the Secret when this resource is deleted."),
         "expiryOffset": duration("How long before its end the certificate is renewed."),
         "issuerRef": .text("The issuer's name or ID."),

@@ -6,12 +6,13 @@ internal import Primitives
 enum AddressFunctions {
   private typealias Addresses = [InterfaceAddress]
 
-  static func define(in table: inout FunctionTable, called: @escaping @Sendable () -> Void = {}) {
+  static func define(in table: inout FunctionTable, returned: @escaping @Sendable ([UInt8]) -> Void) {
     table.define("sockaddr", rest: .string) { call throws(TemplateError) in
-      called()
       try call.execution.spend(steps: 20_000)
       let action = call.arguments.indices.map { call.text($0) }.joined(separator: " ")
-      return .string(try evaluate(action, try InterfaceAddress.all()))
+      let output = try evaluate(action, try InterfaceAddress.all())
+      returned(output.bytes)
+      return .string(output)
     }
   }
 

@@ -10,7 +10,7 @@ enum AgentFunctions {
     defineSecrets(&table, context)
     defineVariables(&table, context)
     defineFiles(&table, context)
-    AddressFunctions.define(in: &table, called: context.asksSystem)
+    AddressFunctions.define(in: &table, returned: context.systemReturned)
     table.charge(.characters, for: "secret plugin")
     table.charge(.copying, for: "writeToFile envOrDefault")
   }
@@ -77,9 +77,9 @@ enum AgentFunctions {
       let words = call.arguments.indices.map { call.text($0).trimmingWhitespace() }.filter { !$0.isEmpty }
       guard !words.isEmpty else { throw TemplateError("plugin: the name is empty") }
       try call.execution.spend(steps: 20_000)
-      context.asksSystem()
       do throws(ChildProcessError) {
         let output = try CapturedCommand.run(words, variables: context.readVariables(), timeout: pluginTimeout)
+        context.systemReturned(output)
         return .string(String(decoding: output, as: UTF8.self).trimmingWhitespace())
       } catch { throw TemplateError("exec \(words[0]): \(error)") }
     }

@@ -1,3 +1,4 @@
+internal import Cryptography
 internal import GoTemplate
 internal import Primitives
 
@@ -12,8 +13,8 @@ final class RenderContext: Sendable {
     var files: StringMap<FileVersion?> = [:]
     /// Whether the template has seen anything that can be secret.
     var readsData = false
-    /// Whether it has run a program or read the machine's addresses. Only another rendering shows whether these differ.
-    var asksSystem: Bool = false
+    /// What programs have printed, and the machine's addresses. Only another rendering shows whether these differ.
+    var systemOutputs: [[UInt8]] = []
     /// Files that the template writes. They are written only if the rendering is complete.
     var writes: [FileWrite] = []
     /// The certificates that came from the destination.
@@ -65,7 +66,11 @@ final class RenderContext: Sendable {
     }
   }
 
-  func asksSystem() { state.withLock { $0.asksSystem = true } }
+  /// Keeps only a digest, because the output can be secret or long.
+  func systemReturned(_ output: [UInt8]) {
+    let digest = HashFunction.sha256.digest(of: output)
+    state.withLock { $0.systemOutputs.append(digest) }
+  }
 
   func writes(_ write: FileWrite) { state.withLock { $0.writes.append(write) } }
 }

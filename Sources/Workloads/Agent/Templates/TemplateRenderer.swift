@@ -77,16 +77,20 @@ struct TemplateRenderer: Sendable {
         return Result(outcome: .failed(error.description), requests: RenderContext.Requests())
       }
     }
-    if let last, let inputs = last.inputs, !last.requests.asksSystem,
-      last.requests.files.allSatisfy({ LocalFile.version($0.key) == $0.value }),
-      inputs == Inputs(source, last.requests.queries, secrets, withMetadata: inputs.withMetadata)
-    {
-      return last
-    }
+    let unchanged = last.flatMap { isCurrent($0, source, secrets) ? $0 : nil }
+    if let unchanged, unchanged.requests.systemOutputs.isEmpty { return unchanged }
     var result = render(source, secrets)
     guard case .complete = result.outcome else { return result }
+    if let unchanged, unchanged.requests.systemOutputs == result.requests.systemOutputs { return unchanged }
     result.inputs = Inputs(source, result.requests.queries, secrets, withMetadata: mayShowMetadata(source, result))
     return result
+  }
+
+  /// Whether the text, the secrets and the files are still those that a rendering has read.
+  private func isCurrent(_ last: Result, _ source: String, _ secrets: [SecretQuery: StoredSecret]) -> Bool {
+    guard let inputs = last.inputs, last.requests.files.allSatisfy({ LocalFile.version($0.key) == $0.value })
+    else { return false }
+    return inputs == Inputs(source, last.requests.queries, secrets, withMetadata: inputs.withMetadata)
   }
 
   /// Whether the template seems to use what a new version with equal values changes. Its values always count.

@@ -68,6 +68,8 @@ struct ExecCommand: Command, ForwardsFlags {
     terminal. Send SIGKILL and the signals that stop a process to the process group. If a signal ends
     the program, the exit status is 128 plus its number. With -redact, the program's output is closed
     when it cannot be passed on, and the status is then not 0.
+
+    As in a shell, the status is 127 if the program does not exist, and 126 if it cannot be started.
     """
   let arity = Arity.custom(1 ... .max, few: "Missing the program: use -- PROGRAM [ARGUMENT…]", many: "")
   let takesData = true
@@ -77,7 +79,7 @@ struct ExecCommand: Command, ForwardsFlags {
     let client = try call.configuration()
     let status: Int32
     do throws(ExecError) { status = try run(settings(call), client, call.environment.inheritedVariables) } catch {
-      throw .remote(error.description)
+      throw error.status.map { CommandFailure(status: $0, error.description) } ?? .remote(error.description)
     }
     if status != 0 { throw CommandFailure(status: status) }
   }

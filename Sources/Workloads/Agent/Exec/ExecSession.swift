@@ -161,7 +161,7 @@ package final class ExecSession: Sendable {
       }
       let (status, failure) = output.copy(until: program)
       return failure.map { self.status(status, afterWriteError: $0) } ?? status
-    } catch { throw ExecError(error.description) }
+    } catch { throw ExecError(error.description, status: error.status) }
   }
 
   /// With the lock held, so that a signal finds either no program or one that it can reach.

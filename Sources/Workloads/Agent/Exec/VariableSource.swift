@@ -39,5 +39,11 @@ package struct VariableSource: Sendable {
 /// Why a program was not started.
 package struct ExecError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
-  package init(_ description: String) { self.description = description }
+  /// See `ChildProcessError.status`.
+  package let status: Int32?
+
+  package init(_ description: String, status: Int32? = nil) {
+    self.description = description
+    self.status = status
+  }
 }

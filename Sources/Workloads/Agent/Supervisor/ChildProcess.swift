@@ -43,7 +43,7 @@ package final class ChildProcess: Sendable {
     do throws(ProgramLaunch.Failure) {
       id = if let signals = command.signals { try signals.start(launch) } else { try launch.start() }
     } catch {
-      throw ChildProcessError("\(program): \(SystemError.goText(error.code))", isMissing: error.code == ENOENT)
+      throw ChildProcessError("\(program): \(SystemError.goText(error.code))", status: error.code == ENOENT ? 127 : 126)
     }
     hasOwnGroup = command.hasOwnGroup
   }
@@ -94,11 +94,11 @@ package final class ChildProcess: Sendable {
 
 package struct ChildProcessError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
-  /// Whether there is no such program.
-  package let isMissing: Bool
+  /// What a shell exits with if it cannot start the program: 127 if there is none, otherwise 126. Nil for other errors.
+  package let status: Int32?
 
-  init(_ description: String, isMissing: Bool = false) {
+  init(_ description: String, status: Int32? = nil) {
     self.description = description
-    self.isMissing = isMissing
+    self.status = status
   }
 }

@@ -146,3 +146,13 @@ def test_the_program_behaves_as_without_exec(binary, environment, tmp_path, case
             name: case(Run(prefix, environment, tmp_path / name, processes)) for name, prefix in prefixes.items()
         }
     assert results == dict.fromkeys(prefixes, results["bare"])
+
+
+@pytest.mark.parametrize(("program", "expected"), [("./missing", 127), ("./notes.txt", 126)])
+@pytest.mark.parametrize("flags", [[], ["-redact"]])
+def test_a_program_that_cannot_start_has_the_status_of_a_shell(binary, environment, tmp_path, program, expected, flags):
+    (tmp_path / "notes.txt").write_text("not a program")
+    command = [binary, "exec", "-env=KEY=secret/wrapped#key", *flags, "--", program]
+    result = subprocess.run(command, env=environment, cwd=tmp_path, capture_output=True, text=True, timeout=HANG_LIMIT)
+    assert result.returncode == expected
+    assert program in result.stderr

@@ -386,7 +386,7 @@ let workloads = Folder(
         "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
         "TemplateFunctions", "WorkloadAccess",
       ]),
-    Module("WorkloadAccess", imports: ["Cryptography", "X509"]),
+    Module("WorkloadAccess", imports: ["Client", "Cryptography", "X509"]),
     Module(
       "WorkloadStatus",
       at: "Operator/Status",

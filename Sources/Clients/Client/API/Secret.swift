@@ -91,7 +91,7 @@ package struct Secret: Sendable {
       || auth != nil || wrapInfo != nil
   }
 
-  init(_ object: JSONObject) {
+  package init(_ object: JSONObject) {
     func text(_ object: JSONObject, _ name: String) -> String { object[name]?.stringValue ?? "" }
     requestID = text(object, "request_id")
     leaseID = text(object, "lease_id")

@@ -5,35 +5,6 @@ internal import JSONText
 internal import Primitives
 internal import WorkloadAccess
 
-/// The lease or the token that a response has created.
-struct Creation {
-  var lease = ""
-  var token = ""
-  var accessor = ""
-  var ttl = TimeSpan.zero
-  var isRenewable = false
-  /// Whether the token may look up itself and its leases, without spending a use.
-  var mayCheck: Bool = false
-
-  /// Nil if the response created nothing, or something without an end.
-  init?(_ body: [UInt8]) {
-    guard case .object(let object)? = try? JSONParser.parse(body) else { return nil }
-    if let lease = object["lease_id"]?.stringValue, !lease.isEmpty {
-      self.lease = lease
-      ttl = .seconds(object["lease_duration"]?.int64Value ?? 0)
-      isRenewable = object["renewable"]?.boolValue ?? false
-    } else if let auth = object["auth"], let token = auth["client_token"]?.stringValue, !token.isEmpty {
-      self.token = token
-      accessor = auth["accessor"]?.stringValue ?? ""
-      ttl = .seconds(auth["lease_duration"]?.int64Value ?? 0)
-      isRenewable = auth["renewable"]?.boolValue ?? false
-      let policies = auth["policies"]?.arrayValue ?? []
-      mayCheck = (policies.contains("default") || policies.contains("root")) && auth["num_uses"]?.int64Value ?? 0 == 0
-    }
-    if ttl <= .zero { return nil }
-  }
-}
-
 /// A request that ends leases or tokens.
 enum Revocation {
   case lease(String)

@@ -126,13 +126,19 @@ package final class LeaseCache: Sendable {
       return marked
     }
     // Most responses have no lease, and parsing them would take longer than passing them on.
-    guard let key, isKnown(token), let created = Creation(body) else { return marked }
+    guard let key, isKnown(token), let created = try? Secret(body: body) else { return marked }
     let now = environment.clock.now()
+    let renewal: RenewalState
+    switch IssuedCredential(created).limit {
+    case .lease(let ttl, let isRenewable)?, .token(let ttl, let isRenewable)?:
+      renewal = RenewalState(ttl: ttl, isRenewable: isRenewable, random: environment.random, at: now)
+    default: return marked
+    }
+    let auth = created.leaseID.isEmpty ? created.auth : nil
     let entry = Entry(
-      response: response, created: now, path: request.path, namespace: namespace, lease: created.lease,
-      token: created.token, accessor: created.accessor, parent: token,
-      mayCheck: created.lease.isEmpty ? created.mayCheck : mayCheck(token), checkDue: now + Self.checkInterval,
-      renewal: RenewalState(ttl: created.ttl, isRenewable: created.isRenewable, random: environment.random, at: now))
+      response: response, created: now, path: request.path, namespace: namespace, lease: created.leaseID,
+      token: auth?.clientToken ?? "", accessor: auth?.accessor ?? "", parent: token,
+      mayCheck: auth.map(Self.mayCheck) ?? mayCheck(token), checkDue: now + Self.checkInterval, renewal: renewal)
     state.withLock { state in
       state.entries[key] = entry
       if state.entries.count > Self.maxEntries,
@@ -163,6 +169,11 @@ package final class LeaseCache: Sendable {
     if token.isEmpty { return true }
     if let own = environment.token(), constantTimeEqual(own.text, token) { return true }
     return state.withLock { state in state.entries.values.contains { $0.token == token } }
+  }
+
+  /// Whether a new token may look up itself and its leases, without spending a use.
+  private static func mayCheck(_ auth: Secret.Auth) -> Bool {
+    (auth.policies.contains("default") || auth.policies.contains("root")) && auth.numberOfUses == 0
   }
 
   /// - Parameter token: one that `isKnown`.

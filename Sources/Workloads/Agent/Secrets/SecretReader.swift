@@ -31,9 +31,7 @@ struct FetchedSecret: Sendable {
   ///   - isRepeatable: the same request returns the same secret, until somebody changes it.
   init(_ secret: Secret, path: String, isRepeatable: Bool = false) {
     self.secret = secret
-    credential = IssuedCredential(
-      lease: secret.leaseID, serial: secret.data?["serial_number"]?.stringValue ?? "", issuedAt: path,
-      pem: secret.data?["certificate"]?.stringValue ?? "")
+    credential = IssuedCredential(secret, issuedAt: path)
     changingPath = credential.certificatePath ?? (isRepeatable || !secret.leaseID.isEmpty ? path : nil)
   }
 }

@@ -95,7 +95,7 @@ package struct SecretTimer: Sendable {
     case .changes(let span): plan = .replace(at: now + min(span, staticInterval))
     case .unlimited: plan = .replace(at: now + staticInterval)
     }
-    checkDue = credential == IssuedCredential() ? nil : now + staticInterval
+    checkDue = credential.isRevocable ? now + staticInterval : nil
     finish(at: now)
   }
 

@@ -1,10 +1,22 @@
+package import Client
+internal import Cryptography
 package import JSONText
 package import Primitives
 internal import X509
 
-/// A secret that a request has made, and that the server can revoke. Operator, agent, proxy and `exec` ask in the same
-/// way whether it still works.
+/// A secret that a request has made. Operator, agent, proxy and `exec` read it from a response in the same way, and ask
+/// in the same way whether it still works.
 package struct IssuedCredential: Sendable, Equatable {
+  /// What ends a credential by itself. A lease and a token also end with the token of their request.
+  package enum Limit: Sendable, Equatable {
+    case lease(ttl: TimeSpan, isRenewable: Bool)
+    case token(ttl: TimeSpan, isRenewable: Bool)
+    /// A certificate that the response has issued.
+    case certificate(end: Timestamp)
+    /// A SecretID of AppRole.
+    case lifetime(TimeSpan)
+  }
+
   package enum State: Sendable, Equatable {
     /// `remaining` is the TTL of its lease, if it has one.
     case valid(remaining: TimeSpan?)
@@ -42,22 +54,49 @@ package struct IssuedCredential: Sendable, Equatable {
   private static let longestSkew: TimeSpan = .minutes(5)
 
   package var lease: String?
+  /// Empty unless it is a certificate.
+  package let serial: String
+  /// Nil if the response names no end, or if the credential was not read from one.
+  package private(set) var limit: Limit?
   /// Where the server says whether the certificate is revoked.
   package let certificatePath: String?
-  private let certificate: IssuedLeaf?
+  private var certificate: IssuedLeaf?
 
-  /// - Parameters:
-  ///   - path: of the request that has made it.
-  ///   - pem: a text with the certificate, if the holder has one at hand.
-  package init(lease: String = "", serial: String = "", issuedAt path: String = "", pem: String = "") {
+  /// For a credential that the holder has stored.
+  /// - Parameter path: of the request that has made it.
+  package init(lease: String = "", serial: String = "", issuedAt path: String = "") {
     self.lease = lease.isEmpty ? nil : lease
+    self.serial = serial
     certificatePath = CredentialPaths.certificate(serial: serial, issuedAt: path)
-    certificate = certificatePath == nil ? nil : IssuedLeaf(in: pem, serial: serial)
   }
+
+  /// - Parameter path: of the request.
+  package init(_ response: Secret, issuedAt path: String = "") {
+    let data = response.data ?? [:]
+    let text = data["certificate"]?.stringValue
+    self.init(
+      lease: response.leaseID, serial: text == nil ? "" : data["serial_number"]?.stringValue ?? "", issuedAt: path)
+    if certificatePath != nil, let text { certificate = IssuedLeaf(in: text, serial: serial) }
+    if lease != nil, response.leaseDuration > 0 {
+      limit = .lease(ttl: .seconds(response.leaseDuration), isRenewable: response.renewable)
+    } else if let auth = response.auth, !auth.clientToken.isEmpty, auth.leaseDuration > 0 {
+      limit = .token(ttl: .seconds(auth.leaseDuration), isRenewable: auth.renewable)
+    } else if let text, data["private_key"] != nil || !serial.isEmpty {
+      // Other certificates, such as those of a chain, were not issued for this holder.
+      let end =
+        data["expiration"]?.int64Value.map { Timestamp(seconds: $0) } ?? Self.firstCertificate(in: text)?.notAfter
+      limit = end.map { .certificate(end: $0) }
+    } else if data["secret_id"] != nil, let ttl = data["secret_id_ttl"]?.int64Value, ttl > 0 {
+      limit = .lifetime(.seconds(ttl))
+    }
+  }
+
+  /// Whether `state` has anything to ask the server.
+  package var isRevocable: Bool { lease != nil || certificatePath != nil }
 
   /// - Parameters:
   ///   - now: nil to ignore when a certificate begins.
-  ///   - findCertificate: is asked only if the server has no record of the certificate, and `pem` had none.
+  ///   - findCertificate: is asked only if the server has no record of the certificate, and the response had none.
   package func state<Failure>(
     asking server: Questions<Failure>, now: Timestamp?, findCertificate: () throws(Failure) -> IssuedLeaf?
   ) throws(Failure) -> State {
@@ -80,8 +119,13 @@ package struct IssuedCredential: Sendable, Equatable {
 
   /// - Parameter data: of a response.
   package static func certificate(in data: JSONObject?, beginsAfter now: Timestamp) -> Bool {
-    guard let text = data?["certificate"]?.stringValue, let first = try? Certificate.all(pem: text).first
-    else { return false }
+    guard let first = data?["certificate"]?.stringValue.flatMap(firstCertificate(in:)) else { return false }
     return first.notBefore > now + longestSkew
+  }
+
+  /// Reads the formats `pem`, `pem_bundle` and `der`.
+  private static func firstCertificate(in text: String) -> Certificate? {
+    let der = PEM.all(in: text)?.first { $0.label == "CERTIFICATE" }?.bytes ?? (try? Base64.decode(text))
+    return der.flatMap { try? Certificate(der: $0) }
   }
 }

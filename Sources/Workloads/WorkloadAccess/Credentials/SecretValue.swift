@@ -1,5 +1,5 @@
 package import JSONText
-package import Primitives
+internal import Primitives
 
 /// Extracts the part of a response that a workload depends on, without KV metadata or a static role's rotation times. A
 /// new version with equal values therefore does not count as a change.
@@ -30,11 +30,5 @@ package enum SecretValue {
     var data = data
     if hasCounter(data) { data["ttl"] = .int(stoppedCounter) }
     return data
-  }
-
-  /// How long a new secret without a lease lasts, if the response says so: a SecretID of AppRole.
-  package static func lifetime(ofNew data: JSONObject) -> TimeSpan? {
-    guard data["secret_id"] != nil, let ttl = data["secret_id_ttl"]?.int64Value, ttl > 0 else { return nil }
-    return .seconds(ttl)
   }
 }

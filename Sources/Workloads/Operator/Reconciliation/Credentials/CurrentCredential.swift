@@ -1,3 +1,4 @@
+internal import Client
 internal import Cryptography
 package import JSONText
 package import Primitives
@@ -23,20 +24,13 @@ package struct CurrentCredential: Sendable, Equatable {
   }
 
   init(_ response: ServerResponse, isRepeatable: Bool, now: Timestamp) {
-    let data = response.data ?? [:]
-    self.init(
-      token: response.endsWithToken ? response.tokenID : "", lease: response.json["lease_id"]?.stringValue ?? "",
-      serial: data["certificate"] == nil ? "" : data["serial_number"]?.stringValue ?? "")
-    let seconds = (lease.isEmpty ? response.json["auth"] : .object(response.json))?["lease_duration"]?
-      .int64Value
-    if response.endsWithToken, let seconds, seconds > 0 {
-      end = now + .seconds(seconds)
-    } else if !serial.isEmpty {
-      end = data["expiration"]?.int64Value.map { Timestamp(seconds: $0) }
-    } else if isRepeatable {
-      value = Self.digest(data)
-    } else if let lifetime = SecretValue.lifetime(ofNew: data) {
-      end = now + lifetime
+    let issued = IssuedCredential(Secret(response.json))
+    self.init(token: response.endsWithToken ? response.tokenID : "", lease: issued.lease ?? "", serial: issued.serial)
+    switch issued.limit {
+    case .lease(let ttl, _)?, .token(let ttl, _)?: end = now + ttl
+    case .certificate(let time)? where !serial.isEmpty: end = time
+    case .lifetime(let ttl)? where !isRepeatable: end = now + ttl
+    default: if isRepeatable, serial.isEmpty { value = Self.digest(response.data ?? [:]) }
     }
   }
 

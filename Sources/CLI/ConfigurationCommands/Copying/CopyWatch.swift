@@ -10,8 +10,8 @@ internal import WorkloadAccess
 ///
 /// It has its own thread, because comparing the configuration and rotating keys at external services can be slow. The
 /// thread works in sessions: it logs in, subscribes to all source and target secrets, and updates the copies at each
-/// reported change. If it cannot subscribe, it polls. A session ends after a time limit, or when the declarations
-/// change or a stream breaks.
+/// reported change. While it has no subscription, it polls. A session ends after a time limit, or when the declarations
+/// change or the server refuses the token.
 final class CopyWatch: Sendable {
   private struct State {
     var secrets: [ApplicationSecret] = []
@@ -23,8 +23,7 @@ final class CopyWatch: Sendable {
     var isDue: Bool = false
     /// The API paths that the streams have reported as changed. Nil if any secret may have changed.
     var changedPaths: StringSet?
-    /// Whether the thread that copies KV fields currently polls the server for changes, because an event stream could
-    /// not be opened.
+    /// Whether a secret cannot be watched, because its mount was not found. The session then polls all the time.
     var polls: Bool = false
     var isRunning: Bool = false
     /// Whether an update of the copied KV fields has been attempted since their declarations in the configuration files
@@ -123,8 +122,8 @@ final class CopyWatch: Sendable {
   /// other fields until the session ends.
   /// - Parameter timeout: how long the session continues after a failure, which a new login may fix.
   private func serve(_ start: State, _ client: APIClient, timeout: TimeSpan) {
-    let (streams, paths) = subscribe(start, client)
-    defer { for stream in streams { stream.stop() } }
+    let (watches, paths) = subscribe(start, client)
+    defer { for watch in watches { watch.stop() } }
     var end = Deadline(after: Self.sessionLength)
     var next = Deadline(after: Self.pollingInterval)
     // Update the copied KV fields at least once after each login, even if a proxy closes the event streams at once.
@@ -152,7 +151,10 @@ final class CopyWatch: Sendable {
         if state.session == start.session { state.hasTried = true }
         return state.polls
       }
-      if !run.failures.isEmpty { end = min(end, Deadline(after: polls ? min(timeout, Self.longestOutage) : timeout)) }
+      if !run.failures.isEmpty {
+        let isDown = polls || watches.contains(where: \.isPolling)
+        end = min(end, Deadline(after: isDown ? min(timeout, Self.longestOutage) : timeout))
+      }
       next = polls ? Deadline(after: Self.pollingInterval) : end
       // Pause after a write, so that two `config apply -watch` processes that copy different values into one field do
       // not fill the storage with KV versions.
@@ -160,9 +162,9 @@ final class CopyWatch: Sendable {
     }
   }
 
-  /// - Returns: the streams, and the watched paths that concern each secret, by its title.
-  private func subscribe(_ start: State, _ client: APIClient) -> ([OpenWatch], paths: StringMap<[String]>) {
-    var streams: [OpenWatch] = []
+  /// - Returns: the watches, and the watched paths that concern each secret, by its title.
+  private func subscribe(_ start: State, _ client: APIClient) -> ([WatchLoop], paths: StringMap<[String]>) {
+    var watches: [WatchLoop] = []
     var pathsOfSecrets: StringMap<[String]> = [:]
     for namespace in start.secrets.map(\.namespace).withoutDuplicates() {
       let client = client.forCopies(in: namespace)
@@ -179,55 +181,54 @@ final class CopyWatch: Sendable {
       }
       for secret in secrets { pathsOfSecrets[secret.title] = Self.addresses(secret).compactMap { located[$0] } }
       let paths = located.values.sorted()
-      streams += stride(from: 0, to: paths.count, by: OpenWatch.maxPaths).map {
-        open(Array(paths[$0...].prefix(OpenWatch.maxPaths)), client, session: start.session)
+      watches += stride(from: 0, to: paths.count, by: OpenWatch.maxPaths).map {
+        watch(Array(paths[$0...].prefix(OpenWatch.maxPaths)), client, session: start.session)
       }
     }
-    return (streams, pathsOfSecrets)
+    return (watches, pathsOfSecrets)
   }
 
   private static func addresses(_ secret: ApplicationSecret) -> [String] {
     [secret.address] + secret.copies.map(\.source.secret)
   }
 
-  private func open(_ paths: [String], _ client: APIClient, session: Int) -> OpenWatch {
-    let watch = OpenWatch(
-      paths: paths, namespace: NamespaceHeader.prefix(client.configuration.namespace), every: .seconds(5), clock: clock)
-    // Passing the API client to the event stream's thread is safe: the thread gets its own copy, whose callbacks do
-    // nothing.
-    nonisolated(unsafe) let client = client
-    let thread = BackgroundThread { [state] in
-      var request = APIRequest("GET", OpenWatch.path, query: watch.query)
-      request.isObsolete = { watch.isOver }
-      var isConfirmed = false
-      _ = try? client.raw(request) { bytes in
-        for notice in watch.receive(bytes) {
-          if case .confirmed = notice {
-            isConfirmed = true
-            continue
-          }
-          state.update { state in
-            state.isDue = true
-            if case .changed(let paths) = notice {
-              state.changedPaths?.formUnion(paths)
-            } else {
-              state.changedPaths = nil
-            }
-          }
-        }
-        return !watch.isOver
-      }
+  private func watch(_ paths: [String], _ client: APIClient, session: Int) -> WatchLoop {
+    let server = CopiedServer(client: client) { [state] in
+      state.update { if $0.session == session { $0.session += 1 } }
+    }
+    let watch = WatchLoop(
+      server, fallback: WatchFallback(every: Self.pollingInterval), clock: clock, random: .system, background: .threads
+    ) { [state] event in
+      guard case .notice(let notice) = event else { return }
       state.update { state in
-        guard state.session == session else { return }
-        if isConfirmed {
-          state.session += 1
-        } else {
-          state.polls = true
-          state.isDue = true
+        switch notice {
+        case .changed(let paths): state.changedPaths?.formUnion(paths)
+        case .started, .poll: state.changedPaths = nil
+        case .confirmed, .leaseEnded: return
         }
+        state.isDue = true
       }
     }
-    if thread?.detach() == nil { state.update { $0.polls = true } }
+    watch.follow(paths)
+    if !watch.start() { state.update { $0.polls = true } }
     return watch
   }
+}
+
+/// The server as one session of `CopyWatch` watches it.
+private struct CopiedServer: WatchedServer {
+  let reportInterval: TimeSpan = .seconds(5)
+  /// Other threads can use this copy of the client, because its callbacks do nothing.
+  nonisolated(unsafe) let client: APIClient
+  let endSession: @Sendable () -> Void
+
+  var namespace: String { client.configuration.namespace }
+
+  func login() -> WatchLogin? {
+    WatchLogin(
+      id: "", hasLimitedUses: false, mayLookUp: false, receive: { client.receive($0, report: $1) }, verify: endSession)
+  }
+
+  /// Copies have no refresh interval to fall back on, so every server is polled.
+  func identify() -> WatchFallback.Server { .coffer }
 }

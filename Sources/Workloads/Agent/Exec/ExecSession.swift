@@ -62,7 +62,7 @@ package final class ExecSession: Sendable {
     defer { monitor.end() }
     let (values, secrets) = try readSecrets(token, leases, monitor)
     leases.start()
-    monitor.start(token: { [self] in login.withLock { $0 } }, keeper: keeper)
+    monitor.start(AgentWatch(environment, keeper: keeper, token: login))
     return try run(values, masking: secrets)
   }
 

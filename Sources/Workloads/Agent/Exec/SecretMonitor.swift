@@ -10,8 +10,7 @@ final class SecretMonitor: Sendable {
   private struct State {
     /// The monitored secrets. A secret is removed once its change has been logged.
     var secrets: [(query: SecretQuery, fetched: FetchedSecret)] = []
-    var watch: OpenWatch?
-    var fallback: WatchFallback = WatchFallback()
+    var watch: WatchLoop?
     var isEnding: Bool = false
   }
 
@@ -19,7 +18,7 @@ final class SecretMonitor: Sendable {
   private static let delay: TimeSpan = .seconds(2)
 
   private let environment: AgentEnvironment
-  private let state: ConditionLocked<State> = ConditionLocked(State())
+  private let state: Locked<State> = Locked(State())
 
   init(_ environment: AgentEnvironment) { self.environment = environment }
 
@@ -27,53 +26,28 @@ final class SecretMonitor: Sendable {
     if fetched.changingPath != nil { state.withLock { $0.secrets.append((query, fetched)) } }
   }
 
-  func start(token: @escaping @Sendable () -> AgentToken?, keeper: TokenKeeper) {
-    if state.withLock({ $0.secrets.isEmpty }) { return }
-    _ = environment.background.startStream { [self] in run(token, keeper) }
-    _ = environment.background.startStream { [self] in poll(token) }
+  func start(_ server: AgentWatch) {
+    let watch = WatchLoop(
+      server, clock: environment.clock, random: environment.random, background: environment.background
+    ) { [self] event in
+      if event == .warnOfPolling { environment.log.logger("exec").error(WatchFallback.warning) }
+      if case .notice(let notice) = event { handle(notice, server.token) }
+    }
+    let paths = state.withLock { state in
+      state.watch = watch
+      return StringSet(state.secrets.compactMap(\.fetched.changingPath))
+    }
+    if paths.isEmpty { return }
+    watch.follow(paths.sorted(by: <), after: Self.delay)
+    _ = watch.start()
   }
 
   func end() {
-    let watch = state.update { state in
+    let watch = state.withLock { state in
       state.isEnding = true
       return state.watch
     }
     watch?.stop()
-  }
-
-  private func run(_ currentToken: @Sendable () -> AgentToken?, _ keeper: TokenKeeper) {
-    var retry = WatchRetry()
-    var pause = Self.delay
-    while state.wait(atMost: pause, until: { $0.isEnding || $0.secrets.isEmpty ? true : nil }) == nil {
-      guard let token = currentToken(), !token.hasLimitedUses else { return }
-      let paths = state.withLock { StringSet($0.secrets.compactMap(\.fetched.changingPath)) }.sorted(by: <)
-      let request = WatchRequest(paths: Array(paths.prefix(OpenWatch.maxPaths)), environment)
-      state.withLock {
-        $0.watch = request.watch
-        $0.fallback.down(at: environment.clock.now())
-      }
-      let end = request.run(token: token.token) { [self] notice in
-        if notice == .started {
-          retry.started(at: environment.clock.now())
-          state.withLock { $0.fallback.started() }
-        }
-        handle(notice, token.token)
-      }
-      state.withLock { $0.fallback.down(after: end, at: environment.clock.now()) }
-      if retry.shouldVerifyToken(after: end, mayLookUp: token.mayLookUp) { keeper.accessLost() }
-      pause = retry.pause(after: end, at: environment.clock.now(), random: environment.random)
-    }
-  }
-
-  /// Reads the secrets while the watch is down. It has a thread of its own, because a watch can hang.
-  private func poll(_ currentToken: @Sendable () -> AgentToken?) {
-    while state.wait(atMost: Self.delay, until: { $0.isEnding || $0.secrets.isEmpty ? true : nil }) == nil {
-      guard state.withLock({ $0.fallback.beginCheck(at: environment.clock.now()) }) else { continue }
-      let server = environment.server.identify()
-      let action = state.withLock { $0.fallback.checked(server, at: environment.clock.now()) }
-      if action == .warnAndPoll { environment.log.logger("exec").error(WatchFallback.warning) }
-      if action != .wait { handle(.poll, currentToken()?.token) }
-    }
   }
 
   private func handle(_ notice: OpenWatch.Notice, _ token: SecretBytes?) {
@@ -93,6 +67,7 @@ final class SecretMonitor: Sendable {
       environment.log.logger("exec").error(
         "a secret of the program was revoked or replaced; restart the program to get the new one",
         [("path", query.path)])
+      state.withLock { $0.secrets.isEmpty ? $0.watch : nil }?.stop()
     }
   }
 

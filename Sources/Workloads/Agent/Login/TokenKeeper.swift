@@ -19,6 +19,8 @@ package struct AgentToken: Sendable {
   var hasLimitedUses = false
   /// See `TokenValidity`.
   var mayLookUp: Bool = true
+  /// Tells the tokens of one keeper apart.
+  var number: Int = 0
 
   /// Nil if the token is wrapped.
   package var token: SecretBytes? { if case .token(let token) = value { token } else { nil } }
@@ -53,6 +55,7 @@ package final class TokenKeeper: Sendable {
     fileprivate let reader: CredentialReader
     fileprivate var life: TokenLifecycle
     fileprivate var current: SecretBytes?
+    fileprivate var logins: Int = 0
   }
 
   private let configuration: AutoAuthConfiguration
@@ -165,8 +168,10 @@ package final class TokenKeeper: Sendable {
         progress.current == nil ? nil : progress.life.isLoggedIn(at: clock.now()) ? progress.life.expiry : clock.now()
       let (value, validity) = try logIn(progress.reader)
       progress.life.loggedIn(validity, at: clock.now())
+      progress.logins += 1
       let token = AgentToken(
-        value: value, previousEnd: previousEnd, hasLimitedUses: validity.hasLimitedUses, mayLookUp: validity.mayLookUp)
+        value: value, previousEnd: previousEnd, hasLimitedUses: validity.hasLimitedUses, mayLookUp: validity.mayLookUp,
+        number: progress.logins)
       progress.current = token.token
       log.info("logged in", [("method", method.source.method), ("ttl", validity.ttl.goDescription)])
       observer.changed(token)

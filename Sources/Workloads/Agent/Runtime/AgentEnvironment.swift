@@ -31,8 +31,3 @@ package struct AgentEnvironment: Sendable {
     self.clock = clock
   }
 }
-
-extension WallClock {
-  /// How long to wait for a time, but a minute at most: waits don't count the time for which the machine sleeps.
-  func timeout(until time: Timestamp) -> TimeSpan { min(max(.zero, time - now()), .seconds(60)) }
-}

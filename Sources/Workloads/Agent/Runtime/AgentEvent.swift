@@ -1,5 +1,6 @@
 internal import Client
 internal import Primitives
+internal import WorkloadAccess
 
 /// What happens outside of the agent's loop.
 enum AgentEvent: Sendable {
@@ -9,7 +10,7 @@ enum AgentEvent: Sendable {
   case gaveUp(String)
   case sinksWritten(isComplete: Bool)
   case fetched(SecretQuery, Result<FetchedSecret, SecretError>, login: Int)
-  case changes(ChangeSubscription.Report)
+  case changes(WatchLoop.Event)
   /// The destination of a template has a certificate that is still good.
   case foundCertificate(SecretQuery, FetchedSecret)
   case renewed(SecretQuery, CredentialCheck.Renewal)

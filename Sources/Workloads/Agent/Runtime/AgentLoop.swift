@@ -17,13 +17,12 @@ final class AgentLoop {
   /// Not the same threads as for requests, so that a server that hangs does not delay files.
   let rendering: WorkerPool
   let problems: ProblemFile
+  let watch: WatchLoop
   private let sinks: SinkWriter
 
   var runner: TemplateRunner
   var secrets: [SecretQuery: StoredSecret] = [:]
-  var subscription: ChangeSubscription
-  /// The last stream of changes.
-  var watch: OpenWatch?
+  var subscription: ChangeSubscription = ChangeSubscription()
   /// The certificates that were looked for in their destinations. Only the first response can come from there.
   var searchedCertificates: Set<SecretQuery> = []
   /// Counts the logins, so that responses to requests with an old token are recognised.
@@ -38,7 +37,9 @@ final class AgentLoop {
   var supervisor: Supervisor?
   var child: ChildProcess?
 
-  private var lastToken: AgentToken?
+  /// The threads of `watch` read it, too.
+  private let sharedToken: Locked<AgentToken?> = Locked(nil)
+  private var lastToken: AgentToken? { sharedToken.withLock { $0 } }
   /// Set if the agent ends because of an error, but its program still runs.
   private var failureStatus: Int32?
   private var sinksDue: Timestamp?
@@ -59,7 +60,10 @@ final class AgentLoop {
     rendering = WorkerPool(limit: 2, environment.background)
     supervisor = configuration.exec.map { Supervisor($0) }
     problems = ProblemFile(environment.variables)
-    subscription = ChangeSubscription(random: environment.random)
+    watch = WatchLoop(
+      AgentWatch(environment, keeper: keeper, token: sharedToken), clock: environment.clock, random: environment.random,
+      background: environment.background
+    ) { events.post(.changes($0)) }
     runner = Self.makeRunner(configuration, environment)
   }
 
@@ -70,7 +74,7 @@ final class AgentLoop {
   var isEnding: Bool { status != nil || failureStatus != nil }
 
   func run() -> Int32 {
-    defer { watch?.stop() }
+    defer { watch.stop() }
     while true {
       step(waits: true)
       if let status { return status }
@@ -109,7 +113,7 @@ final class AgentLoop {
     switch event {
     case .loggedIn(let token):
       login += 1
-      lastToken = token
+      sharedToken.withLock { $0 = token }
       sinksDue = now
       problems.set(.login, nil)
       guard token.token != nil else { return }
@@ -123,7 +127,7 @@ final class AgentLoop {
       if !isComplete { sinksDue = now + Self.sinkRetryInterval }
       endIfDone()
     case .fetched(let query, let result, let login): fetched(query, result, login: login)
-    case .changes(let report): changed(report)
+    case .changes(let event): changed(event)
     case .foundCertificate(let query, let found): store(found, for: query, isFromFile: true)
     case .renewed(let query, let result): renewed(query, result)
     case .checked(let query, let result): checked(query, result)

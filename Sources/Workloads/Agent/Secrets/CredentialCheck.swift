@@ -50,5 +50,4 @@ struct CredentialCheck {
       _ = try client.put("sys/leases/revoke", body)
     }
   }
-
 }

@@ -36,16 +36,16 @@ package struct WatchFallback: Sendable {
     "changes are not reported, so secrets are read once a minute: check that no proxy buffers or refuses "
     + "sys/events/subscribe, and that no policy denies it"
 
-  /// Longer than an election, after which watches begin again.
-  private static let grace: TimeSpan = .seconds(8)
-  /// The server must respond twice, so that a watch has had its try after an outage.
-  private static let confirmation: TimeSpan = .seconds(5)
-  /// Leaves the reads ten seconds of the minute.
-  private static let interval: TimeSpan = .seconds(50)
   /// Another server can be migrated to Coffer.
   private static let pauseForOtherServer: TimeSpan = .minutes(10)
   /// A watch that fails again within this time gets no further warning.
   private static let warningPause: TimeSpan = .minutes(10)
+
+  private let interval: TimeSpan
+  /// Longer than an election, after which watches begin again.
+  private var grace: TimeSpan { min(.seconds(8), TimeSpan(nanoseconds: interval.nanoseconds / 2)) }
+  /// The server must respond twice, so that a watch has had its try after an outage.
+  private var confirmation: TimeSpan { min(.seconds(5), grace) }
 
   /// When to ask the server. Nil while the watch is open or the question is on its way.
   package private(set) var due: Timestamp?
@@ -56,7 +56,8 @@ package struct WatchFallback: Sendable {
   private var hasWorked: Bool = false
   private var lastPoll: Timestamp?
 
-  package init() {}
+  /// - Parameter interval: between two polls. The default leaves the reads ten seconds of the minute.
+  package init(every interval: TimeSpan = .seconds(50)) { self.interval = interval }
 
   /// The watch is needed and not open.
   /// - Parameter end: how its last stream has ended, if it had one.
@@ -64,7 +65,7 @@ package struct WatchFallback: Sendable {
     if let end { wasRefused = end != .interrupted }
     if isDown { return }
     isDown = true
-    due = now + Self.grace
+    due = now + grace
   }
 
   package mutating func started() {
@@ -91,7 +92,7 @@ package struct WatchFallback: Sendable {
     guard isDown else { return .wait }
     if server == .unavailable {
       hasResponded = false
-      due = now + Self.grace
+      due = now + grace
       return .wait
     }
     // A server without watches refuses them at once.
@@ -99,7 +100,7 @@ package struct WatchFallback: Sendable {
       due = now + Self.pauseForOtherServer
       return .wait
     }
-    due = now + (hasResponded ? Self.interval : Self.confirmation)
+    due = now + (hasResponded ? interval : confirmation)
     defer { hasResponded = true }
     guard hasResponded else { return .wait }
     isPolling = true

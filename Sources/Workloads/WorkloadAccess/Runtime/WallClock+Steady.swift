@@ -9,4 +9,7 @@ extension WallClock {
     clock_gettime(CLOCK_BOOTTIME, &time)
     return Timestamp(nanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
   }
+
+  /// How long to wait for a time, but a minute at most: waits don't count the time for which the machine sleeps.
+  package func timeout(until time: Timestamp) -> TimeSpan { min(max(.zero, time - now()), .seconds(60)) }
 }

@@ -15,5 +15,4 @@ package enum PathMemory {
     guard let first = places.first else { return }
     memory[first.data] = place == first ? nil : place.data
   }
-
 }

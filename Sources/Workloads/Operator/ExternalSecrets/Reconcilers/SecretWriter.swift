@@ -7,7 +7,6 @@ internal import SecretMemory
 
 /// Writes the Secret of an ExternalSecret, if it is not already as it should be.
 struct SecretWriter {
-
   let resource: ExternalSecret
   let object: KubernetesObject
   let attempt: Attempt

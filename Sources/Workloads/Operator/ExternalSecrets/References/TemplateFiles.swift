@@ -6,7 +6,6 @@ internal import SecretMemory
 
 /// A template with the texts that it has in ConfigMaps and Secrets.
 struct TemplateFiles {
-
   private let template: SecretTemplate
   private var texts: [TemplateFile: String] = [:]
 
@@ -33,5 +32,4 @@ struct TemplateFiles {
   func render(_ data: SecretData) throws(Interruption) -> SecretContents {
     try checked { () throws(SyncFailure) in try template.render(data, files: texts) }
   }
-
 }

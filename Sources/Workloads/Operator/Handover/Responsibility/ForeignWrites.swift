@@ -93,5 +93,4 @@ struct ForeignWrites {
   private static func value(at path: [String], of object: KubernetesObject) -> String {
     path.reduce(JSONValue.object(object.json)) { $0[$1] ?? .null }.stringValue ?? ""
   }
-
 }

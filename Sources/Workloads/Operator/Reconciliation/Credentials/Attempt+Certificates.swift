@@ -23,5 +23,4 @@ extension Attempt {
     memory.certificates[delivery] = .some(leaf)
     return leaf
   }
-
 }

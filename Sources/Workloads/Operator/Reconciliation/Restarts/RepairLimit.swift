@@ -5,7 +5,6 @@ internal import Primitives
 /// `RestartBrake` cannot help here: the workloads have to restart for each new credential, because nobody renews the
 /// old one. So the repair itself waits, and the workloads keep the credential that they have.
 package struct RepairLimit {
-
   private let attempt: Attempt
 
   package init(_ attempt: Attempt) { self.attempt = attempt }

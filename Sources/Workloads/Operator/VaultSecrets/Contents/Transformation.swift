@@ -256,5 +256,4 @@ struct Transformation {
     }
     return names
   }
-
 }

@@ -9,7 +9,6 @@ internal import Reconciliation
 /// of the resource, a changed Secret, or the end of the credential. A `DeliveryDigest` in the status records what was
 /// requested and delivered, so that edits and changes are also detected after a restart of the operator.
 struct CredentialDelivery {
-
   let resource: SyncedResource
   let writer: DestinationWriter
   private var attempt: Attempt { resource.attempt }

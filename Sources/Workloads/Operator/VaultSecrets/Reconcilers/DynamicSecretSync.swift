@@ -6,7 +6,6 @@ internal import WorkloadAccess
 
 /// One sync of a VaultDynamicSecret.
 struct DynamicSecretSync {
-
   private let resource: SyncedResource
   private let delivery: CredentialDelivery
 

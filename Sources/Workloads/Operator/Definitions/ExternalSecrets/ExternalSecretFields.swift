@@ -56,7 +56,8 @@ extension ExternalSecretsDefinitions {
           .oneOf("Owner", "Orphan", "Merge", "None", "CreateOrMerge"),
         "deletionPolicy": .text(
           """
-          What happens when the server says that the values are gone. Retain: the Secret stays. Merge: its keys \
+          What happens when the server says that the values are gone. Retain: the Secret stays, and the \
+          resource stays ready if a secret has no fields or `find` finds nothing. Merge: its keys \
           are removed. Delete: it is deleted. After a proxy's 404, a missing engine or another error, it always \
           stays, and the resource is not ready.
           """

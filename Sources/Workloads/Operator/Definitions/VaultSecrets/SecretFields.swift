@@ -13,7 +13,10 @@ extension VaultSecretsDefinitions {
         "type": .text("The engine's version.").required.oneOf("kv-v1", "kv-v2"),
         "version": .int("The secret's version; the latest if 0.").atLeast(0),
         "refreshAfter": duration("The longest time until a change is noticed."),
-        "hmacSecretData": .flag("Restores the Secret after changes by others.").default(true),
+        "hmacSecretData": .flag(
+          "Restores the Secret after changes by others. If it is false, no workload restarts, and the Secret follows "
+            + "the server only with `refreshAfter`."
+        ).default(true),
         "rolloutRestartTargets": restartTargets, "destination": destination.required, "syncConfig": syncConfig,
       ]),
     status: .object(

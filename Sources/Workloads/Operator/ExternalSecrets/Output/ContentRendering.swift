@@ -22,7 +22,9 @@ struct ContentRendering {
   }
 
   func render(_ data: SecretData) throws(Interruption) -> SecretContents {
-    try template?.render(data) ?? SecretContents(data, copying: object, except: TrackingNames.contains)
+    var contents = try template?.render(data) ?? SecretContents(data, copying: object, except: TrackingNames.contains)
+    contents.inputs = data
+    return contents
   }
 
   /// Without generated values that exist only in the Secret, because each read gives other ones.
@@ -45,7 +47,12 @@ struct ContentRendering {
     // Each resource has its own, because several can merge into one Secret.
     let annotation = "rendered.coffer.dev/" + DataHash.digest(resource.name.name).prefix(16)
     let secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
-    let result = try StableRendering(annotation: annotation, of: secret, inputs(sources), key: key, attempt)
+    var inputs = inputs(sources)
+    // A generated value with a key of its own can be edited there, and its hash must follow.
+    for (name, value) in contents.inputs where sources.irreplaceable.contains(name) {
+      if contents.data.values.contains(value) { inputs.generated[name] = value.bytes }
+    }
+    let result = try StableRendering(annotation: annotation, of: secret, inputs, key: key, attempt)
       .stabilized(contents.parts, sources: contents.sources, history) {
         SecretContents(data: $0.secretData, labels: $0.labels, annotations: $0.annotations).parts
       }

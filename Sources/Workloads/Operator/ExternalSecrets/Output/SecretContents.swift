@@ -13,6 +13,8 @@ package struct SecretContents: Sendable, Equatable {
   package var finalizers: [String]
   /// Of what templates have made, by `part`.
   var sources: StringMap<KeySource> = [:]
+  /// The values that the templates have got.
+  var inputs: SecretData = [:]
 
   package init(
     type: String? = nil, data: SecretData, labels: StringMap<String> = [:], annotations: StringMap<String> = [:],

@@ -23,12 +23,18 @@ struct SecretWriter {
   func isIntact(wasWritten: Bool) throws(Interruption) -> Bool {
     if !wasWritten || resource.target.creationPolicy == .none { return true }
     guard let watched = attempt.object(.secret, name) else { return false }
-    // Others may edit it until the next refresh.
-    if resource.target.creationPolicy == .orphan { return true }
+    // Others may edit an orphan until the next refresh. With generators that may never come, so a lost key counts.
+    let isOrphan = resource.target.creationPolicy == .orphan
+    if isOrphan, !resource.generatesSecrets { return true }
     if attempt.memory.writtenSecret?.isVersion(of: watched) == true { return true }
-    guard let live = try attempt.get(.secret, name), live.isIntact else { return false }
+    guard let live = try attempt.get(.secret, name), live.isIntact || isOrphan && hasAllKeys(live) else { return false }
     attempt.memory.writtenSecret = .init(live)
     return true
+  }
+
+  private func hasAllKeys(_ secret: KubernetesObject) -> Bool {
+    let data = secret.secretData
+    return !data.isEmpty && resource.target.template?.data.keys.allSatisfy { data[$0] != nil } != false
   }
 
   /// The data that this resource, or an earlier one with its name, has put into its Secret.

@@ -79,7 +79,7 @@ struct Prediction {
       let groups: [(keys: [String], text: String, blocks: Bool)] = [
         (changed.filter { !random.contains($0) }, "gets another value in", true),
         (write.before.keys.filter { after[$0] == nil }, "loses", true),
-        (random, "gets a new result of a random template, without a restart, in", false),
+        (random, "gets a new result of a random template in", false),
         (after.keys.filter { write.before[$0] == nil }, "gains", false),
       ]
       for group in groups where !group.keys.isEmpty {

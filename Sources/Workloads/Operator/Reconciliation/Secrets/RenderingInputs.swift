@@ -47,6 +47,8 @@ package struct RenderingInputs {
   package var counters: StringSet = []
   /// What else templates can read, such as labels.
   package var context: Values = [:]
+  /// Generated values that the Secret has in keys of their own. They count only for the templates that read them.
+  package var generated: Values = [:]
 
   package init(values: Values, settings: [String], of resource: KubernetesObject) {
     self.values = values
@@ -64,7 +66,7 @@ package struct RenderingInputs {
   package func digest(of source: KeySource, _ key: ContentDigestKey) -> String {
     var read = Values()
     for name in source.reads {
-      read[CompoundKey.of(["value", name])] = values[name]
+      read[CompoundKey.of(["value", name])] = values[name] ?? generated[name]
       read[CompoundKey.of(["context", name])] = context[name]
     }
     return Self.templateDigest(of: source, key) + key.digest(read).prefix(16)

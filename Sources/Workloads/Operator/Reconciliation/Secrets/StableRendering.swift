@@ -119,8 +119,12 @@ package struct StableRendering {
   private func keys(keptBy record: Record, of parts: [Part], _ present: Values, _ history: History) -> [String] {
     let isForced = record.forceSync.map { $0 != forceSync } ?? (history != .followed && !inputs.forceSync.isEmpty)
     if isForced { return [] }
-    if record.inputs == inputs.digest(key), record.values == digest(record.keys, of: present) { return record.keys }
-    return parts.filter { record.parts.contains(digest($0, of: present)) }.flatMap(\.keys)
+    let kept = parts.filter { record.parts.contains(digest($0, of: present)) }.flatMap(\.keys)
+    guard record.inputs == inputs.digest(key), record.values == digest(record.keys, of: present) else { return kept }
+    if record.parts.isEmpty { return record.keys }
+    // The digest of all inputs leaves out generated values.
+    let dependent = parts.filter { $0.source.usesChance && $0.source.reads.contains { inputs.generated[$0] != nil } }
+    return record.keys.filter { key in kept.contains(key) || !dependent.contains { $0.keys.contains(key) } }
   }
 
   /// For a Secret of another operator or an earlier release, or after the key of the digests was lost.

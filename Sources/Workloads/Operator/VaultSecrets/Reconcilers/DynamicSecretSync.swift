@@ -183,7 +183,7 @@ struct DynamicSecretSync {
           fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
       }
       if credential.isIrreplaceable, reason == .drift || delivery.isFirst, let delivered {
-        contents = try keeping(delivered, insteadOf: contents)
+        contents = try keeping(delivered, insteadOf: contents, transformation)
       }
       let digest = delivery.digest(contents, isStaticRole: isStatic)
       // The Secret of another operator differs in the remaining time of a static role.
@@ -230,17 +230,24 @@ struct DynamicSecretSync {
 
   /// Applies an edited SecretTransformation to a generated value. Its editor has not asked for another value.
   private func reshape(_ delivered: StringMap<[UInt8]>, with transformation: Transformation) throws(Interruption) {
-    guard let fields = delivered["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue else {
+    guard let contents = try renderedAgain(delivered, with: transformation) else {
       throw .failed(
         reason: "SecretSyncError",
         "a SecretTransformation has changed, but the generated value cannot be read again, and the Secret has no key "
           + "_raw: undo the change, or delete the Secret to get new values")
     }
-    let contents = try transformation.contents(
-      fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
     let digest = delivery.digest(contents)
     _ = try delivery.writer.write(contents, digest: digest.data)
     try delivery.record(["secretMAC": digest.text], [], hasChanged: digest.data != delivery.stored?.data)
+  }
+
+  /// Nil if the Secret has no key `_raw`.
+  private func renderedAgain(
+    _ delivered: StringMap<[UInt8]>, with transformation: Transformation
+  ) throws(Interruption) -> StringMap<[UInt8]>? {
+    guard let fields = delivered["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue else { return nil }
+    return try transformation.contents(
+      fields: fields, raw: .object(fields), metadata: [:], of: resource.object, attempt)
   }
 
   private func hasChanged(_ digest: DeliveryDigest, from delivered: StringMap<[UInt8]>?, isStaticRole: Bool) -> Bool {
@@ -251,12 +258,16 @@ struct DynamicSecretSync {
     return digest.data != delivery.stored?.data
   }
 
-  /// A generated value cannot be made again, so the repair of its Secret only removes the keys of others.
+  /// A generated value cannot be made again, so the repair of its Secret only removes the keys of others, and renders
+  /// lost keys from `_raw`.
   private func keeping(
-    _ delivered: StringMap<[UInt8]>, insteadOf contents: StringMap<[UInt8]>
+    _ delivered: StringMap<[UInt8]>, insteadOf contents: StringMap<[UInt8]>, _ transformation: Transformation
   ) throws(Interruption) -> StringMap<[UInt8]> {
-    let own = delivered.filter { contents[$0.key] != nil }
+    var own = delivered.filter { contents[$0.key] != nil }
     if own.isEmpty { return contents }
+    if own.count < contents.count, let rendered = try renderedAgain(delivered, with: transformation) {
+      own.merge(rendered) { present, _ in present }
+    }
     guard let missing = contents.keys.sorted(by: <).first(where: { own[$0] == nil }) else { return own }
     throw .failed(
       reason: "SecretSyncError",

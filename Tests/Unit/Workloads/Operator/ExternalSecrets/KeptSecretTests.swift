@@ -99,6 +99,31 @@ import Testing
     #expect((shop.condition("app")?.status == .yes) == (key == "password"))
   }
 
+  @Test func anOrphanKeepsEditsButGetsALostKeyBack() throws {
+    let template = #"{"data": {"password": "{{ .password }}", "url": "db:{{ .password }}"}}"#
+    try generate(target: #"{"creationPolicy": "Orphan", "template": \#(template)}"#)
+    let before = try #require(shop.data("app"))
+    try shop.cluster.patch(.secret, Self.name, ["data": ["url": .null]])
+    settle()
+    #expect(shop.data("app") == before)
+    try shop.cluster.patch(.secret, Self.name, ["data": ["url": "eA=="]])
+    settle()
+    #expect(shop.data("app")?["url"] == "x")
+  }
+
+  @Test func aSaltedKeyFollowsAnEditedPassword() throws {
+    let salted = "{{ .password }} {{ randAlpha 8 }}"
+    try generate(target: #"{"template": {"data": {"password": "{{ .password }}", "hash": "\#(salted)"}}}"#)
+    try shop.cluster.patch(.secret, Self.name, ["data": ["password": "bWluZQ=="]])
+    settle()
+    let edited = try #require(shop.data("app"))
+    #expect(edited["hash"]?.hasPrefix("mine ") == true)
+    try shop.cluster.patch(.secret, Self.name, ["data": ["other": "eA=="]])
+    shop.simulation.changeLeader()
+    settle()
+    #expect(shop.data("app") == edited)
+  }
+
   @Test func anotherNameAsksForNoNewPassword() throws {
     try shop.create(.externalSecret, "app", #"{"dataFrom": \#(Self.generator)}"#)
     settle()

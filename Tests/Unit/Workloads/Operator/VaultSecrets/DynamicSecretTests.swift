@@ -180,6 +180,16 @@ import VaultSecrets
     #expect(team.field("database", "extra") == nil)
   }
 
+  @Test func aLostKeyOfAGeneratedValueIsRenderedFromRaw() throws {
+    let team = try SimulatedTeam()
+    try create(team, ["mount": "tools", "path": "random"])
+    team.simulation.run(.seconds(5))
+    let value = try #require(team.field("database", "value"))
+    try team.cluster.patch(.secret, Self.secret, ["data": ["value": .null]])
+    team.simulation.run(.seconds(5))
+    #expect(team.field("database", "value") == value)
+  }
+
   @Test func onlyOneResourceFillsAnExistingSecret() throws {
     let team = try SimulatedTeam()
     try team.cluster.create(.secret, KubernetesObject(.secret, Self.secret))

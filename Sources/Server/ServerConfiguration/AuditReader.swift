@@ -44,10 +44,10 @@ struct AuditReader {
     var files = AuditFilesConfiguration()
     for stanza in stanzas {
       warnings += try stanza.checkKeys(Self.fileKeys)
-      files.rotateBytes = try stanza.int("rotate_bytes", in: 0 ... .max) ?? files.rotateBytes
+      files.rotateBytes = try stanza.size("rotate_bytes", in: 0 ... .max) ?? files.rotateBytes
       files.rotateDuration = try stanza.duration("rotate_duration") ?? files.rotateDuration
       files.compress = try stanza.bool("compress") ?? files.compress
-      files.reserveBytes = try stanza.int("reserve_bytes", in: 0 ... .max) ?? files.reserveBytes
+      files.reserveBytes = try stanza.size("reserve_bytes", in: 0 ... .max) ?? files.reserveBytes
       guard let age = try stanza.duration("delete_after") else { continue }
       // A number without a unit means seconds, which is easily confused with days.
       if age < .hours(24) { throw stanza.error("\"delete_after\" must be at least 24h", at: "delete_after") }

@@ -29,8 +29,8 @@ package struct ListenerReader {
       }
     }
     listener.tls = try tls(stanza, isTCP: isTCP)
-    if let size = try stanza.int("max_request_size"), size != 0 { listener.maxRequestSize = size < 0 ? nil : size }
-    if let size = try stanza.int("max_token_header_size", in: -1 ... .max), size != 0 {
+    if let size = try stanza.size("max_request_size"), size != 0 { listener.maxRequestSize = size < 0 ? nil : size }
+    if let size = try stanza.size("max_token_header_size", in: -1 ... .max), size != 0 {
       listener.maxTokenHeaderSize = size < 0 ? .max : size
     }
     listener.jsonLimits = try jsonLimits(stanza)
@@ -205,7 +205,9 @@ package struct ListenerReader {
         stanza.error("\"max_json_depth\" is limited to \(limits.depth)", at: "max_json_depth").description)
     }
     limits.depth = min(depth, limits.depth)
-    limits.stringBytes = try limit("max_json_string_value_length", limits.stringBytes)
+    if let size = try stanza.size("max_json_string_value_length", in: 0 ... .max), size > 0 {
+      limits.stringBytes = Int(clamping: size)
+    }
     limits.objectEntries = try limit("max_json_object_entry_count", limits.objectEntries)
     limits.arrayElements = try limit("max_json_array_element_count", limits.arrayElements)
     limits.tokens = try limit("max_json_token", limits.tokens)

@@ -80,6 +80,28 @@ package struct Stanza: Sendable {
   package func int(_ key: String, in range: ClosedRange<Int64> = .min ... .max) throws(ConfigurationError) -> Int64? {
     if body.item(key)?.value == .string("") { return nil }
     guard let value = try withLocation({ () throws(HCLError) in try body.int(key) }) else { return nil }
+    return try checked(value, of: key, in: range)
+  }
+
+  /// A number of bytes, or a whole number with a unit, such as "64MiB" or "10 MB".
+  package func size(_ key: String, in range: ClosedRange<Int64> = .min ... .max) throws(ConfigurationError) -> Int64? {
+    guard case .string(let text)? = body.item(key)?.value, !text.isEmpty else { return try int(key, in: range) }
+    if let number = try? body.int(key) { return try checked(number, of: key, in: range) }
+    let units: StringMap<Int64> = [
+      "b": 1, "kb": 1000, "mb": 1_000_000, "gb": 1_000_000_000, "tb": 1_000_000_000_000,
+      "kib": 1 << 10, "mib": 1 << 20, "gib": 1 << 30, "tib": 1 << 40,
+    ]
+    let trimmed = text.trimmingWhitespace().utf8
+    let digits = trimmed.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+    let unit = String(decoding: trimmed.dropFirst(digits.count), as: UTF8.self).trimmingWhitespace().lowercased()
+    guard let number = Int64(String(decoding: digits, as: UTF8.self)), let factor = units[unit],
+      case (let bytes, false) = number.multipliedReportingOverflow(by: factor)
+    else { throw error("\"\(key)\" must be a whole number of bytes, or have a unit, as in \"64MiB\"", at: key) }
+    return try checked(bytes, of: key, in: range)
+  }
+
+  private func checked(_ value: Int64, of key: String, in range: ClosedRange<Int64>) throws(ConfigurationError) -> Int64
+  {
     if range.contains(value) { return value }
     let bounds =
       range.upperBound == .max

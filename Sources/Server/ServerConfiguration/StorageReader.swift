@@ -53,8 +53,8 @@ struct StorageReader {
     raft.nodeID = variable("VAULT_RAFT_NODE_ID") ?? nodeID
     raft.trailingLogs = try stanza.int("trailing_logs", in: 0 ... .max) ?? raft.trailingLogs
     if let count = try stanza.int("snapshot_threshold", in: 0 ... .max), count > 0 { raft.snapshotThreshold = count }
-    raft.maxEntrySize = try stanza.int("max_entry_size", in: 4096...(1 << 30)) ?? raft.maxEntrySize
-    raft.maxPendingSize = try stanza.int("max_pending_size", in: 1...(96 << 20))
+    raft.maxEntrySize = try stanza.size("max_entry_size", in: 4096...(1 << 30)) ?? raft.maxEntrySize
+    raft.maxPendingSize = try stanza.size("max_pending_size", in: 1...(96 << 20))
     raft.protocolVersion = try stanza.int("protocol_version", in: 1 ... .max)
     raft.leaderTimeout = try leaderTimeout(stanza)
     // This key has no effect, but an invalid value is still an error.

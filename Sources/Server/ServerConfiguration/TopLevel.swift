@@ -58,7 +58,7 @@ struct TopLevel {
       configuration.maxOutboundRequests =
         try document.int("max_outbound_requests", in: 1...10_000) ?? configuration.maxOutboundRequests
       configuration.maxInFlightRequestSize =
-        try document.int("max_in_flight_request_size", in: (64 << 10)...(1 << 40))
+        try document.size("max_in_flight_request_size", in: (64 << 10)...(1 << 40))
         ?? configuration.maxInFlightRequestSize
       configuration.maxNamespaces = try document.int("max_namespaces", in: 0...1_000_000) ?? configuration.maxNamespaces
       configuration.maxNamespaceDepth =
@@ -197,7 +197,7 @@ struct TopLevel {
     log.file = try string("log_file")
     log.rotateDuration = try positiveDuration("log_rotate_duration") ?? log.rotateDuration
     for document in documents {
-      log.rotateBytes = try document.int("log_rotate_bytes", in: 0 ... .max) ?? log.rotateBytes
+      log.rotateBytes = try document.size("log_rotate_bytes", in: 0 ... .max) ?? log.rotateBytes
       log.rotateMaxFiles = try document.int("log_rotate_max_files", in: -1 ... .max) ?? log.rotateMaxFiles
     }
     return log

@@ -383,6 +383,8 @@ struct ConfiguredServer {
         })
     }
     behaviour.jsonLimits = configured.jsonLimits
+    behaviour.maxRequestBytes = configured.maxRequestSize.map { Int(clamping: $0) }
+    if case .raft(let raft) = configuration.storage { behaviour.maxEntryBytes = Int(clamping: raft.maxEntrySize) }
     behaviour.maxRequestDuration = configured.maxRequestDuration
     for rule in configured.customResponseHeaders {
       let key =

@@ -28,6 +28,9 @@ package struct ForwardingSettings: Sendable {
 package struct ListenerBehaviour: Sendable {
   package var forwarding = ForwardingSettings()
   package var jsonLimits = JSONLimits.default
+  /// The HTTP server and the storage enforce these two. The gateway only tells clients about them.
+  package var maxRequestBytes: Int? = 32 << 20
+  package var maxEntryBytes: Int?
   /// From the first byte of a request until its response is ready. Zero means no limit.
   package var maxRequestDuration = TimeSpan.seconds(90)
   /// In bytes.

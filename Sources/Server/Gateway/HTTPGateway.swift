@@ -88,6 +88,7 @@ package struct HTTPGateway: HTTPHandler {
       }
     var response = WireResponse.errors(failure.status, [text])
     if failure == .overloaded { response.headers.append(("Retry-After", "1")) }
+    if failure == .bodyTooLarge { response.headers.append(behaviour(listener).limitsHeader) }
     return message(response, nil, behaviour(listener))
   }
 
@@ -140,12 +141,27 @@ package struct HTTPGateway: HTTPHandler {
       if request.path == "/v1" { return Self.redirect(to: Self.apiPrefix) }
       return behaviour.servesWebInterface ? Self.redirect(to: "/ui/") : .errors(404, [])
     }
-    let response: WireResponse
+    var response: WireResponse
     do { response = try api(request, behaviour) } catch let error as EngineError {
       response = .errors(error.status, error.messages, data: error.data)
     } catch { response = .errors(500, ["internal error"]) }
     statuses.count(response.status)
+    if Self.concernsLimits(request, status: response.status) { response.headers.append(behaviour.limitsHeader) }
+    // Clients take a page without this header for that of a proxy.
+    if response.contentType.hasPrefix("text/html") || response.contentType.contains("xml") {
+      response.headers.append(("X-Coffer-Markup", "true"))
+    }
     return response
+  }
+
+  /// True for refusals that a size can have caused, and for the preflight that comes before an import.
+  private static func concernsLimits(_ request: HTTPRequest, status: Int) -> Bool {
+    switch status {
+    case 200: request.path.hasPrefix("/v1/sys/internal/ui/mounts/")
+    // The storage takes at least twice this size.
+    case 400: request.body.count > 2048
+    default: status == 413
+    }
   }
 
   /// Whether the path is one of a route with the trait `dataInPath`, such as an OCSP request in base64.

@@ -19,6 +19,8 @@ package struct APIRequest: Sendable {
   /// For routes that may respond with a JSON object without the envelope. Anybody can have sent one, so the caller must
   /// show it instead of reporting a success.
   package var acceptsBareObject: Bool = false
+  /// Accepts HTML or XML that the server has marked as its own. Any other page comes from a proxy.
+  package var acceptsMarkup: Bool = false
   /// For a stream that the server begins at once: gets a warning, on another thread, if nothing arrives for a while.
   package var warnOfSilentStart: (@Sendable (String) -> Void)?
 
@@ -112,6 +114,12 @@ package struct APIClient {
   /// its redirects and its empty pages are errors.
   package func secret(_ request: APIRequest, absentIsNil: Bool = false) throws(APIError) -> Secret? {
     let (response, url) = try exchange(request)
+    return try secret(in: response, from: url, to: request, absentIsNil: absentIsNil)
+  }
+
+  func secret(
+    in response: OutboundResponse, from url: String, to request: APIRequest, absentIsNil: Bool = false
+  ) throws(APIError) -> Secret? {
     if response.status == 404, absentIsNil {
       let error = refusal(response, request, url)
       guard case .refused(let rejection) = error, !rejection.isRaw else { throw error }
@@ -149,12 +157,19 @@ package struct APIClient {
   }
 
   private func refusal(_ response: OutboundResponse, _ request: APIRequest, _ url: String) -> APIError {
-    .refused(ResponseError(response, method: request.method, url: url, namespace: configuration.namespace))
+    var error = ResponseError(response, method: request.method, url: url, namespace: configuration.namespace)
+    error.path = request.path
+    error.isAnonymous = configuration.token.isEmpty
+    let isRefusedByStorage = APIError.refused(error).code == .tooLargeForStorage
+    if error.reason == nil, response.status == 413 || isRefusedByStorage, let body = request.body {
+      error.reason = SizeLimits(response).reason(for: body, isRefusedByStorage: isRefusedByStorage)
+    }
+    return .refused(error)
   }
 
   // MARK: One exchange, with retries and one redirect
 
-  private func exchange(
+  func exchange(
     _ request: APIRequest, sink: BodySink? = nil
   ) throws(APIError) -> (OutboundResponse, url: String) {
     guard configuration.token.unicodeScalars.allSatisfy({ $0.value >= 0x20 && $0.value != 0x7F }) else {
@@ -181,7 +196,9 @@ package struct APIClient {
       response = try attempt(outbound, intent: request.intent, sink: sink)
     }
     let isPage = start.isPage || response[header: "content-type"]?.lowercased().hasPrefix("text/html") == true
-    if (200..<300).contains(response.status), response.status != 204, isPage || response.body[...].beginsLikePage {
+    if (200..<300).contains(response.status), response.status != 204, isPage || response.body[...].beginsLikePage,
+      !request.acceptsMarkup || response[header: "x-coffer-markup"] == nil
+    {
       throw Self.foreignResponse(request)
     }
     let warnings = ServerWarnings.texts(in: response)

@@ -13,13 +13,20 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
   package let isRaw: Bool
   let body: ResponseBody
   /// The server's explanation, unless the errors contain it.
-  private var reason: String?
+  var reason: String?
+  /// The ID by which `policy explain` finds a denied request.
+  package let requestID: String?
+  /// The path of the request below `/v1`. Empty if it is unknown.
+  package internal(set) var path: String = ""
+  /// Whether the request is known to have had no token.
+  package internal(set) var isAnonymous: Bool = false
 
   package init(_ response: OutboundResponse, method: String, url: String, namespace: String) {
     self.method = method
     self.url = url
     self.namespace = namespace
     status = response.status
+    requestID = response[header: "x-vault-request-id"]
     body = ResponseBody(response.body)
     if case .errors(let texts) = body {
       errors = texts

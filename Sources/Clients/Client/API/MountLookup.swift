@@ -1,3 +1,4 @@
+internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
 
@@ -11,6 +12,7 @@ package struct MountLookup: Sendable, Equatable {
   package var isVersioned: Bool
   /// What a scan of the path as a folder returns. Nil if the token may not scan it, or if the server does not say.
   package var scan: ScanExtent?
+  package var limits: SizeLimits = .init()
 }
 
 package enum ScanExtent: String, Sendable {
@@ -25,14 +27,15 @@ extension APIClient {
     var request = APIRequest("GET", "sys/internal/ui/mounts/\(path)")
     request.isPreflight = true
     do throws(APIError) {
-      guard let secret = try secret(request), secret.hasEnvelope, secret.data != nil else {
+      let (response, url) = try exchange(request)
+      guard let secret = try secret(in: response, from: url, to: request), secret.hasEnvelope, secret.data != nil else {
         throw .malformed("nil response from pre-flight request")
       }
       let version = secret.data?["options"]?["version"]
       return MountLookup(
         path: secret.data?["path"]?.stringValue ?? "", type: secret.data?["type"]?.stringValue ?? "",
         isVersioned: (version?.stringValue ?? version?.numberValue?.text) == "2",
-        scan: secret.data?["scan"]?.stringValue.flatMap { ScanExtent(rawValue: $0) })
+        scan: secret.data?["scan"]?.stringValue.flatMap { ScanExtent(rawValue: $0) }, limits: SizeLimits(response))
     } catch {
       if error.status == 404, error.isFromServer, error.code != .unknownNamespace { return nil }
       throw error

@@ -18,11 +18,22 @@ package enum RefusalCode: Sendable {
   case unknownNamespace
   /// An unwrapping came too early. Its token stays valid.
   case needsFurtherApproval
+  /// The token has expired, was revoked, or has never existed.
+  case invalidToken
+  /// The server is sealed, or not initialised.
+  case sealed
+  /// No engine or auth method is mounted at the path.
+  case noMount
+  case tooLargeForStorage
 
   fileprivate init?(_ response: ResponseError) {
     func mentions(_ text: String) -> Bool { response.errors.contains { $0.contains(text) } }
     switch response.status {
     case 404 where mentions("unsupported path"): self = .unsupportedPath
+    case 404 where mentions("no handler for route"): self = .noMount
+    case 403 where mentions("invalid token"): self = .invalidToken
+    case 503 where mentions("Vault is sealed"): self = .sealed
+    case 400 where mentions("too large for the storage"): self = .tooLargeForStorage
     case 404 where response.errors == ["namespace not found"]: self = .unknownNamespace
     case 404 where response.isRaw && response.errors == [""]: self = .nothingToPatch
     case 400 where mentions("only available in root namespace") || mentions("unavailable in namespaces"):

@@ -93,7 +93,7 @@ struct KVPatchCommand: Command {
       throw .remote("Patch data cannot be applied: the version of \(path) is unknown")
     }
     guard var data = current.data?["data"]?.objectValue else { throw .remote("No data found at \(path)") }
-    for change in changes.members { data[change.name] = change.value.isNull ? nil : change.value }
+    for change in changes.members { data[change.name] = change.value.isNull ? JSONValue?.none : change.value }
     let body: JSONObject = ["data": .object(data.sorted), "options": ["cas": version]]
     return try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.put(path, body) }
   }

@@ -143,7 +143,7 @@ struct Members {
     PolicyCaseFile.FormatError(description: "\(location): \(message)")
   }
 
-  subscript(name: String) -> JSONValue? { object[name].flatMap { $0.isNull ? nil : $0 } }
+  subscript(name: String) -> JSONValue? { object[name].flatMap { $0.isNull ? JSONValue?.none : $0 } }
 
   func string(_ name: String) throws(PolicyCaseFile.FormatError) -> String? {
     switch self[name] {

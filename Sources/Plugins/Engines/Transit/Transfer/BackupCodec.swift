@@ -280,7 +280,7 @@ enum BackupCodec {
   }
 
   private static func readRSA(_ entry: JSONValue) throws -> KeyMaterial {
-    let privateKey = entry["rsa_key"].flatMap { $0.isNull ? nil : $0 }
+    let privateKey = entry["rsa_key"].flatMap { $0.isNull ? JSONValue?.none : $0 }
     let publicKey = privateKey ?? entry["rsa_public_key"]
     guard let modulus = publicKey?["N"]?.numberValue?.text, let exponent = publicKey?["E"]?.numberValue?.text else {
       throw unreadableVersion

@@ -82,5 +82,7 @@ package struct InstalledDefinition: Sendable {
   }
 
   private func version(_ name: String) -> JSONValue? { versions.first { $0["name"] == .string(name) } }
-  private func servedVersion(_ name: String) -> JSONValue? { version(name).flatMap { $0["served"] == true ? $0 : nil } }
+  private func servedVersion(_ name: String) -> JSONValue? {
+    versions.first { $0["name"] == .string(name) && $0["served"] == true }
+  }
 }

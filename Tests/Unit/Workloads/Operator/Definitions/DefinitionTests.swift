@@ -82,6 +82,11 @@ struct DefinitionTests {
     try #require(all.first { $0.kind == kind && $0.group != GeneratorDefinitions.group }).object
   }
 
+  @Test func aVersionThatIsTurnedOffIsNotServed() throws {
+    let definition = try #require(all.first { $0.kind == "SecretStore" })
+    #expect(InstalledDefinition(definition: definition, object: foreign).problem?.contains("serves no version") == true)
+  }
+
   @Test func addsToADefinitionAndRemovesNothing() throws {
     let merged = DefinitionMerge.union(foreign, try ours("SecretStore"))
     let versions = try #require(merged.spec["versions"]?.arrayValue)

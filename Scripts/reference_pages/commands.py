@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from .pages import Page, Pages, code, prose, sentence
 from .program import Program
 
-FLAG = re.compile(r"^  (-.*)\n      (.*)$", re.M)
+FLAG = re.compile(r"^  (-\S+(?:, \S+)*)(?:\n      |  +)(.*)$", re.M)
 SECTION = re.compile(r"^(Flags|Output|Connection):$", re.M)
 
 
@@ -17,10 +17,10 @@ def write(program: Program, pages: Pages) -> None:
         "commands.md",
         "Commands",
         "`coffer` is the server, the agent, the Kubernetes operator and the client. `-help` prints the same texts\n"
-        "as these pages. Flags come before arguments.",
+        "as these pages. [The command line](command-line.md) has the rules for flags, hints and help.",
     )
     rows, connection = [], ""
-    for word, synopsis in re.findall(r"^    (\S+) +(.*)$", program.output("-help"), re.M):
+    for word, synopsis in sorted(re.findall(r"^    (\S+) +(.*)$", program.output("-help"), re.M)):
         name = f"commands/coffer-{word}.md"
         rows.append([f"[`coffer {word}`]({name})", pages.described(f"command {word}", synopsis)])
         page = pages.new(name, f"coffer {word}", prose(sentence(synopsis)))

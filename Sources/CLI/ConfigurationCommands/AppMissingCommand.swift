@@ -39,7 +39,7 @@ struct AppMissingCommand: Command {
           MissingValue(secret: secret, value: $0)
         }
       }
-    } catch { throw CommandFailure(status: error.status == 0 ? 0 : 1, error.message) }
+    } catch { throw error.asLocal }
     if !output.isTable {
       output.structured(
         .array(

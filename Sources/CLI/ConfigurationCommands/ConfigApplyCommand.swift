@@ -38,7 +38,8 @@ struct ConfigApplyCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let login = try RoleLogin(call)
-    if try WatchFlags.isWatching(call) { return try ConfigurationWatch.run(call, login) }
+    if try WatchFlags.isWatching(call), !call.asksForPolicy { return try ConfigurationWatch.run(call, login) }
+    if call.isSet(WatchFlags.configMap) { throw .local("-output-policy needs the files instead of -configmap") }
     let options = ChangeFlags.comparison(call)
     let declared = try ConfigurationFolder.read(call, for: options, makesChanges: true)
     try login.session { client throws(CommandFailure) in

@@ -28,7 +28,7 @@ struct ConfigDriftCommand: Command {
       let client = try call.client()
       comparison = try ServerComparison(ConfigurationFolder.read(call, for: options), client, options, for: call)
     } catch {
-      throw CommandFailure(status: error.status == 0 ? 0 : 1, error.message)
+      throw error.asLocal
     }
     let changes = comparison.changes
     if !output.isTable {

@@ -1,5 +1,6 @@
 package import CommandFramework
 package import ConfigurationAsCode
+internal import JSONText
 internal import Primitives
 
 /// Reads the files of a configuration, for all commands that take them.
@@ -21,6 +22,7 @@ package enum ConfigurationFolder {
     try call.showPolicy { policy in
       ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges).require(&policy)
       if makesChanges, call.isSet(Ownership.flag) { policy.allow(.update, path: Ownership(call).path) }
+      if call[WatchFlags.watch] { policy.allow(.update, .delete, path: WatchContact.path(of: Ownership(call).name)) }
     }
     return declared
   }
@@ -79,7 +81,8 @@ package enum ConfigurationFolder {
 
   private static func file(_ path: String, _ environment: CommandEnvironment) throws(CommandFailure) -> SourceFile {
     do throws(FileError) {
-      return SourceFile(path: path, text: try TextFile.text(try environment.files.read(path).get()))
+      return SourceFile(
+        path: path, text: InputText.withLineFeeds(try TextFile.text(try environment.files.read(path).get())))
     } catch { throw .local("Error reading \(path): \(error)") }
   }
 }

@@ -96,7 +96,6 @@ struct MigrateVaultCommand: Command {
     }
 
     let report = try folder.convert(migration, keys) { progress.converting($0) }
-    progress.end()
     call.print("Converted the data of \(migration.program):")
     for line in report.lines { call.print("\(Self.padded(line.count))  \(line.kind)") }
     for note in report.notes { call.print("\nNote: \(note).") }

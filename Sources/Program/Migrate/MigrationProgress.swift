@@ -21,9 +21,7 @@ final class MigrationProgress {
 
   func converting(_ part: String) { show("Converting \(part)") }
 
-  func end() { if isTerminal { call.environment.writeErrorBytes(Array("\r\u{1B}[K".utf8)) } }
-
   private func show(_ text: String) {
-    call.environment.writeErrorBytes(Array((isTerminal ? "\r\u{1B}[K" + text : text + "\n").utf8))
+    if isTerminal { call.environment.showProgress(text) } else { call.environment.writeError(text) }
   }
 }

@@ -64,6 +64,15 @@ struct ServerCommand: Command {
     Start a server:                 coffer server -config=/etc/coffer/coffer.hcl
     Check a configuration:          coffer server -config=/etc/coffer/coffer.hcl -test
 
+    This configuration is enough for a server that only its own machine can reach. After the first start, run
+    "coffer operator init" and "coffer operator unseal", with VAULT_ADDR=http://127.0.0.1:8200.
+
+        storage "raft" { path = "/var/lib/coffer" }
+        listener "tcp" {
+          address     = "127.0.0.1:8200"
+          tls_disable = true
+        }
+
     -restore warns of newer snapshots that it has to skip, keeps systemd waiting, and stops at a signal.
     It does nothing if the node, or a reachable node in retry_join, has data, so it can stay in the
     unit. The time and the cluster inside each snapshot decide, not its name. It refuses a folder with

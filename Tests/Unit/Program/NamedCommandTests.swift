@@ -28,7 +28,7 @@ import Testing
     #""Run \"coffer kv undelete " \#n  + "-version=\(number) \(path)\"""#,
     #"$ coffer kv get -version=newest secret/app"#,
     #"$ coffer kv get -field=password"#,
-    #"$ coffer write transit/keys/orders -f"#,
+    #"$ coffer write transit/keys/orders -forse"#,
     #""Start one with \"\(call.programName) operator rekey -start\".""#,
   ])
   func mistakesAreFound(source: String) throws {
@@ -38,6 +38,10 @@ import Testing
   private func problem(_ named: NamedCommand) -> String? {
     let tree = CommandTree.program
     let plain = Array(named.words.prefix { !$0.hasPrefix("-") && !$0.hasPrefix(NamedCommand.gap) })
+    if plain.first == "help" {
+      let topic = Array(plain.dropFirst())
+      return topic == ["start"] || tree.command(topic) != nil || !tree.below(topic).isEmpty ? nil : "no such help"
+    }
     guard let command = tree.command(plain) else { return tree.below(plain).isEmpty ? "no such command" : nil }
     let flags = (command.flags + command.sharedFlags.flags).map(FlagWithGaps.init)
     // A computed end of a flag's name is a further flag or nothing.
@@ -45,8 +49,8 @@ import Testing
       word.hasSuffix(NamedCommand.gap) && word.hasPrefix("-") && !word.contains("=") ? String(word.dropLast()) : word
     }
     do throws(CommandFailure) {
-      let parsed = try FlagParser(flags: flags, allowsTrailing: !command.takesData).parse(words)
-      if !parsed.ignored.isEmpty, !(command is any ForwardsFlags) { return "flags follow the arguments" }
+      let parsed = try FlagParser(flags: flags, dashedWords: command.dashedWords).parse(words)
+      if !parsed.ignored.isEmpty { return "an unknown flag follows the arguments" }
       if named.isExample, !parsed.asksForHelp { try command.arity.check(parsed.arguments.count) }
       return nil
     } catch { return error.message }

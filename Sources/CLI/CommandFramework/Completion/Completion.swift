@@ -28,6 +28,7 @@ struct Completion {
 
   private func candidates(after typed: [String], _ partial: String) -> [String] {
     let plain = typed.filter { !$0.hasPrefix("-") }
+    if plain.first == "help" { return tree.next(Array(plain.dropFirst())).map(\.word) }
     guard let command = tree.command(plain) else {
       return partial.hasPrefix("-") ? ["-help", "-version"] : tree.next(plain).map(\.word)
     }
@@ -53,7 +54,7 @@ struct Completion {
 
   /// The command as typed so far. Incomplete flags are left out.
   private func invocation(_ command: any Command, _ typed: [String]) -> Invocation {
-    let parser = FlagParser(flags: command.flags + command.sharedFlags.flags, allowsTrailing: true)
+    let parser = FlagParser(flags: command.allFlags, dashedWords: .flags)
     var words = typed
     for word in command.words { if let index = words.firstIndex(of: word) { words.remove(at: index) } }
     var parsed = FlagParser.Result()

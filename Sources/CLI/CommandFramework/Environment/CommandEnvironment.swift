@@ -53,6 +53,9 @@ package struct CommandEnvironment {
   package var version: String
   /// The commit of a build that is not a release.
   package var commit: String = ""
+  /// Writes to the terminal without erasing the line of progress.
+  var writeProgressBytes: (([UInt8]) -> Void)?
+  let progressLine: ProgressLine = .init()
   let shownWarnings = ServerWarnings()
 
   package init(
@@ -81,16 +84,27 @@ package struct CommandEnvironment {
 
   package enum Color: String {
     case red = "\u{1B}[31m"
+    case green = "\u{1B}[32m"
     case yellow = "\u{1B}[33m"
   }
 
   /// Writes a line to standard error, in colour if that is a terminal.
   package func writeError(_ line: String, color: Color? = nil) {
-    var text = line
-    if let color, isErrorTerminal, variables["VAULT_CLI_NO_COLOR"]?.isEmpty != false {
-      text = color.rawValue + line + "\u{1B}[0m"
-    }
-    writeErrorBytes(Array((text + "\n").utf8))
+    writeErrorBytes(Array((colored(line, isErrorTerminal ? color : nil) + "\n").utf8))
+  }
+
+  /// A script that calls this program as `vault` or `bao` may compare all of its standard error with theirs.
+  func mayAddToErrors(as programName: String) -> Bool { isErrorTerminal || !["vault", "bao"].contains(programName) }
+
+  /// The text for standard output, in colour if that is a terminal.
+  package func coloredOutput(_ text: String, _ color: Color?) -> String {
+    colored(text, isOutputTerminal ? color : nil)
+  }
+
+  private func colored(_ text: String, _ color: Color?) -> String {
+    let isOff = ["NO_COLOR", "VAULT_CLI_NO_COLOR"].contains { variables[$0]?.isEmpty == false }
+    guard let color, !isOff, variables["TERM"] != "dumb" else { return text }
+    return color.rawValue + text + "\u{1B}[0m"
   }
 
   /// A client that shows the warnings in the server's headers, each once in a run.

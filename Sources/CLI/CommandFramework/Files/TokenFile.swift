@@ -1,4 +1,5 @@
 internal import HCL
+internal import JSONText
 internal import Primitives
 
 /// Stores the token of the last login in `~/.vault-token`, or with the token helper that `~/.vault` configures.
@@ -61,7 +62,7 @@ package struct TokenFile {
 
   private func tokenHelper(in bytes: [UInt8], _ path: String) throws(CommandFailure) -> String? {
     do throws(HCLError) {
-      let settings = try HCLParser.parse(String(decoding: TextFile.withoutByteOrderMark(bytes), as: UTF8.self))
+      let settings = try HCLParser.parse(InputText.withLineFeeds(String(decoding: bytes, as: UTF8.self)))
       if let unknown = settings.unknownKeys(known: ["token_helper"]).first {
         throw HCLError(message: "invalid key \"\(unknown.key)\" on line \(unknown.line)")
       }

@@ -11,8 +11,8 @@ package protocol Command: Sendable {
   /// The rest of the help, in paragraphs.
   var details: String { get }
   var arity: Arity { get }
-  /// Whether arguments are `key=value` data. Words after the first argument are then not flags, even if they begin with
-  /// a dash.
+  /// Whether arguments are `key=value` data. After the first argument, a word with a dash is then data, unless it names
+  /// a flag.
   var takesData: Bool { get }
   var sharedFlags: SharedFlags { get }
   var flags: [any AnyFlag] { get }
@@ -29,6 +29,11 @@ extension Command {
   package var sharedFlags: SharedFlags { [.client] }
   package var flags: [any AnyFlag] { [] }
   package var argumentKinds: [ArgumentKind] { [] }
+
+  var allFlags: [any AnyFlag] { flags + sharedFlags.flags }
+  var dashedWords: FlagParser.DashedWords {
+    !takesData ? .flags : self is any ForwardsFlags ? .forwarded : .flagsOrData
+  }
 }
 
 /// How many arguments a command takes.
@@ -67,5 +72,5 @@ package enum Arity: Sendable {
   }
 }
 
-/// Commands that pass arguments to another program. Flags after the destination cause no warning.
+/// Commands that pass arguments to another program. The words after their first argument are never their own flags.
 package protocol ForwardsFlags {}

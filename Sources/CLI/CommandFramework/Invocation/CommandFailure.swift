@@ -6,6 +6,8 @@ package struct CommandFailure: Error, Sendable, Equatable {
   package let status: Int32
   /// Printed to standard error, unless it is empty.
   package let message: String
+  /// Selects the hint below the message.
+  private(set) var cause: FailureCause?
 
   package init(status: Int32, _ message: String = "") {
     self.status = status
@@ -16,4 +18,21 @@ package struct CommandFailure: Error, Sendable, Equatable {
   package static func local(_ message: String) -> CommandFailure { CommandFailure(status: 1, message) }
   /// The server returned an error or no data.
   package static func remote(_ message: String) -> CommandFailure { CommandFailure(status: 2, message) }
+
+  /// The same failure with status 1, for commands whose status 2 is a result.
+  package var asLocal: CommandFailure {
+    var failure = status == 0 ? self : .local(message)
+    failure.cause = cause
+    return failure
+  }
+
+  package func caused(by cause: FailureCause) -> CommandFailure {
+    var failure = self
+    failure.cause = cause
+    return failure
+  }
+
+  package static func == (a: CommandFailure, b: CommandFailure) -> Bool {
+    a.status == b.status && a.message == b.message
+  }
 }

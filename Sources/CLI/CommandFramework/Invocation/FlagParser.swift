@@ -4,25 +4,42 @@ internal import Primitives
 /// and `-name=value`.
 struct FlagParser {
   private let flags: StringMap<any AnyFlag>
-  /// Whether words after the first argument can be flags. False if the arguments are data, which can begin with a dash.
-  private let allowsTrailing: Bool
+  private let dashedWords: DashedWords
 
-  init(flags: [any AnyFlag], allowsTrailing: Bool) {
+  /// What a word with a dash means after the first argument.
+  enum DashedWords {
+    /// It must be a flag.
+    case flags
+    /// It is a flag if it names one. Otherwise it is data.
+    case flagsOrData
+    /// It belongs to another program.
+    case forwarded
+  }
+
+  init(for command: any Command) { self.init(flags: command.allFlags, dashedWords: command.dashedWords) }
+
+  init(flags: [any AnyFlag], dashedWords: DashedWords) {
     var byName: StringMap<any AnyFlag> = [:]
     for flag in flags {
       byName[flag.name] = flag
       for alias in flag.aliases { byName[alias] = flag }
     }
     self.flags = byName
-    self.allowsTrailing = allowsTrailing
+    self.dashedWords = dashedWords
   }
 
   struct Result {
     var texts: StringMap<[String]> = [:]
     var arguments: [String] = []
-    /// Words after the first argument that look like flags, but are parsed as arguments.
+    /// Words after the first argument that look like flags, but name none and are data.
     var ignored: [String] = []
     var asksForHelp = false
+  }
+
+  /// The word without its dashes and its value.
+  static func name(in word: String) -> String {
+    let body = word.utf8.dropFirst(word.hasPrefix("--") ? 2 : 1)
+    return String(decoding: body.prefix { $0 != UInt8(ascii: "=") }, as: UTF8.self)
   }
 
   func parse(_ words: [String]) throws(CommandFailure) -> Result {
@@ -35,25 +52,28 @@ struct FlagParser {
       }
       guard word.hasPrefix("-"), word.utf8.count > 1 else {
         result.arguments.append(word)
-        if !allowsTrailing {
-          for later in rest.prefix(while: { $0 != "--" }) where later.hasPrefix("-") && later.utf8.count > 1 {
-            result.ignored.append(later)
-          }
+        if dashedWords == .forwarded {
           result.arguments += rest
           break
         }
         continue
       }
       let body = word.hasPrefix("--") ? word.dropFirst(2) : word.dropFirst()
-      let equals = body.firstIndex(of: "=")
-      let name = String(body[..<(equals ?? body.endIndex)])
-      if name.isEmpty || name.hasPrefix("-") { throw .local("bad flag syntax: \(word)") }
+      let equals = body.utf8.firstIndex(of: UInt8(ascii: "="))
+      let name = Self.name(in: word)
       guard let flag = flags[name] else {
-        if name == "h" || name == "help" {
+        let mayBeData = dashedWords == .flagsOrData && !result.arguments.isEmpty
+        if name == "h" || name == "help", equals == nil || !mayBeData {
           result.asksForHelp = true
-          continue
+        } else if mayBeData {
+          result.arguments.append(word)
+          result.ignored.append(word)
+        } else if name.isEmpty || name.hasPrefix("-") {
+          throw .local("bad flag syntax: \(word)")
+        } else {
+          throw .local("flag provided but not defined: -\(name)").caused(by: .unknownFlag(name))
         }
-        throw .local("flag provided but not defined: -\(name)")
+        continue
       }
       let text: String
       if let equals {

@@ -139,9 +139,7 @@ package struct Invocation {
         try output().explanation(envelope)
         throw CommandFailure(status: 2)
       }
-      let advice =
-        error.code == .onlyInRootNamespace ? "\n\nThis concerns the whole server. Use -namespace=root." : ""
-      throw .remote((what.isEmpty ? "\(error)" : "\(what): \(error)") + advice)
+      throw .remote(what.isEmpty ? "\(error)" : "\(what): \(error)").caused(by: .request(error))
     }
   }
 

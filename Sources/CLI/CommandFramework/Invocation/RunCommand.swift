@@ -9,6 +9,8 @@ package func runCommand(
 ) -> Int32 {
   var environment = environment
   environment.variables = EnvironmentVariables.trimmed(environment.variables)
+  environment.shareTerminalWithProgress()
+  defer { environment.endProgress() }
   let program = CommandProgram(tree: tree, programName: programName, environment: environment)
   return program.run(arguments)
 }
@@ -27,60 +29,58 @@ struct CommandProgram {
       }
       return 0
     }
-    let (leading, words) = split(arguments)
-    var wantsHelp = false
-    for flag in leading {
+    let line = CommandWords(arguments, tree: tree)
+    for flag in line.leading {
       switch flag.drop(while: { $0 == "-" }) {
       case "v", "version":
         environment.writeOutput(Array((environment.versionLine + "\n").utf8))
         return 0
-      case "h", "help": wantsHelp = true
       case "autocomplete-install": return completion(removing: false)
       case "autocomplete-uninstall": return completion(removing: true)
       default: break
       }
     }
-    let plain = Array(words.prefix { !$0.hasPrefix("-") })
-    guard let command = tree.command(plain) else { return group(plain, words, wantsHelp: wantsHelp) }
-    if wantsHelp { return help(of: command) }
-    let rest = leading + words.dropFirst(command.words.count)
-    do throws(CommandFailure) { return try run(command, rest) } catch {
+    guard let command = tree.command(line.words) else { return group(line) }
+    if line.hasHelpWord { return help(of: command, isBrief: true) }
+    if line.leading.contains(where: Self.helpFlags.contains) { return help(of: command, line.leading) }
+    var parsed = FlagParser.Result()
+    var call: Invocation {
+      Invocation(command: command, of: tree, programName: programName, environment: environment, parsed: parsed)
+    }
+    do throws(CommandFailure) {
+      if !(command is any IgnoresFlags) { parsed = try FlagParser(for: command).parse(line.rest) }
+      if parsed.asksForHelp { return help(of: command, line.rest) }
+      try check(parsed, for: command)
+      try command.run(call)
+      return 0
+    } catch {
       if !error.message.isEmpty { environment.writeError(error.message, color: .red) }
+      if showsHints, let cause = error.cause, let hint = HintTable(call: call).hint(for: cause) {
+        if error.message.contains("\n"), !error.message.hasSuffix("\n") { environment.writeError("") }
+        show(hint)
+      }
       return error.status
     }
   }
 
-  private func run(_ command: any Command, _ words: [String]) throws(CommandFailure) -> Int32 {
-    let flags = command.flags + command.sharedFlags.flags
-    let parser = FlagParser(flags: flags, allowsTrailing: !command.takesData)
-    let parsed = command is any IgnoresFlags ? FlagParser.Result() : try parser.parse(words)
-    if parsed.asksForHelp { return help(of: command) }
-    if !parsed.ignored.isEmpty && !(command is any ForwardsFlags) {
+  private static let helpFlags: [String] = ["-h", "--h", "-help", "--help"]
+
+  private var showsHints: Bool { environment.mayAddToErrors(as: programName) }
+
+  private func show(_ hint: Hint) { environment.writeError(hint.line(programName: programName)) }
+
+  private func check(_ parsed: FlagParser.Result, for command: any Command) throws(CommandFailure) {
+    if !parsed.ignored.isEmpty {
       environment.writeError(
         "Command flags must be provided before positional arguments. The following arguments will not be parsed as "
           + "flags: [\(parsed.ignored.joined(separator: ","))]", color: .yellow)
+      let names = command.allFlags.map(\.name)
+      let nearest = parsed.ignored.compactMap { NearestWord.to(FlagParser.name(in: $0), among: names) }.first
+      if showsHints, let nearest { show(Hint(text: "Did you mean -\(nearest)? It works at any position.")) }
     }
-    try command.arity.check(parsed.arguments.count)
-    try EnvironmentVariables.check(environment, for: flags.filter { parsed.texts[$0.name] == nil })
-    try command.run(
-      Invocation(command: command, of: tree, programName: programName, environment: environment, parsed: parsed))
-    return 0
-  }
-
-  /// Flags before the first word belong to the command.
-  private func split(_ arguments: [String]) -> (flags: [String], words: [String]) {
-    var flags: [String] = []
-    var rest = arguments[...]
-    while let word = rest.first, word.hasPrefix("-"), word != "-" {
-      rest.removeFirst()
-      flags.append(word)
-      let name = word.drop { $0 == "-" }
-      if word.contains("=") { continue }
-      if SharedFlags.all.flags.first(where: { $0.name == name })?.takesValue == true, let value = rest.popFirst() {
-        flags.append(value)
-      }
-    }
-    return (flags, Array(rest))
+    do { try command.arity.check(parsed.arguments.count) } catch { throw error.caused(by: .wrongArguments) }
+    try (command as? any RequiresSelection)?.checkSelection(parsed)
+    try EnvironmentVariables.check(environment, for: command.allFlags.filter { parsed.texts[$0.name] == nil })
   }
 
   /// Shells pass the number of bytes before the cursor.
@@ -102,25 +102,40 @@ struct CommandProgram {
   }
 
   /// Prints the help for words that are only the beginning of commands, or of none.
-  private func group(_ plain: [String], _ words: [String], wantsHelp: Bool) -> Int32 {
-    let wantsHelp = wantsHelp || words.contains { ["-h", "-help", "--help"].contains($0) }
-    var groupWords = plain
-    while !groupWords.isEmpty && tree.below(groupWords).isEmpty { groupWords.removeLast() }
-    let text = HelpText.group(groupWords, tree: tree, programName: programName)
-    if wantsHelp {
-      environment.writeOutput(Array((text + "\n").utf8))
-      return 0
+  private func group(_ line: CommandWords) -> Int32 {
+    if line.hasHelpWord, line.words.isEmpty, line.nextWord == "start" {
+      return print(FirstSteps.text(programName: programName))
     }
-    environment.writeError(text)
-    if plain.count > groupWords.count {
-      let typed = plain.prefix(groupWords.count + 1).joined(separator: " ")
-      environment.writeError("\nUnknown command: \(typed)", color: .red)
+    let text = HelpText.group(line.words, tree: tree, programName: programName)
+    if line.rest.contains(where: Self.helpFlags.contains) || line.hasHelpWord && line.nextWord == nil {
+      return print(text)
     }
-    return groupWords.isEmpty ? 127 : 1
+    if let unknown = line.nextWord {
+      let nearest = tree.nearest(to: unknown, after: line.words)
+      if nearest == nil, !line.words.isEmpty { environment.writeError(text + "\n") }
+      environment.writeError("Unknown command: \((line.words + [unknown]).joined(separator: " "))", color: .red)
+      if let nearest {
+        show(Hint(text: "The nearest command is:", words: (line.hasHelpWord ? ["help"] : []) + nearest))
+      } else if line.words.isEmpty {
+        show(Hint(text: "See all commands:", words: ["help"]))
+      }
+    } else {
+      environment.writeError(text)
+    }
+    return line.words.isEmpty ? 127 : 1
   }
 
-  private func help(of command: any Command) -> Int32 {
-    environment.writeOutput(Array((HelpText.command(command, programName: programName) + "\n").utf8))
+  /// `-h` only names the shared flags, and `-help` describes them.
+  private func help(of command: any Command, _ flags: [String]) -> Int32 {
+    help(of: command, isBrief: !flags.contains { $0 == "-help" || $0 == "--help" })
+  }
+
+  private func help(of command: any Command, isBrief: Bool) -> Int32 {
+    print(HelpText.command(command, programName: programName, isBrief: isBrief))
+  }
+
+  private func print(_ text: String) -> Int32 {
+    environment.writeOutput(Array((text + "\n").utf8))
     return 0
   }
 }

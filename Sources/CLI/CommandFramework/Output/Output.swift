@@ -50,6 +50,7 @@ package struct Output {
   }
 
   package func value(of field: String, in secret: Secret) throws(CommandFailure) {
+    warningsBesideField(of: secret)
     try print(field, SecretTable.value(of: field, in: secret))
   }
 
@@ -98,6 +99,11 @@ package struct Output {
     let warnings = (secret.warnings ?? []).filter { !environment.shownWarnings.contains($0) }
     // The server suggests commands of `vault`, because its clients match the text.
     environment.writeWarnings(warnings.map { $0.replacing("'vault kv ", with: "'\(programName) kv ") })
+  }
+
+  /// Vault hides the warnings with `-field`, although they name misspelt parameters.
+  package func warningsBesideField(of secret: Secret) {
+    if environment.mayAddToErrors(as: programName) { warnings(of: secret) }
   }
 
   /// Prints the warnings of an error response.

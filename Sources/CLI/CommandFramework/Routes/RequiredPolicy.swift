@@ -31,10 +31,12 @@ package struct RequiredPolicy {
 }
 
 extension Invocation {
+  package var asksForPolicy: Bool { self[ClientFlags.outputPolicy] && !self[ClientFlags.outputCurl] }
+
   /// Prints the policy and ends the command if `-output-policy` is set. Without this, a command prints only the policy
   /// for its first request.
   package func showPolicy(_ build: (inout RequiredPolicy) -> Void) throws(CommandFailure) {
-    guard self[ClientFlags.outputPolicy], !self[ClientFlags.outputCurl] else { return }
+    guard asksForPolicy else { return }
     var policy = RequiredPolicy()
     build(&policy)
     print(policy.text)

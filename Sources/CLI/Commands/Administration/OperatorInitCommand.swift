@@ -57,7 +57,7 @@ struct OperatorInitCommand: Command {
       }
       isInitialized = response["initialized"]?.boolValue ?? false
     } catch {
-      throw CommandFailure(status: error.status == 0 ? 0 : 1, error.message)
+      throw error.asLocal
     }
     if output.isTable {
       output.line(isInitialized ? "Vault is initialized" : "Vault is not initialized")

@@ -27,9 +27,12 @@ struct RaftSnapshotSaveCommand: Command {
     var verifier = SnapshotVerifier()
     var file: (any OutputFile)?
     var failure: FileError?
+    var received = 0
     _ = try call.attempt("Error taking the snapshot") { () throws(APIError) in
       try client.raw(APIRequest("GET", "sys/storage/raft/snapshot")) { chunk in
         guard verifier.add(chunk) else { return false }
+        received += chunk.count
+        call.environment.showProgress("Saving the snapshot: \(received >> 20) MiB")
         do throws(FileError) {
           if file == nil { file = try call.environment.files.create(path, 0o600).get() }
           try file?.write(chunk)

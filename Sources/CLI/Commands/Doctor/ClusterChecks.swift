@@ -32,7 +32,9 @@ struct ClusterChecks {
       return DoctorFinding(
         .warning, "placement",
         "most pods of the server in \(pods[0].name.namespace) run on the machine \(machine), so its loss stops the server",
-        advice: "move one after the other, as after a lost machine: docs/operate/disaster-recovery.md")
+        advice:
+          "move one pod after the other: kubectl cordon the machine, delete the pod with its volume claims (and so "
+          + "its audit log), and wait until it has rejoined")
     }
   }
 

@@ -54,9 +54,9 @@ package struct DoctorCommand: Command {
       for finding in shown {
         // Only the IDs of problems say something to the reader. The others are hashes.
         let id = finding.id.flatMap { $0 == finding.check || finding.kind == nil ? nil : " [\($0)]" } ?? ""
-        output.line(
-          "[\(finding.acceptance == nil ? finding.severity.text : "accepted")] \(finding.check): \(finding.message)\(id)"
-        )
+        let label = "[\(finding.acceptance == nil ? finding.severity.text : "accepted")]"
+        let colored = call.environment.coloredOutput(label, finding.severity.color)
+        output.line("\(colored) \(finding.check): \(finding.message)\(id)")
         if let note = finding.acceptance {
           output.line(
             "    " + PlainText.oneLine("by \(note["by"].cell) until \(note["until"].cell): \(note["reason"].cell)"))
@@ -66,7 +66,10 @@ package struct DoctorCommand: Command {
         if finding.isAcceptable, let id = finding.id { output.line("    ID: \(id)") }
       }
       let passed = findings.filter { $0.severity == .ok }.count
-      output.line(problems.isEmpty ? "No problem found (\(passed) checks)." : "\nBegin with the first one.")
+      if problems.isEmpty {
+        output.line(call.environment.coloredOutput("No problem found (\(passed) checks).", .green))
+      }
+      if problems.count > 1 { output.line("\nBegin with the first one.") }
     } else {
       output.structured(["findings": .array(findings.map(\.json))])
     }

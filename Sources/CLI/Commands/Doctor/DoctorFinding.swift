@@ -27,6 +27,15 @@ struct DoctorFinding {
       case .ok: "ok"
       }
     }
+
+    var color: CommandEnvironment.Color? {
+      switch self {
+      case .outage, .failure: .red
+      case .warning: .yellow
+      case .info, .skipped: nil
+      case .ok: .green
+      }
+    }
   }
 
   private(set) var severity: Severity

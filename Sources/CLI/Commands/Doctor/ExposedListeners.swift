@@ -96,7 +96,8 @@ struct ExposedListeners {
     return DoctorFinding(
       .warning, "service \(service.name)",
       "this \(type) exposes a listener without TLS\(number), so others can read tokens and secrets on their way",
-      advice: "give the listener a certificate (docs/start/helm.md), or set the Service's type to ClusterIP")
+      advice:
+        "give the listener a certificate (the chart's values below server.tls), or set the Service's type to ClusterIP")
   }
 
   /// Reads the whole cluster if the credential may, and otherwise one namespace.

@@ -49,9 +49,17 @@ enum ListedProblems {
     let isOutage = kind?.has(.outage) == true
     var finding = DoctorFinding(
       isOutage ? .outage : isFailure ? .failure : .warning, kind?.group ?? PlainText.oneLine(name),
-      PlainText.oneLine(message), advice: PlainText.oneLine(remedy))
+      PlainText.oneLine(message), advice: PlainText.oneLine(kind?.withoutFileName(remedy) ?? remedy))
     finding.kind = name
     finding.id = PlainText.oneLine(id)
     return finding
+  }
+}
+
+extension ProblemKind {
+  /// The server names a runbook by its file in the source. Operators have only the manual, where it has a title.
+  fileprivate func withoutFileName(_ remedy: String) -> String {
+    let title = runbook.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
+    return remedy.replacing("(\(runbook))", with: "(runbook in the manual: \(title))")
   }
 }

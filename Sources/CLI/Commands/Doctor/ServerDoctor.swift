@@ -42,6 +42,11 @@ package struct ServerDoctor {
 
   private func noStatus(_ error: APIError?) -> DoctorFinding {
     let address = client.configuration.address.origin
+    if error?.isResponse == true, let other = addressWithOtherScheme() {
+      return DoctorFinding(
+        .outage, "server", "the server does not respond at \(address), but at \(other)",
+        advice: "export VAULT_ADDR=" + PlainText.shellWord(other))
+    }
     if let error, error.isResponse {
       return DoctorFinding(
         .outage, "server", PlainText.oneLine("the server at \(address) cannot be used: \(error.summary)"),
@@ -50,7 +55,25 @@ package struct ServerDoctor {
     }
     return DoctorFinding(
       .outage, "server", "no server responds at \(address)",
-      advice: "systemctl status coffer; or set VAULT_ADDR if the address is wrong")
+      advice:
+        "systemctl status coffer; or set VAULT_ADDR if the address is wrong; to start a server: coffer help server")
+  }
+
+  /// Finds HTTPS that was sent to a listener without TLS, and the reverse. The probe has no credentials.
+  private func addressWithOtherScheme() -> String? {
+    let address = client.configuration.address
+    if case .unix = address.endpoint { return nil }
+    // Without a port, the other scheme would lead to another one.
+    guard HostAndPort(address.authority)?.port != nil else { return nil }
+    let other = (address.isSecure ? "http://" : "https://") + address.authority
+    guard let configuration = try? ClientConfiguration(variables: ["VAULT_ADDR": other]) else { return nil }
+    var probe = client
+    probe.configuration = configuration
+    probe.configuration.retries.limit = 0
+    probe.configuration.timeout = Self.statusTimeout
+    do throws(APIError) {
+      return try probe.object(APIRequest("GET", "sys/seal-status"))["sealed"] == nil ? nil : other
+    } catch { return nil }
   }
 
   private func server(_ status: JSONObject) -> [DoctorFinding] {

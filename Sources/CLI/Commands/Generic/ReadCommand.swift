@@ -25,9 +25,9 @@ struct ReadCommand: Command, SupportsRawFormat {
     let query = try DataArguments.query(call.arguments.dropFirst(), call.environment)
     let client = try call.client()
     if output.format == .raw && output.field.isEmpty {
-      let response = try call.attempt("Error reading \(path)") { () throws(APIError) in
-        try client.raw(APIRequest("GET", path, query: query))
-      }
+      var request = APIRequest("GET", path, query: query)
+      request.acceptsMarkup = true
+      let response = try call.attempt("Error reading \(path)") { () throws(APIError) in try client.raw(request) }
       return call.environment.writeOutput(response.body)
     }
     let secret = try call.attempt("Error reading \(path)") { () throws(APIError) in

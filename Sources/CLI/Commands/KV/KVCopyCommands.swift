@@ -33,7 +33,8 @@ private struct KVTransfer {
     }
     let pairs = try pairs(call, client, source, destination)
     var done: [JSONValue] = []
-    for (from, to) in pairs {
+    for (index, (from, to)) in pairs.enumerated() {
+      call.environment.showProgress(removes ? "Moving" : "Copying", done: index, of: pairs.count)
       let old = "\(source.mount)/\(from)"
       let new = "\(destination.mount)/\(to)"
       if old == new { throw .local("\(old) cannot be copied to itself") }
@@ -66,6 +67,7 @@ private struct KVTransfer {
     guard isTree(call, source) else { return [(source.key, Self.target(call, source, destination))] }
     let folder = Self.folder(destination)
     let top = Self.folder(source)
+    call.environment.showProgress("Listing the secrets")
     let keys = try KVTree(root: source, client: client).keys(below: top, call) { (path) throws(CommandFailure) in
       throw .remote("The token is not allowed to list \(path)")
     }

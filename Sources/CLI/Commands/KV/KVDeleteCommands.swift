@@ -25,9 +25,14 @@ struct KVDeleteCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let numbers = try KVFlags.numbers(call[versions]) as JSONValue
+    if call.isSet(versions), numbers == [] {
+      throw .local("No versions provided, use the \"-versions\" flag to specify the version to delete.")
+    }
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
     let path = target.api("data")
-    let selectsVersions = target.isVersioned && numbers != []
+    let selectsVersions = call.isSet(versions)
+    // The engine would delete the only value, for good.
+    if selectsVersions, !target.isVersioned { throw .local("-versions is not supported on KV Version 1") }
     let secret = try call.attempt("Error deleting \(path)") { () throws(APIError) in
       selectsVersions ? try client.put(target.api("delete"), ["versions": numbers]) : try client.delete(path)
     }

@@ -35,7 +35,7 @@ struct KVGetCommand: Command {
     let secret = try call.attempt("Error reading \(path)") { () throws(APIError) in
       try client.read(path, query: query)
     }
-    guard let secret else { throw .remote("No value found at \(path)") }
+    guard let secret else { throw target.missing(at: path) }
     guard let output else {
       return try export(target.isVersioned ? secret.data?["data"]?.objectValue : secret.data, path, call)
     }
@@ -60,6 +60,7 @@ struct KVGetCommand: Command {
       guard let data else { throw .remote("No data found at \(path)") }
       // A field with the name "data" takes precedence over the whole data.
       if output.field == "data" && data["data"] == nil { return try output.value(of: "data", in: secret) }
+      output.warningsBesideField(of: secret)
       return try output.value(of: output.field, in: data)
     }
     if !output.isTable { return output.structured(secret.json) }

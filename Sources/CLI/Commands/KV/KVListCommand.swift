@@ -40,6 +40,9 @@ struct KVListCommand: Command {
       return try output.list(secret, path)
     }
     let secret = try call.attempt("Error listing \(path)") { () throws(APIError) in try client.list(path) }
-    try output.list(secret, path)
+    do { try output.list(secret, path) } catch {
+      guard secret == nil, output.isTable else { throw error }
+      throw error.caused(by: .missingFolder(mount: target.mount, key: target.key, isVersioned: target.isVersioned))
+    }
   }
 }

@@ -12,6 +12,7 @@ package struct KVPath {
   package let key: String
   /// What the preflight has said about scans, and about which key.
   private var scan: (key: String, extent: ScanExtent?)?
+  package private(set) var limits: SizeLimits = .init()
 
   package init(mount: String, isVersioned: Bool, key: String) {
     self.mount = mount
@@ -28,7 +29,8 @@ package struct KVPath {
   ) throws(CommandFailure) {
     let typed = isExact ? Self.exact(argument) : Invocation.trimmed(argument)
     let requestedPath = flag.isEmpty ? typed : Invocation.trimmed(flag)
-    let mountInfo = try Self.preflight(call, client, requestedPath)
+    let mountInfo = try Self.preflight(call, client, requestedPath, key: flag.isEmpty ? nil : typed)
+    limits = mountInfo.limits
     isVersioned = mountInfo.isVersioned
     // Older servers do not return the mount, so the path from the flag is used.
     mount = mountInfo.mount.isEmpty && !flag.isEmpty ? requestedPath : mountInfo.mount
@@ -82,33 +84,25 @@ package struct KVPath {
     return String(scalars).trimming("/")
   }
 
+  /// - Parameter key: nil if the path includes the key.
   private static func preflight(
-    _ call: Invocation, _ client: APIClient, _ path: String
-  ) throws(CommandFailure) -> (mount: String, isVersioned: Bool, scan: ScanExtent?) {
+    _ call: Invocation, _ client: APIClient, _ path: String, key: String?
+  ) throws(CommandFailure) -> (mount: String, isVersioned: Bool, scan: ScanExtent?, limits: SizeLimits) {
     let mount: MountLookup?
     do throws(APIError) { mount = try client.mount(of: path) } catch {
-      if error.isFromServer, error.status == 403, let advice = missingMount(call, client, path) {
-        throw .remote("\(error)\n\n\(advice)")
+      if error.isFromServer, error.status == 403, let first = path.split(separator: "/").first {
+        let rest = path.split(separator: "/").dropFirst().joined(separator: "/")
+        throw .remote("\(error)").caused(
+          by: .hiddenMount(error, mount: key == nil ? String(first) : path, key: key ?? rest))
       }
       mount = try call.attempt { () throws(APIError) in throw error }
     }
-    return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false, mount?.scan)
+    return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false, mount?.scan, mount?.limits ?? .init())
   }
 
-  /// The server responds to a path without an engine as to a forbidden one, even to root.
-  private static func missingMount(_ call: Invocation, _ client: APIClient, _ path: String) -> String? {
-    // Unlike sys/mounts, this needs no right.
-    var request = APIRequest("GET", "sys/internal/ui/mounts")
-    request.isPreflight = true
-    guard let mounts = (try? client.secret(request))?.data?["secret"]?.objectValue?.sorted.members,
-      let first = path.split(separator: "/").first
-    else { return nil }
-    let others = mounts.filter { $0.value["type"] == "kv" }.map(\.name)
-    let cure = "If none is mounted at \(first)/, enable one: coffer secrets enable -path=\(first) kv-v2"
-    if others.isEmpty { return "This token sees no KV engine, perhaps because of its policies. \(cure)" }
-    // Scripts that work with other engines get exactly the server's message.
-    guard call.environment.isErrorTerminal else { return nil }
-    return "This token sees KV engines only at \(others.joined(separator: ", ")). \(cure)"
+  /// The failure of a command that finds no secret at an API path of this key.
+  func missing(at path: String) -> CommandFailure {
+    .remote("No value found at \(path)").caused(by: .missingSecret(mount: mount, key: key, isVersioned: isVersioned))
   }
 }
 

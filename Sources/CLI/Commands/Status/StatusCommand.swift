@@ -22,7 +22,7 @@ struct StatusCommand: Command {
       }
     } catch {
       // For this command, status 2 means sealed.
-      throw CommandFailure(status: error.status == 0 ? 0 : 1, error.message)
+      throw error.asLocal
     }
     SealStatusTable.show(
       status, leader: SealStatusTable.leader(client, status: status), output, programName: call.programName)

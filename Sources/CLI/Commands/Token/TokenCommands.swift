@@ -50,7 +50,9 @@ struct TokenRenewCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format, .field]
   private let accessor = TokenFlags.accessor
   private let increment = Flag<TimeSpan>("increment", aliases: ["i"], "Requested TTL, counted from now.")
-  var flags: [any AnyFlag] { [accessor, increment] }
+  private let mustBeFulfilled: Flag<Bool> = Flag(
+    "fail-if-not-fulfilled", "Exit with status 1 if the new TTL is shorter than -increment.")
+  var flags: [any AnyFlag] { [accessor, increment, mustBeFulfilled] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -68,6 +70,10 @@ struct TokenRenewCommand: Command {
       return try client.put("auth/token/renew-self", ["increment": seconds])
     }
     guard let secret else { throw .remote("Error renewing token: the response is empty") }
+    if call[mustBeFulfilled], (secret.auth?.leaseDuration ?? 0) < call[increment].seconds {
+      throw .local(
+        "Token renewal completed with capped duration, failing the command because of --fail-if-not-fulfilled")
+    }
     try output.secret(secret)
   }
 }

@@ -41,7 +41,7 @@ struct ConfigurationWatch {
 
   private init(_ call: Invocation, _ login: RoleLogin) throws(CommandFailure) {
     guard login.client.showsInstead == nil else {
-      throw .local("-output-policy and -output-curl-string cannot be combined with -watch")
+      throw .local("-output-curl-string cannot be combined with -watch")
     }
     guard (.seconds(1) ... .hours(24)).contains(call[WatchFlags.interval]) else {
       throw .local("-interval must be from 1s to 24h")

@@ -22,8 +22,10 @@ struct WatchContact {
   init(_ login: RoleLogin, name: String, interval: TimeSpan) {
     self.login = login
     self.interval = interval
-    path = "sys/config/watchers/" + name
+    path = Self.path(of: name)
   }
+
+  static func path(of name: String) -> String { "sys/config/watchers/" + name }
 
   /// Sends the interval and the current error of `config apply -watch` to the server.
   /// - Returns: the revision of the server's configuration, or nil if it is unknown, in which case the watch must

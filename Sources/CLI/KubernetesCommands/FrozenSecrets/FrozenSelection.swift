@@ -22,7 +22,8 @@ struct FrozenSelection {
       let api = APIServerClient(access, http: environment.http, version: environment.version)
       if call.arguments.isEmpty { secrets = try FrozenSecret.all(in: nil, api) }
       for argument in call.arguments {
-        let parts = argument.split(separator: "/", maxSplits: 1).map(String.init)
+        let parts = argument.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        if parts.contains(where: \.isEmpty) { throw KubernetesError(status: 0, "\(argument) has an empty name") }
         let found =
           try parts.first.map { (namespace) throws(KubernetesError) in
             try FrozenSecret.all(in: namespace, api).filter { parts.count == 1 || $0.name.name == parts[1] }

@@ -74,9 +74,16 @@ struct TakeOverCommand: Command {
     _ family: ResourceFamily, _ client: APIServerClient, _ call: Invocation, _ output: Output
   ) throws(KubernetesError) -> CommandFailure? {
     func named(_ flag: Flag<String>) -> String? { call[flag].isEmpty ? nil : call[flag] }
+    let start = call.environment.clock.now()
+    let sleep = { (time: TimeSpan) in
+      call.environment.showProgress(
+        "Waiting for the cluster: \(call.environment.clock.now().seconds - start.seconds) s")
+      call.environment.sleep(time)
+    }
+    call.environment.showProgress("Reading the resources")
     var takeOver = try TakeOver(
       client, family, namespace: named(Self.namespace), operatorNamespace: named(Self.operatorNamespace),
-      Waiting(timeout: call[Self.timeout], clock: call.environment.clock, sleep: call.environment.sleep))
+      Waiting(timeout: call[Self.timeout], clock: call.environment.clock, sleep: sleep))
     let plan = call[Self.undo] ? try takeOver.planOfReturn() : try takeOver.plan(isDryRun: call[Self.dryRun])
     Self.show(plan, output)
     if !plan.isSafe, call[Self.dryRun] || !call[Self.force] {

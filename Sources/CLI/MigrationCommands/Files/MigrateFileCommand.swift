@@ -40,7 +40,7 @@ struct MigrateFileCommand: Command {
     "type", "The file's format: \(ImportedFile.types). By default, its name and content decide.")
   private let each = Flag<Bool>("each", "Write a secret for each member.")
   private let force = Flag<Bool>("force", "Overwrite existing secrets.")
-  private let dryRun = Flag<Bool>("dry-run", "Only show the secrets and the names of their fields.")
+  private let dryRun = Flag<Bool>("dry-run", "Only show the secrets, their fields, and what is too large.")
   private let asIs = Flag<Bool>("as-is", "Store encrypted values and the documents of other programs as they are.")
   var flags: [any AnyFlag] { [mount, type, each, force, dryRun, asIs] }
 
@@ -56,11 +56,17 @@ struct MigrateFileCommand: Command {
       if let member = values.members.first(where: { $0.value.objectValue == nil }) {
         throw .local("\(file): with -each, every member must be an object, but \(member.name) is none")
       }
-      for member in values.members { try writer.write(member.value.objectValue ?? [:], to: folder + member.name) }
+      for (index, member) in values.members.enumerated() {
+        call.environment.showProgress("Importing", done: index, of: values.count)
+        try writer.write(member.value.objectValue ?? [:], to: folder + member.name)
+      }
     case .values(let values, _): try writer.write(values, to: root.key)
     case .passwords(let export):
       var paths = ItemPaths()
-      for item in export.items { try write(item, to: folder + paths.path(of: item), &writer) }
+      for (index, item) in export.items.enumerated() {
+        call.environment.showProgress("Importing", done: index, of: export.items.count)
+        try write(item, to: folder + paths.path(of: item), &writer)
+      }
     }
     for note in content.notes { call.print("Note: \(note).") }
     try writer.finish()

@@ -13,6 +13,7 @@ struct SecretImport {
   /// Only shows what would be written.
   let isDryRun: Bool
   private var different = 0
+  private var tooLarge: Int = 0
 
   init(_ call: Invocation, to root: KVPath, _ client: APIClient, overwrites: Bool, isDryRun: Bool) {
     self.call = call
@@ -24,6 +25,11 @@ struct SecretImport {
 
   mutating func write(_ data: JSONObject, to key: String) throws(CommandFailure) {
     let path = root.api("data", key)
+    // A real import lets the server decide, because a converted storage takes more than its setting says.
+    if isDryRun, let violation = root.limits.violation(storing: data) {
+      tooLarge += 1
+      return call.print("Too large: \(path): \(violation)")
+    }
     if isDryRun { return call.print("\(path): \(data.names.joined(separator: ", "))") }
     let copier = KVCopier(
       call: call, client: client, source: root, destination: root, isNewestOnly: true, overwrites: overwrites)
@@ -39,7 +45,8 @@ struct SecretImport {
 
   /// Fails if secrets were not written.
   func finish() throws(CommandFailure) {
-    if isDryRun { return call.print("Nothing was written.") }
+    if isDryRun { call.print("Nothing was written.") }
+    if tooLarge > 0 { throw .remote("\(tooLarge) secret\(tooLarge == 1 ? " is" : "s are") too large for the server") }
     if different == 0 { return }
     throw .remote(
       "\(different) secret\(different == 1 ? " exists" : "s exist") with other values: use -force to overwrite")

@@ -119,7 +119,8 @@ struct MigrateKubernetesCommand: Command {
 
     var report = SecretMigrationReport(migration: migration, root: root)
     var delivered: [SecretMigration.Item] = []
-    for item in migration.items {
+    for (index, item) in migration.items.enumerated() {
+      call.environment.showProgress(writes ? "Importing" : "Comparing", done: index, of: migration.items.count)
       let state = try writes ? secrets.write(item, overwrites: call[forceValues]) : secrets.state(item)
       report.states.append(state)
       // A manifest would replace the values in the cluster by the others.

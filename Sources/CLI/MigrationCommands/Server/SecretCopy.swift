@@ -21,7 +21,10 @@ struct SecretCopy {
       isListed = false
       copy.log.difference("the token of the old server may not list \(path)")
     }
-    for key in keys { try copy.step { if root.isVersioned { try copyVersioned(key) } else { try copyPlain(key) } } }
+    for (index, key) in keys.enumerated() {
+      copy.call.environment.showProgress("Copying \(root.mount)/", done: index, of: keys.count)
+      try copy.step { if root.isVersioned { try copyVersioned(key) } else { try copyPlain(key) } }
+    }
     guard isListed else { return }
     let copied = StringSet(keys)
     for key in try KVTree(root: root, client: target.client).visibleKeys(below: "", copy.call)

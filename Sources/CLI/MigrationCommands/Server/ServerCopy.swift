@@ -113,7 +113,8 @@ package struct ServerCopy {
   func forEach(in folder: String, _ body: (_ name: String, _ record: JSONObject) throws -> Void) throws {
     var names: [String] = []
     try step { names = try source.names(folder) }
-    for name in names {
+    for (index, name) in names.enumerated() {
+      call.environment.showProgress("Copying \(folder)", done: index, of: names.count)
       if name.utf8.last == UInt8(ascii: "/") {
         try forEach(in: folder + "/" + name.withoutTrailingSlash) { try body(name + $0, $1) }
       } else {

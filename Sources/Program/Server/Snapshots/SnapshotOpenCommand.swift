@@ -48,6 +48,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
     if opening.source.pathInS3 != nil, rest.isEmpty { try opening.key?.checkBucketKeys(call) }
     var problems: [String] = []
     try opening.reporting {
+      call.environment.showProgress("Reading the snapshot")
       let choice = try opening.choose {
         call.warn("Passed over \($0)")
         problems.append("a file of the folder is not a good snapshot")
@@ -57,7 +58,9 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
         if !rest.isEmpty { throw CommandFailure.remote("The snapshot is older than \(limit.goDescription)") }
         problems.append("the snapshot is older than \(limit.goDescription)")
       }
+      call.environment.showProgress("Opening the snapshot")
       let copy = try SnapshotCopy(choice.snapshot)
+      call.environment.endProgress()
       defer { copy.close() }
       guard rest.isEmpty else {
         if opening.source.until != nil { call.warn(choice.description) }

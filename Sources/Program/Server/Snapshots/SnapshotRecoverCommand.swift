@@ -40,9 +40,12 @@ struct SnapshotRecoverCommand: Command {
     if call.argument(1).trimmingWhitespace().trimming("/").isEmpty { throw .local("PATH is empty") }
     let opening = try SnapshotOpening(call)
     try opening.reporting {
+      call.environment.showProgress("Reading the snapshot")
       let choice = try opening.choose { call.warn("Passed over \($0)") }
       call.warn(choice.description)
+      call.environment.showProgress("Opening the snapshot")
       let copy = try SnapshotCopy(choice.snapshot)
+      call.environment.endProgress()
       defer { copy.close() }
       let recovery = KVRecovery(
         call: call, backup: try copy.client(call.environment, namespace: client.configuration.namespace),

@@ -48,6 +48,7 @@ struct SnapshotRestoreCommand: Command {
       environment.http = CurlHTTPClient(variables: environment.variables, upload: upload)
       client = environment.client(client.configuration)
     }
+    call.environment.showProgress("Installing the snapshot (\((upload?.count ?? request.body?.count ?? 0) >> 10) KiB)")
     // Scripts expect no output.
     _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
   }
@@ -82,6 +83,7 @@ struct SnapshotRestoreCommand: Command {
 
   private func download(_ url: String, _ call: Invocation) throws(CommandFailure) -> UploadedFile? {
     let folder = call.environment.variables["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
+    call.environment.showProgress("Downloading the snapshot")
     do {
       let file = try SnapshotSource(url, call, http: call.environment.http).download(to: SpoolFolder(folder))
       return withExtendedLifetime(file) { UploadedFile(descriptor: file.descriptor) }

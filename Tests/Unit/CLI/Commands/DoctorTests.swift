@@ -40,7 +40,7 @@ private struct Diagnose: Command {
     // The server itself uses the address.
     #expect(
       fixture.output
-        == "[failure] server: it is sealed [sealed]\n    → coffer operator unseal, with 3 keys\n\nBegin with the first one.\n"
+        == "[failure] server: it is sealed [sealed]\n    → coffer operator unseal, with 3 keys\n"
     )
   }
 

@@ -51,11 +51,20 @@ import Testing
     #expect(fixture.output == "b")
   }
 
-  @Test func flagsAfterDataCauseAWarning() {
+  @Test func onlyTheNamesOfFlagsAreFlagsAfterData() {
     fixture.on("PUT /v1/x", 204)
-    #expect(fixture.run("write", "x", "a=b", "-format=json") == 0)
-    #expect(fixture.body(0) == #"{"-format":"json","a":"b"}"#)
-    #expect(fixture.errors.contains("The following arguments will not be parsed as flags: [-format=json]"))
+    #expect(fixture.run("write", "x", "-wrap-ttl", "1m", "-Xmx=1g", "a=b", "--", "-format=json") == 0)
+    #expect(fixture.body(0) == #"{"-Xmx":"1g","-format":"json","a":"b"}"#)
+    #expect(fixture.header("X-Vault-Wrap-TTL") == "1m0s")
+    #expect(fixture.errors.contains("The following arguments will not be parsed as flags: [-Xmx=1g]"))
+  }
+
+  @Test func selectingFlagsExist() {
+    for command in CommandTree.client().below([]) {
+      for name in (command as? any RequiresSelection)?.selectingFlags ?? [] {
+        #expect(command.flags.contains { $0.name == name }, "\(command.words): \(name)")
+      }
+    }
   }
 
   @Test func flagsCanFollowOtherArguments() {

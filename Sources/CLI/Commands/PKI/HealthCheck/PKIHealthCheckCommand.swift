@@ -65,7 +65,7 @@ struct PKIHealthCheckCommand: Command {
       }
     } catch {
       // Higher exit statuses are for the results.
-      throw error.status == 0 ? error : .local(error.message)
+      throw error.asLocal
     }
     guard let results = report?.results else { throw .local("Failed to run health check: the mount has no issuers") }
     show(results, call, output)

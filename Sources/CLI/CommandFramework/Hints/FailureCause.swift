@@ -1,0 +1,15 @@
+package import Client
+internal import Primitives
+
+/// The failures for which `HintTable` knows a next step.
+package enum FailureCause: Sendable {
+  case request(APIError)
+  /// The server has refused to name the KV engine at a path. It does so without a right, and without an engine.
+  case hiddenMount(APIError, mount: String, key: String)
+  /// A KV engine has no secret with this key.
+  case missingSecret(mount: String, key: String, isVersioned: Bool)
+  /// A KV engine has nothing below this key.
+  case missingFolder(mount: String, key: String, isVersioned: Bool)
+  case unknownFlag(String)
+  case wrongArguments
+}

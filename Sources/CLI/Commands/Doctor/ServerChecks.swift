@@ -214,7 +214,7 @@ struct ServerChecks {
     return [
       DoctorFinding(
         .warning, "snapshots", "the server takes no regular snapshots",
-        advice: "schedule snapshots: coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
     ]
   }
 
@@ -238,7 +238,7 @@ struct ServerChecks {
     guard let last else {
       return DoctorFinding(
         .warning, "snapshots", "there is no good one yet",
-        advice: "schedule snapshots: coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
     }
     return DoctorFinding(
       .ok, "snapshots", "the last good one is \((now - last).seconds / 3600) hours old")

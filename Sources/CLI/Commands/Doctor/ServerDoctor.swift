@@ -42,7 +42,7 @@ package struct ServerDoctor {
 
   private func noStatus(_ error: APIError?) -> DoctorFinding {
     let address = client.configuration.address.origin
-    if error?.isResponse == true, let other = addressWithOtherScheme() {
+    if error?.suggestsOtherScheme == true, let other = addressWithOtherScheme() {
       return DoctorFinding(
         .outage, "server", "the server does not respond at \(address), but at \(other)",
         advice: "export VAULT_ADDR=" + PlainText.shellWord(other))
@@ -103,6 +103,11 @@ package struct ServerDoctor {
 }
 
 extension APIError {
+  /// A listener with TLS refuses plain HTTP with status 400.
+  fileprivate var suggestsOtherScheme: Bool {
+    if case .unreachable(_, _, let error) = self { error.kind == .tls } else { status == 400 }
+  }
+
   /// Something listens at the address.
   fileprivate var isResponse: Bool {
     if case .unreachable(_, _, let error) = self { error.kind == .tls } else { true }

@@ -10,6 +10,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
+from harness.http_mock import MockHandler, MockServer
 from harness.ports import free_port
 from harness.program import Connection
 from harness.waiting import HANG_LIMIT, eventually
@@ -265,3 +266,14 @@ def test_null_leaves_a_member_of_a_case_out(terminal):
     case = {"name": "a", "policies": ["p"], "operation": "read", "path": "a", "expect": "deny", "capabilities": None}
     terminal.put("cases.json", json.dumps({"policies": {"p": {"text": ""}}, "cases": [case]}))
     terminal.run("policy", "test", "cases.json")
+
+
+class Page(MockHandler):
+    def do_GET(self):
+        self.reply(200, "<a/>", {"X-Coffer-Markup": "true"} if self.path == "/v1/own" else {})
+
+
+def test_a_raw_read_prints_only_the_markup_of_the_server(terminal):
+    with MockServer(Page) as mock:
+        assert terminal.run("read", "-format=raw", "own", VAULT_ADDR=mock.url).stdout == "<a/>"
+        terminal.run("read", "-format=raw", "foreign", VAULT_ADDR=mock.url, status=2)

@@ -15,10 +15,25 @@ package enum InputText {
   }
 
   /// Converts line breaks if the text has only CR. HCL would otherwise treat everything after the first comment as part
-  /// of it. A text with at least one LF is unchanged.
+  /// of it. In a text with LF, a bare CR can be data, and is converted only where it can end a comment.
   package static func withLineFeeds(_ text: String) -> String {
-    if text.utf8.contains(UInt8(ascii: "\n")) || !text.utf8.contains(UInt8(ascii: "\r")) { return text }
-    return String(decoding: text.utf8.map { $0 == UInt8(ascii: "\r") ? UInt8(ascii: "\n") : $0 }, as: UTF8.self)
+    let cr = UInt8(ascii: "\r")
+    let lf = UInt8(ascii: "\n")
+    guard text.utf8.contains(cr) else { return text }
+    var bytes = Array(text.utf8)
+    let isMixed = bytes.contains(lf)
+    var mayBeComment = false
+    for index in bytes.indices {
+      let next = index + 1 < bytes.count ? bytes[index + 1] : 0
+      if bytes[index] == cr, next != lf, !isMixed || mayBeComment { bytes[index] = lf }
+      switch bytes[index] {
+      case lf: mayBeComment = false
+      case UInt8(ascii: "#"): mayBeComment = true
+      case UInt8(ascii: "/") where next == UInt8(ascii: "/"): mayBeComment = true
+      default: break
+      }
+    }
+    return String(decoding: bytes, as: UTF8.self)
   }
 
   /// UTF-16 starts with its own byte order mark, or one of the first two bytes is zero.

@@ -5,6 +5,7 @@ enum FirstSteps {
   static func text(programName: String) -> String {
     """
     1. Start a server for a trial. It keeps its data in memory, and logs you in as its administrator.
+       It has a KV engine at secret/. Other servers need "coffer secrets enable -path=secret kv-v2".
 
         $ coffer server -dev
 
@@ -26,11 +27,14 @@ enum FirstSteps {
     4. Log in as the application, and read the secret. VAULT_TOKEN overrides your own stored token.
 
         $ APP=$(coffer login -method=approle -token-only role_id="$ID" secret_id="$KEY")
-        $ VAULT_TOKEN=$APP coffer kv get -field=password secret/shop/db
+        $ VAULT_TOKEN=${APP:?} coffer kv get -field=password secret/shop/db
 
-    5. If a request gets "permission denied", ask why. The output has the rule to add to the policy.
+    5. If a request gets "permission denied", ask why. The output has the missing rule.
 
         $ coffer policy explain -policy=shop update secret/data/shop/db
+
+       To add it, run "coffer policy read shop > shop.hcl", edit that file, and run
+       "coffer policy write shop shop.hcl". Existing tokens get the change at once.
 
     For a server that keeps its data, see "coffer help server". "coffer doctor" checks any server.
     """.replacing("coffer ", with: programName + " ")

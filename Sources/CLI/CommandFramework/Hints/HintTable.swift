@@ -51,6 +51,11 @@ struct HintTable {
       return Hint(text: "Check the credentials and the path of the method:", words: ["help", "login"])
     }
     if let hint = login(after: error) { return hint }
+    // The rule that an explanation would suggest is the wrong repair for this.
+    if call.command.words.first == "kv", let mark = response.path.firstRange(of: "/data/data/") {
+      let key = "data/" + response.path[mark.upperBound...]
+      return withoutArea(mount: String(response.path[..<mark.lowerBound]), key: key)
+    }
     guard let id = response.requestID else { return step("See the policies of the token:", ["token", "lookup"]) }
     return step(Self.explanation, ["policy", "explain", "-request=" + id])
   }
@@ -88,6 +93,9 @@ struct HintTable {
     if token?["policies"]?.arrayValue?.contains("root") == true {
       let mounts = (try? client?.read("sys/internal/ui/mounts"))?.data?["secret"]?.objectValue?.sorted.members ?? []
       let others = mounts.filter { $0.value["type"] == "kv" }.map(\.name)
+      if let nearest = NearestWord.to(mount + "/", among: others) {
+        return step("Nothing is mounted at \(mount)/. See the secrets at \(nearest):", ["kv", "list"], [nearest])
+      }
       let seen = others.isEmpty ? "no KV engine" : "KV engines only at " + others.joined(separator: ", ")
       return step("This token sees \(seen). To enable one:", ["secrets", "enable", "-path=" + mount], ["kv-v2"])
     }

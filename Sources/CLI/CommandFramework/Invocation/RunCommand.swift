@@ -76,7 +76,7 @@ struct CommandProgram {
           + "flags: [\(parsed.ignored.joined(separator: ","))]", color: .yellow)
       let names = command.allFlags.map(\.name)
       let nearest = parsed.ignored.compactMap { NearestWord.to(FlagParser.name(in: $0), among: names) }.first
-      if showsHints, let nearest { show(Hint(text: "Did you mean -\(nearest)? It works at any position.")) }
+      if showsHints, let nearest { show(Hint(text: "Did you mean -\(nearest)? As typed, the word is sent as data.")) }
     }
     do { try command.arity.check(parsed.arguments.count) } catch { throw error.caused(by: .wrongArguments) }
     try (command as? any RequiresSelection)?.checkSelection(parsed)

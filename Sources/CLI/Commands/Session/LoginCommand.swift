@@ -94,7 +94,9 @@ struct LoginCommand: Command {
       token = try LoginPrompt.ask(call, "Token (will be hidden)") ?? ""
     }
     token = token.trimmingWhitespace()
-    if token.isEmpty { throw .remote("Error authenticating: a token must be passed to login") }
+    if token.isEmpty {
+      throw .remote("Error authenticating: a token must be passed to login").caused(by: .wrongArguments)
+    }
     var secret = Secret()
     var client = try call.client(withToken: false)
     client.configuration.token = token

@@ -102,6 +102,30 @@ def test_bare_carriage_returns_end_lines(terminal):
     assert "from-a-mac/" in terminal.run("secrets", "list").stdout
 
 
+@pytest.mark.parametrize("comment", ["# deny", "// deny"])
+def test_a_bare_carriage_return_ends_a_comment_among_line_feeds(terminal, comment):
+    rules = 'path "a/*" { capabilities = ["read"] }', 'path "a/x" { capabilities = ["deny"] }'
+    terminal.put("mixed.hcl", f"{rules[0]}\n{comment}\r{rules[1]}\n")
+    terminal.run("policy", "write", "mixed", "mixed.hcl")
+    assert terminal.run("policy", "explain", "-policy=mixed", "read", "a/x").stdout.startswith("Denied")
+
+
+def test_a_mistyped_mount_leads_to_the_real_one(terminal):
+    assert hint(terminal.run("kv", "get", "secert/a", status=2)) == ["kv", "list", "secret/"]
+
+
+def test_a_doubled_data_is_named_before_the_policy(terminal):
+    terminal.put("shop.hcl", 'path "secret/data/shop/*" { capabilities = ["read"] }')
+    terminal.run("policy", "write", "shop-reader", "shop.hcl")
+    token = terminal.run("token", "create", "-policy=shop-reader", "-field=token").stdout
+    done = terminal.run("kv", "get", "secret/data/shop/db", status=2, VAULT_TOKEN=token)
+    assert hint(done) == ["kv", "get", "secret/shop/db"]
+
+
+def test_a_login_without_a_token_leads_to_its_help(terminal):
+    assert hint(terminal.run("login", "", status=2)) == ["help", "login"]
+
+
 @pytest.mark.parametrize("token", ["", "hvs.wrong"])
 @pytest.mark.parametrize("command", ["kv get secret/a", "read secret/data/a"])
 def test_a_missing_login_is_named(terminal, tmp_path, command, token):

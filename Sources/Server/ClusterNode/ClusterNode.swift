@@ -109,7 +109,6 @@ package final class ClusterNode: ClusterControl {
       // The node has stepped back, and loads its state anew when it leads again.
       if status.condition.isSuspended, node?.state == nil { store.resumeLeading() }
       node?.clusterRole.refreshStandby()
-      updateAddresses()
       if status.isLeading { removeAbandonedRestore() }
       uploads.removeAbandoned()
       _ = store.waitForClusterChange(from: status, atMost: .seconds(1))
@@ -134,6 +133,7 @@ package final class ClusterNode: ClusterControl {
     if isStopped.withLock({ $0 }) { return false }
     giveWayIfUnhealthy()
     if !isRemoved, let status = store.clusterStatus, let links = connected {
+      if status.isLeading { updateAddresses(status, links) }
       let pause = status.isLeading ? Heartbeats.interval : report(withIntroducedMembers(status), links)
       searchLeader(status, links)
       // A new leader hears from this node at once, and this node soon notices that the leader's process has ended.

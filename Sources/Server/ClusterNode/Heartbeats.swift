@@ -11,9 +11,13 @@ internal import ServerProblems
 struct Heartbeats: Sendable {
   /// On the leader: the reports of the other members.
   let reports = Locked<[NodeID: ClusterView.Report]>([:])
+  /// On the leader: the last new address of each member at which it has not responded.
+  let failingAddresses: Locked<[NodeID: String]> = Locked([:])
   /// On a standby: the leader's responses.
   let contact = Locked<(leader: NodeID, received: UInt64, contact: ClusterView.Contact)?>(nil)
   let peers = Locked(PeerContacts())
+  /// See `ClusterView.awaitsFirstLeader`.
+  let hasHadLeader: Locked<Bool> = Locked(false)
 
   /// See `ProtocolVersion`.
   let agreedVersion = Locked(1)
@@ -118,9 +122,16 @@ extension ClusterNode {
       let reported = Int(clamping: reply["reported_protocol"]?.int64Value ?? 1)
       heartbeats.reportedVersion.withLock { $0 = min(settings.protocolVersion, reported) }
       heartbeats.contact.withLock { $0 = (member.id, now, contact) }
+      if leader != nil, hasPresentAddress(in: status) { heartbeats.hasHadLeader.withLock { $0 = true } }
       updateAgreedVersion(told: reply["agreed_protocol"]?.int64Value)
     }
     return Heartbeats.interval
+  }
+
+  /// The leader stores a node's new address only after it has reached the node there.
+  private func hasPresentAddress(in status: ClusterStatus) -> Bool {
+    let address = Self.peerAddress(settings.clusterAddress)
+    return address.isEmpty || status.configuration.members.contains { $0.id == status.id && $0.address == address }
   }
 
   /// Whether another node leads that has responded to no recent report.
@@ -141,6 +152,7 @@ extension ClusterNode {
   func respondToHeartbeat(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
     guard store.clusterStatus?.isLeading == true else { return HTTPResponse(status: 421) }
     guard let report = try? JSONParser.parse(body) else { return HTTPResponse(status: 400) }
+    heartbeats.hasHadLeader.withLock { $0 = true }
     noteClocks(in: report, of: member.id)
     let now = clock.now()
     heartbeats.reports.withLock { reports in
@@ -193,6 +205,7 @@ extension ClusterNode {
       return member
     }.sorted { $0.name < $1.name }
     if let leader = status.leader, leader != status.id { view.leader = contact(with: leader) }
+    view.awaitsFirstLeader = !status.isLeading && !heartbeats.hasHadLeader.withLock { $0 }
     return view
   }
 }

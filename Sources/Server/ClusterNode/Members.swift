@@ -113,17 +113,39 @@ extension ClusterNode {
   }
 
   /// Stores the addresses that the nodes report. A node keeps its identity when its address changes.
-  func updateAddresses() {
-    guard store.clusterStatus?.isLeading == true else { return }
-    for member in status.members {
-      guard let address = member.report.map({ Self.peerAddress($0.clusterAddress) }), !address.isEmpty,
-        address != member.address
-      else { continue }
+  ///
+  /// An open connection hides a wrong address until the next restart, when a rollout has given it to all nodes. So the
+  /// leader stores only an address at which the node responds.
+  func updateAddresses(_ cluster: ClusterStatus, _ links: Links) {
+    let reported = status.members
+    for var member in cluster.configuration.members {
+      guard let report = reported.first(where: { $0.name == member.name })?.report else { continue }
+      let address = Self.peerAddress(report.clusterAddress)
+      if address.isEmpty || address == member.address { continue }
+      member.address = address
+      guard member.id == cluster.id || responds(member, links) else { continue }
       do throws(StoreError) {
         try store.setAddress(address, of: member.name)
         log.info("a node has another address now", [("node", member.name), ("address", address)])
       } catch { log.warn("cannot store a node's new address yet", [("error", "\(error)")]) }
     }
+  }
+
+  /// Any response will do, because the request pins the member's key. Logs each failing address once.
+  private func responds(_ member: Consensus.Member, _ links: Links) -> Bool {
+    var request = PeerNetwork.request("GET", "/leader", to: member, links.identity)
+    request.limits.connect = .seconds(1)
+    request.limits.total = Heartbeats.responseTimeout
+    request.isObsolete = { [store] in store.clusterStatus?.isLeading != true }
+    do throws(HTTPClientError) { _ = try http.send(request) } catch {
+      if heartbeats.failingAddresses.withLock({ $0.updateValue(member.address, forKey: member.id) }) != member.address {
+        log.warn(
+          "a node does not respond at its new cluster_addr, so it keeps the former one and is not ready",
+          [("node", member.name), ("address", member.address), ("cause", error.description)])
+      }
+      return false
+    }
+    return true
   }
 
   /// Host and port of a cluster address.

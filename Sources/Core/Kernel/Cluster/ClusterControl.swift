@@ -155,6 +155,8 @@ package struct ClusterView: Sendable {
   package var members: [Member] = []
   /// Nil on the leader, and while there is no leader.
   package var leader: Contact?
+  /// Since its start, this node has neither led nor had contact with a leader that knows its present address.
+  package var awaitsFirstLeader: Bool = false
 
   package init() {}
 

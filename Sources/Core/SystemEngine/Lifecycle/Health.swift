@@ -33,7 +33,8 @@ extension SystemEngine {
         A node is `stalled` while its oldest commit has waited for ten seconds. If neither its volume nor a \
         missing quorum explains that for another twenty seconds, it is also `stopped`.
 
-        After five seconds without a leader, a node returns 474 (`haunhealthycode`). A liveness probe with \
+        After five seconds without a leader, a node returns 474 (`haunhealthycode`). With `standbyok`, it also does \
+        from its start until a leader has reached it at its `cluster_addr`. A liveness probe with \
         `standbyok=true&sealedcode=204` passes even without a leader, so it restarts a node only when that can \
         help. The chart uses this probe.
         """,
@@ -60,8 +61,11 @@ extension SystemEngine {
     let isRemoved = session.node.composition.cluster?.isRemoved ?? false
     let isStandby = cluster != nil
     let countsAsActive = try !isStandby || flag("standbyok", call)
+    // The problem has a grace period, which bridges an election. A node that has just started gets none where standbys
+    // count as ready, because a rollout stops the next pod as soon as this one is ready.
     let hasNoLeader =
-      isStandby && cluster?.leader?.isHealthy != true && problems.contains { $0.kind == .noLeader }
+      try cluster?.awaitsFirstLeader == true && (countsAsActive || (200..<400).contains(code("standbycode", call) ?? 0))
+      || isStandby && cluster?.leader?.isHealthy != true && problems.contains { $0.kind == .noLeader }
     // Clients would find neither their auth methods nor their mounts yet.
     let isUnfinished =
       session.node.settings.initializesItself && !status.isSealed

@@ -164,6 +164,11 @@ package struct Bootstrapper: Sendable {
     if !earlierClusters.snapshots.isEmpty {
       return "the bucket has snapshots of an earlier one. To restore the newest, put \(keys?.name ?? "the key") back"
     }
+    if !earlierClusters.abandonedClaims.isEmpty {
+      return "an installation of another name has left its data in this namespace: "
+        + "\(earlierClusters.abandonedClaims.joined(separator: ", ")). To use that data, install with the earlier name "
+        + "of the release (in Argo CD: helm.releaseName)"
+    }
     return "an earlier one ran here, and there is no snapshot to restore. Put the seal key back, and name the bucket "
       + "(in the chart: preset.snapshots) or a snapshot (server.restore.url)"
   }

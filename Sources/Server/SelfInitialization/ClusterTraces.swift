@@ -2,11 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 
-/// Finds what Kubernetes still has of an installation after its namespace is deleted: persistent volumes, and a
-/// ConfigMap with the cluster's ID.
+/// Finds what Kubernetes still has of an earlier installation. After its namespace is deleted, these are persistent
+/// volumes and a ConfigMap with the cluster's ID. After its release is renamed, they are its volume claims.
 package struct ClusterTraces: Sendable {
   private static let volume: ResourceType = ResourceType(
     group: "", version: "v1", kind: "PersistentVolume", plural: "persistentvolumes", isNamespaced: false)
+  private static let claim: ResourceType = ResourceType(
+    group: "", version: "v1", kind: "PersistentVolumeClaim", plural: "persistentvolumeclaims")
 
   private let api: any KubernetesAPI
   private let record: ObjectName?
@@ -29,10 +31,41 @@ package struct ClusterTraces: Sendable {
     if let record, let found = try api.get(.configMap, record) {
       earlierClusters.recordedCluster = found["data"]?["cluster_id"]?.stringValue ?? ""
     }
-    if claims != nil {
+    if let claims {
       earlierClusters.volumes = try api.list(Self.volume, namespace: nil, where: survives).map(\.name.name).sorted()
+      do throws(KubernetesError) { earlierClusters.abandonedClaims = try abandonedClaims(beside: claims) } catch {
+        // The right to list claims is optional: a Role that was written for an earlier release lacks it.
+        guard error.status == 403 else { throw error }
+      }
     }
     return earlierClusters
+  }
+
+  /// The data claims of other installations whose StatefulSet is gone or being deleted. One that runs is a second
+  /// release in the same namespace.
+  private func abandonedClaims(beside own: ObjectName) throws(KubernetesError) -> [String] {
+    var names: [String] = []
+    for claim in try api.list(Self.claim, namespace: own.namespace, where: Self.isOfServer) {
+      guard let owner = Self.statefulSet(ofClaim: claim.name.name), "data-\(owner)-" != own.name else { continue }
+      let set = try api.get(.statefulSet, ObjectName(namespace: own.namespace, name: owner))
+      if set?.isBeingDeleted != false { names.append(claim.name.name) }
+    }
+    return names.sorted()
+  }
+
+  /// A claim has the labels of its StatefulSet's selector. If `nameOverride` has changed those, the annotation of
+  /// `KeptClaims` still tells Coffer's claims from Vault's.
+  private static func isOfServer(_ claim: KubernetesObject) -> Bool {
+    claim.labels["component"] == "server" && !claim.isBeingDeleted
+      && (claim.labels["app.kubernetes.io/name"] == "coffer" || claim.annotations["coffer.dev/server"] == "true")
+  }
+
+  /// Nil unless the name has the form `data-STATEFULSET-NUMBER`.
+  private static func statefulSet(ofClaim name: String) -> String? {
+    guard let rest = name.after(prefix: "data-"), let dash = rest.utf8.lastIndex(of: UInt8(ascii: "-")),
+      Int(rest[rest.utf8.index(after: dash)...]) != nil
+    else { return nil }
+    return String(rest[..<dash])
   }
 
   /// Whether a persistent volume may have data of an earlier cluster. Volumes bound to the running nodes do not count,

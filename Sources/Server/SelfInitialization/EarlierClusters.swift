@@ -8,6 +8,8 @@ package struct EarlierClusters: Sendable, Equatable {
   package var snapshots: [String] = []
   /// The sorted names of the persistent data volumes that no node uses.
   package var volumes: [String] = []
+  /// The sorted names of the data claims that an installation of another name has left in the namespace.
+  package var abandonedClaims: [String] = []
   /// The ID of the cluster that last ran in this installation, as a ConfigMap in another namespace records it.
   package var recordedCluster: String?
 
@@ -16,8 +18,9 @@ package struct EarlierClusters: Sendable, Equatable {
   /// The value of the setting `begin_anew` that lets an empty cluster start in place of exactly these lost ones. A new
   /// cluster leaves other snapshots and volumes, so a value that stays in Git does not work after the next loss.
   package var code: String {
-    let all: JSONValue = [.strings(snapshots), .strings(volumes), .string(recordedCluster ?? "")]
-    return "abandon-" + Hex.encode(HashFunction.sha256.digest(of: JSONText(all).bytes).prefix(4))
+    var all: [JSONValue] = [.strings(snapshots), .strings(volumes), .string(recordedCluster ?? "")]
+    if !abandonedClaims.isEmpty { all.append(.strings(abandonedClaims)) }
+    return "abandon-" + Hex.encode(HashFunction.sha256.digest(of: JSONText(JSONValue.array(all)).bytes).prefix(4))
   }
 }
 

@@ -65,7 +65,10 @@ enum PodStanzas {
       "s3_secret":
         "A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: the credentials of the pod.",
       "record_namespace": "Another namespace, where a ConfigMap records the cluster. It outlives the server's own.",
-      "volume_claims": "The data volumes' claims without their number, such as `data-coffer-`. Needs to list volumes.",
+      "volume_claims": """
+      The data volumes' claims without their number, such as `data-coffer-`. Needs to list volumes. If the server may \
+      also list claims and get StatefulSets, it finds the claims that an installation of another name has left.
+      """,
       "begin_anew":
         "The code that a waiting server shows. It begins an empty cluster in spite of an earlier one, once.",
       "confirm_restore":

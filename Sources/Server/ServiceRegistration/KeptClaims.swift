@@ -12,6 +12,8 @@ package struct KeptClaims: Sendable {
   private static let annotations: StringMap<String> = [
     "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
     "argocd.argoproj.io/compare-options": "IgnoreExtraneous", "kustomize.toolkit.fluxcd.io/prune": "disabled",
+    // For `ClusterTraces`.
+    "coffer.dev/server": "true",
   ]
 
   private let api: any KubernetesAPI

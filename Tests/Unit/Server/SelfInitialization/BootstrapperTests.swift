@@ -262,6 +262,23 @@ private let moments = 0..<12
     #expect(world.cluster.objects(.secret).count == (key || facts == 0 ? 1 : 0))
   }
 
+  @Test func dataOfAnotherNameStopsOnlyANewCluster() throws {
+    var found = EarlierClusters()
+    found.abandonedClaims = ["data-lab-0"]
+    world.state.withLock { [found] in $0.earlierClusters = found }
+    #expect(try world.start(anew: "").waits("data-lab-0"))
+    #expect(try world.start(anew: EarlierClusters().code).waits(found.code))
+    #expect(try world.start(as: "coffer-1", anew: "").waits("waits to join"))
+    #expect(world.isUntouched)
+    #expect(try world.start(anew: found.code) == .done)
+
+    found.snapshots = ["a"]
+    world.loseVolume()
+    world.state.withLock { [found] in $0.earlierClusters = found }
+    #expect(try world.start(anew: "") == .done)
+    #expect(world.state.withLock { $0.restores } == 1)
+  }
+
   @Test func aSilentBucketFoundsNothing() throws {
     world.state.withLock { $0.earlierClusters = nil }
     #expect(throws: Crash.self) { try world.start(anew: EarlierClusters().code) }

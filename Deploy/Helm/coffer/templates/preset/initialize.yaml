@@ -25,6 +25,13 @@ data:
   resources: [configmaps]
   resourceNames: [{{ include "coffer.preset.permission" . }}]
   verbs: [get, update]
+# Finds the data that a release of another name has left.
+- apiGroups: [""]
+  resources: [persistentvolumeclaims]
+  verbs: [list]
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [get]
 {{- $hasKey := include "coffer.preset.hasKey" . }}
 {{- $secrets := list }}
 {{- if $hasKey }}{{ $secrets = append $secrets (include "coffer.preset.keySecret" .) }}{{ end }}

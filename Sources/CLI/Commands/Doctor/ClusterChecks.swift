@@ -29,11 +29,23 @@ struct ClusterChecks {
       guard let machine = machines.first(where: { name in 2 * machines.count { $0 == name } > pods.count }) else {
         return nil
       }
+      if hasOneMachine {
+        return DoctorFinding(
+          .warning, "placement",
+          "all pods of the server in \(pods[0].name.namespace) run on the machine \(machine), which is the only one",
+          advice: "add machines, or run one pod: set nodes: 1 in the chart's preset")
+      }
       return DoctorFinding(
         .warning, "placement",
         "most pods of the server in \(pods[0].name.namespace) run on the machine \(machine), so its loss stops the server",
         advice: "move one after the other, as after a lost machine: docs/operate/disaster-recovery.md")
     }
+  }
+
+  /// False without the right to list the machines.
+  private var hasOneMachine: Bool {
+    let type = ResourceType(group: "", version: "v1", kind: "Node", plural: "nodes", isNamespaced: false)
+    return (try? cluster.list(type, namespace: nil, selector: ""))?.objects.count == 1
   }
 
   private func failingAgents() throws(KubernetesError) -> [DoctorFinding] {

@@ -92,11 +92,12 @@ final class InitializationThread: Sendable {
   }
 
   private func record(hasStoredKeys: inout Bool) -> RepeatedTask.Outcome {
-    guard let traces, let id = node.state?.cluster.id else { return .done(nextAfter: .zero) }
+    guard let traces, let state = node.state else { return .done(nextAfter: .zero) }
     do {
       if !hasStoredKeys { try recovery?.storeCredentials() }
       hasStoredKeys = true
-      try traces.record(cluster: id)
+      try traces.record(cluster: state.cluster.id)
+      try recovery?.recordSavedKey(state)
     } catch {
       return Self.failure("cannot record this cluster in Kubernetes", error)
     }

@@ -4,6 +4,7 @@ internal import JSONText
 internal import Kernel
 internal import KubernetesClient
 internal import Primitives
+internal import SealAPI
 internal import SelfInitialization
 internal import ServerConfiguration
 internal import ServerLogging
@@ -49,6 +50,7 @@ final class LostCluster: DisasterRecovery {
   private let listing: Locked<(until: Deadline, clusters: [String])?> = Locked(nil)
   private let failedRestore: Locked<(until: Deadline, failure: any Error)?> = Locked(nil)
   private let original: OriginalServer
+  private let usedSavedKey: Locked<Bool> = Locked(false)
 
   init(
     _ plan: RecoveryPlan, local: LocalBootstrapNode, node: Node, http: any HTTPClient, log: Logger,
@@ -64,6 +66,9 @@ final class LostCluster: DisasterRecovery {
   }
 
   private var plan: RecoveryPlan { current.withLock { $0 } }
+  private var permission: ConfigMapPermission {
+    ConfigMapPermission(plan.namespace.api, plan.namespace.object(plan.permission))
+  }
 
   /// Applies a changed stanza `disaster_recovery` without a restart, because Kubernetes restarts no pod of a
   /// StatefulSet while all of them wait.
@@ -78,7 +83,7 @@ final class LostCluster: DisasterRecovery {
 
   func takePermissionAgain(_ claim: Claim) throws {
     log.warn("beginning an empty cluster in place of an earlier one, because begin_anew says so")
-    try ConfigMapPermission(plan.namespace.api, plan.namespace.object(plan.permission)).takeAgain(claim)
+    try permission.takeAgain(claim)
   }
 
   func earlierClusters() throws -> EarlierClusters {
@@ -122,10 +127,13 @@ final class LostCluster: DisasterRecovery {
       let confirmation = plan.settings.confirmRestore
       try original.requireGone(
         from: folder, keys: SnapshotKeys(seals: node.composition.seals), confirmation: confirmation)
+      // The permission is lost with the namespace, and so is the key's Secret.
+      let isNewNamespace = try permission.state() == .unused
       try local.fill {
         try RestoreAtStart(source: source, confirmation: confirmation).restoreNewest(
           in: folder, node, after: original, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
       }
+      usedSavedKey.withLock { [plan] in $0 = isNewNamespace && plan.keySecret != nil }
     } catch let obstacle as OriginalServer.Obstacle {
       failedRestore.withLock { $0 = (Deadline(after: RestoreClaim.interval), obstacle) }
       throw obstacle
@@ -142,6 +150,15 @@ final class LostCluster: DisasterRecovery {
       }
       throw failure
     }
+  }
+
+  /// Records that a copy of the seal key exists, if this node has just restored a snapshot with that copy.
+  func recordSavedKey(_ state: ActiveState) throws {
+    guard usedSavedKey.withLock({ $0 }), try node.keyVerifier.sealKeyCopy(state).keyID != nil,
+      let seal = node.composition.seals.automatic.first?.seal
+    else { return }
+    try node.keyVerifier.verifyCopy(state, ciphertext: try seal.wrap(SealKeyCopy.challenge).ciphertext)
+    usedSavedKey.withLock { $0 = false }
   }
 
   private func source() throws -> SnapshotSource {
@@ -172,8 +189,10 @@ final class LostCluster: DisasterRecovery {
     }
     if let own = values(try api.get(.secret, name)) { return (own, false) }
     guard let saved = values(try plan.keySecret.flatMap { try api.get(.secret, plan.namespace.object($0)) }) else {
+      let advice = plan.keySecret.map { ". To restore, apply the saved Secret \($0). For a new server, create \(name)" }
       throw BootstrapFailure(
-        "this node does not begin an empty cluster, because the Secret \(name) with the bucket's keys is missing",
+        "this node does not begin an empty cluster, because the Secret \(name) with the bucket's keys is missing"
+          + (advice ?? ""),
         cause: "it needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     }
     return (saved, true)

@@ -431,7 +431,7 @@ let cli = Folder(
       imports: [
         "Client", "CommandFramework", "Commands", "ConfigurationAsCode", "Cryptography", "FieldCopies", "HTTPClientAPI",
         "KubernetesClient", "KVRotation", "ProbeEndpoints", "Rotations", "ServerLogging", "ServerMetrics",
-        "WorkloadAccess",
+        "WorkloadAccess", "YAML",
       ],
       tests: []),
     Module(
@@ -470,7 +470,7 @@ let program = Folder(
         "CloudCredentials", "ClusterNode", "CommandFramework", "Commands", "CommandTable", "ConfigurationAsCode",
         "ConfigurationCommands", "Cryptography", "CSystem", "CubbyholeEngine", "DatabaseEngine", "EngineAPI",
         "ExternalSecrets", "FileAuditDevice", "Gateway", "GCPCKMSSeal", "GCPMethod", "GCSSnapshotStorage",
-        "Handover",
+        "Handover", "HCL",
         "GitHubMethod", "HTTPAuditDevice", "HTTPClient", "HTTPClientAPI", "HTTPServer", "IdentityEngine",
         "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",

@@ -6,12 +6,17 @@ internal import Primitives
 struct AppManifestsCommand: Command {
   let words = ["app", "manifests"]
   let synopsis = "Print the Kubernetes objects that fit an application"
-  let usage = "NAME [FOLDER | FILE...]"
+  let usage = "NAME [FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Prints the ServiceAccount, and the resources with which the operator keeps the application's
     secrets in Secrets. A comment at the end has the lines for the pod template. Needs no server.
 
         $ coffer app manifests billing | kubectl apply -f -
+
+    If the Helm chart applies your files, name its values instead. Later files override earlier
+    ones. A HelmRelease, a HelmChart or an Application with the values in it works, too.
+
+        $ coffer app manifests billing values.yaml > billing.yaml
 
     With -delivery=injector, it prints the ServiceAccount, and the annotations with which an agent
     writes the secrets into files in /vault/secrets.
@@ -43,10 +48,27 @@ struct AppManifestsCommand: Command {
     for line in template.utf8.split(separator: UInt8(ascii: "\n")) { call.print("#   \(Substring(line))") }
   }
 
+  private func declared(_ call: Invocation) throws(CommandFailure) -> DeclaredConfiguration {
+    let paths = Array(call.arguments.dropFirst())
+    guard paths.contains(where: ChartValues.isYAML) else { return try ConfigurationFolder.read(call, paths) }
+    guard paths.allSatisfy(ChartValues.isYAML) else {
+      throw .local("Name either the chart's values or .hcl files, not both")
+    }
+    let values = try ChartValues(paths: paths, call.environment)
+    return try ConfigurationFolder.declared(in: values.files, call, variables: values.variables, warn: call.warn)
+  }
+
   private func manifests(_ call: Invocation) throws(CommandFailure) -> ApplicationManifests {
-    let declared = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
+    let declared = try declared(call)
     guard let (app, part) = declared.application(at: call.argument(0)) else {
       throw declared.unknownApplication(call.argument(0))
+    }
+    if part.secrets.contains(where: { $0.app == app.name && $0.mount == "kvv2" }),
+      !part.objects.contains(where: { $0.kind.name == "mount" && $0.name == "kvv2" })
+    {
+      call.warn(
+        "The manifests use the mount kvv2, which these files do not declare. The Helm chart's preset has another one: "
+          + "with it, name the chart's values instead.")
     }
     do throws(ConfigurationFileError) {
       return try ApplicationManifests(app, in: part, namespace: call[namespace], account: call[account])

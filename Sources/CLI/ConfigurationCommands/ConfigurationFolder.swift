@@ -39,10 +39,11 @@ package enum ConfigurationFolder {
     return files
   }
 
+  /// - Parameter variables: the flag `-var` overrides them.
   static func declared(
-    in files: [SourceFile], _ call: Invocation, warn: (String) -> Void
+    in files: [SourceFile], _ call: Invocation, variables: StringMap<String> = [:], warn: (String) -> Void
   ) throws(CommandFailure) -> DeclaredConfiguration {
-    let variables = StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }
+    let variables = variables.merging(StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }) { $1 }
     let declared: DeclaredConfiguration
     do throws(ConfigurationFileError) { declared = try DeclaredConfiguration(files, variables: variables) } catch {
       throw .local("Error reading the configuration: \(error)")
@@ -77,7 +78,7 @@ package enum ConfigurationFolder {
     }
   }
 
-  private static func file(_ path: String, _ environment: CommandEnvironment) throws(CommandFailure) -> SourceFile {
+  static func file(_ path: String, _ environment: CommandEnvironment) throws(CommandFailure) -> SourceFile {
     do throws(FileError) {
       return SourceFile(path: path, text: try TextFile.text(try environment.files.read(path).get()))
     } catch { throw .local("Error reading \(path): \(error)") }

@@ -50,7 +50,33 @@ import Testing
     #expect(annotations.contains("agent-inject-secret-database.json: postgres/creds/billing"))
   }
 
+  @Test func readsTheValuesOfTheChart() {
+    fixture.files["values.yaml"] = Array(
+      """
+      preset: {enabled: true}
+      configuration:
+        variables: {stage: test}
+        files:
+          broken.hcl: app {
+          shop.hcl: |
+            app "shop" { namespaces = ["shop-${var.stage}"] }
+      """.utf8)
+    fixture.files["live.yml"] = Array("configuration: {variables: {stage: live}, files: {broken.hcl: null}}".utf8)
+    #expect(fixture.run("app", "manifests", "shop", "values.yaml", "live.yml") == 0)
+    #expect(lines("  mount: ") == ["kubernetes", "secret"])
+    #expect(lines("  namespace: ") == ["shop-live", "shop-live", "shop-live"])
+    #expect(fixture.run("app", "manifests", "shop", "values.yaml") == 1)
+    #expect(fixture.errors.contains("broken.hcl:1"))
+  }
+
+  @Test func warnsOfADefaultMountThatNoFileDeclares() {
+    fixture.files["shop.hcl"] = Array(#"app "shop" { generate "key" {} }"#.utf8)
+    #expect(fixture.run("app", "manifests", "shop", "shop.hcl") == 0)
+    #expect(fixture.errors.contains("mount kvv2"))
+  }
+
   @Test(arguments: [
+    (["billing", "values.yaml"], "not both"),
     (["ledger"], "Choose one with -namespace"), (["-namespace=shop", "ledger"], "does not admit -namespace=shop"),
     (["-service-account=a", "billing"], "does not admit"), (["job"], "no service_accounts"),
     (["old_name"], "does not allow"), (["none"], "Declared are: billing"), (["-delivery=a", "billing"], "-delivery"),

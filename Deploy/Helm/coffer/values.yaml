@@ -145,6 +145,12 @@ server:
   updateStrategyType: "-"
   # true: upgrade although a node is down, or although fewer pods drop members of the cluster.
   upgradeWithoutMajority: false
+  # A Job checks each installation and upgrade with the new image, before a pod is changed (docs/operate/upgrading.md).
+  upgradeCheck:
+    # false: do not check the server's settings and configuration.files.
+    settings: true
+    # It includes pulling the image. With a wrong image, the Job fails only after this time.
+    deadlineSeconds: 120
 
   # If all volumes are empty, the first pod starts from this snapshot, and the others join it.
   restore:

@@ -6,6 +6,8 @@ internal import ServerConfiguration
 struct DiagnoseCommand: Command {
   private static let skip = Flag<[String]>(
     "skip", "Checks to leave out: listener, storage or autounseal. Can be specified multiple times.")
+  private static let chart: Flag<String> = Flag(
+    "chart-settings", "Instead of -config: the file with the settings that the Helm chart gives to its hook.")
 
   let words = ["operator", "diagnose"]
   let synopsis = "Check a configuration and the files and addresses in it"
@@ -21,19 +23,29 @@ struct DiagnoseCommand: Command {
         $ coffer operator diagnose -config=/etc/coffer/coffer.hcl -skip=listener
     """
   let sharedFlags: SharedFlags = [.format]
-  let flags: [any AnyFlag] = [ServerCommand.config, Self.skip]
+  let flags: [any AnyFlag] = [ServerCommand.config, Self.skip, Self.chart]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let paths = call[ServerCommand.config]
-    guard !paths.isEmpty else { throw .local("Must specify at least one config path using -config") }
-    let skipped = try Self.parts(call[Self.skip])
-    let diagnosis = Diagnosis(
-      reader: ConfigurationReader(environment: call.environment.variables), paths: paths, environment: call.environment,
-      skipping: skipped)
+    let diagnosis = try diagnosis(call)
     let output = try call.output()
     if output.isTable { return try diagnosis.report { call.print($0) } }
     output.structured(diagnosis.json)
     if diagnosis.worst == .failure { throw CommandFailure(status: 1) }
+  }
+
+  private func diagnosis(_ call: Invocation) throws(CommandFailure) -> Diagnosis {
+    let paths = call[ServerCommand.config]
+    if let path = call.given(Self.chart) {
+      guard paths.isEmpty, !call.isSet(Self.skip) else {
+        throw .local("-chart-settings cannot be combined with -config or -skip")
+      }
+      let settings = try ChartSettings(path: path, call.environment)
+      return Diagnosis(findings: ChartDiagnosis(settings: settings, http: call.environment.http).findings())
+    }
+    guard !paths.isEmpty else { throw .local("Must specify at least one config path using -config") }
+    return Diagnosis(
+      reader: ConfigurationReader(environment: call.environment.variables), paths: paths, environment: call.environment,
+      skipping: try Self.parts(call[Self.skip]))
   }
 
   private static func parts(_ values: [String]) throws(CommandFailure) -> [Diagnosis.Part] {

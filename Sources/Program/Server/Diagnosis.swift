@@ -52,6 +52,8 @@ struct Diagnosis {
 
   let findings: [Finding]
 
+  init(findings: [Finding]) { self.findings = findings }
+
   init(reader: ConfigurationReader, paths: [String], environment: CommandEnvironment, skipping: [Part] = []) {
     let configuration: ServerConfiguration
     do { configuration = try reader.read(paths: paths) } catch {

@@ -17,6 +17,7 @@ from harness.programs import find
 from harness.waiting import eventually
 
 from ..processes import Background, await_operator
+from .hook import job_for
 
 HERE = Path(__file__).parent
 CHART = str(paths.ROOT / "Deploy/Helm/coffer")
@@ -33,14 +34,18 @@ class Helm:
     def __init__(self, cluster):
         self.cluster, self.rendered = cluster, {}
 
+    def attempt(self, *words):
+        hooks = ["--no-hooks"] if words[0] in ("install", "upgrade", "uninstall") else []  # No Job can run here.
+        return self.cluster.attempt("helm", *words, *hooks, "--namespace=coffer")
+
     def run(self, *words):
-        done = self.cluster.attempt("helm", *words, "--namespace=coffer")
+        done = self.attempt(*words)
         assert done.returncode == 0, done.stdout + done.stderr
         assert "arning:" not in done.stderr
         return done.stdout
 
     def error(self, *words):
-        done = self.cluster.attempt("helm", *words, "--namespace=coffer")
+        done = self.attempt(*words)
         assert done.returncode != 0, done.stdout
         return done.stderr
 
@@ -90,7 +95,7 @@ def install(helm):
 
     yield install
     for release in releases:
-        helm.run("uninstall", release, "--no-hooks")  # No Job can run here.
+        helm.run("uninstall", release)
 
 
 @pytest.fixture
@@ -240,6 +245,9 @@ def test_installs_where_only_restricted_pods_are_admitted(api_server, helm, inst
     for (kind, _, _), each in objects.items():
         if kind in ("Deployment", "StatefulSet"):
             check_pod(api_server, each)
+    if job := job_for("pre-install", objects.values()):
+        job = json.loads(json.dumps(job).replace('"coffer-upgrade-check"', '"pod"'))
+        check_pod(api_server, job)
 
 
 @pytest.mark.parametrize(
@@ -283,58 +291,6 @@ def test_one_node_becomes_three(helm, install):
     assert before["metadata"]["uid"] == after["metadata"]["uid"]
     for strategy in ("RollingUpdate", "OnDelete"):
         helm.run(*upgrade, "--set=server.updateStrategyType=" + strategy)
-
-
-@pytest.mark.parametrize(
-    ("states", "settings", "refusal"),
-    [
-        ("down ready ready", "server.image.tag=next", "would stop coffer-[12] while coffer-0 is not ready"),
-        ("ready absent ready", "server.extraConfig=ui = false", "would stop coffer-2 while coffer-1 is not ready"),
-        ("ready ready down", "server.image.tag=next", None),
-        ("down ready ready", "injector.replicas=1", None),
-        (
-            "ready ready removed",
-            "server.ha.replicas=1",
-            "administrator:\\s+coffer operator raft remove-peer coffer-1\\s+To",
-        ),
-        ("ready removed removed", "server.ha.replicas=1", None),
-    ],
-)
-def test_helm_and_the_hook_refuse_the_same_upgrades(binary, api_server, helm, install, states, settings, refusal):
-    rolling = "--set=server.ha.enabled=true,server.updateStrategyType=RollingUpdate,server.includeConfigAnnotation=true"
-    install(rolling)
-    api_server.kubectl("-n", "coffer", "delete", "pods", "--all")
-    for number, state in enumerate(states.split()):
-        if state == "absent":
-            continue
-        labels = f"--labels=coffer.dev/removed={str(state == 'removed').lower()}"
-        pod = helm.stateful_set()["spec"]["template"]["spec"]
-        container = {"name": "a", "image": "none", "securityContext": pod["containers"][0]["securityContext"]}
-        spec = {"serviceAccountName": "pod", "securityContext": pod["securityContext"], "containers": [container]}
-        api_server.kubectl(
-            "-n",
-            "coffer",
-            "run",
-            f"coffer-{number}",
-            "--image=none",
-            labels,
-            "--overrides=" + json.dumps({"spec": spec}),
-        )
-        status = json.dumps({"status": {"conditions": [{"type": "Ready", "status": str(state == "ready")}]}})
-        api_server.kubectl("-n", "coffer", "patch", "pod", f"coffer-{number}", "--subresource=status", "-p", status)
-    hook = helm.render_alone(rolling, "--set=" + settings, "--show-only=templates/server/upgrade-check.yaml")
-    job = next(each for (kind, _, _), each in hook.items() if kind == "Job")
-    assert "pre-upgrade" in job["metadata"]["annotations"]["helm.sh/hook"]
-    check = subprocess.run(
-        [binary, *container_of(job)["args"][1:]], env=api_server.environment, capture_output=True, text=True
-    )
-    upgrade = ["upgrade", "coffer", CHART, rolling, "--set=" + settings]
-    if refusal:
-        assert check.returncode == 2 and re.search(refusal, check.stderr) and re.search(refusal, helm.error(*upgrade))
-    else:
-        assert check.returncode == 0, check.stderr
-    helm.run(*upgrade, f"--set=server.upgradeWithoutMajority={str(bool(refusal)).lower()}")
-    api_server.kubectl("-n", "coffer", "delete", "pods", "--all")
 
 
 def test_all_keys_of_vaults_chart_are_taken_and_named_if_they_have_no_effect(helm, tmp_path):

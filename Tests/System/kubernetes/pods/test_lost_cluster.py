@@ -121,6 +121,7 @@ def test_a_new_cluster_has_everything_until_fifteen_seconds_before_the_loss(bina
             times.append(time.monotonic() - start)
             print(f"a new cluster: {times[-1]:.0f} s", flush=True)
             assert coffer.output("kv", "get", "-field=round", "secret/last") == str(round)
+            assert "a copy was verified" in coffer.run("doctor").stdout
             assert coffer.output("read", "-field=password", "own/static-creds/fixed") == password
             assert database.query("select 1", user="fixed", password=password)
             problems = json.loads(coffer.output("read", "-format=json", "sys/problems"))["data"]["problems"]
@@ -257,7 +258,7 @@ def test_nothing_is_founded_or_overwritten_without_a_decision(coffer):
     )
     coffer.lose()
     coffer.apply()
-    coffer.await_warning("the bucket's keys is missing")
+    coffer.await_warning("the bucket's keys is missing. To restore, apply the saved Secret coffer-seal-key")
     coffer.apply(secret("bucket", BUCKET_KEYS))
     volume = re.search(r"survive: ([\w-]+)", coffer.await_warning("volumes of an earlier one survive"))[1]
     coffer.kubectl("delete pv", volume)
@@ -313,9 +314,9 @@ def test_helm_keeps_the_majority_and_the_runbooks_work(coffer):
     upgrade("--wait")
     coffer.output("kv", "put", "secret/kept", "key=kept")
     assert "Prune=false" in coffer.kubectl("get pvc data-coffer-2 -o=jsonpath={.metadata.annotations}")
-    assert "run on the machine node" in coffer.run("doctor").stdout
+    assert re.search(r"(?s)run on the machine node.*nodes: 1", coffer.run("doctor").stdout)
 
-    upgrade('--set=server.extraConfig=default_lease_ttl = "12 hours"')
+    upgrade('--set=server.extraConfig=default_lease_ttl = "12 hours"', "--set=server.upgradeCheck.settings=false")
     coffer.eventually(lambda: "extra.hcl:1" in coffer.kubectl("logs coffer-2"), "the new revision fails")
     drain = ["drain", "node", "--pod-selector=statefulset.kubernetes.io/pod-name=coffer-1", "--delete-emptydir-data"]
     assert "disruption budget" in coffer.cluster.attempt("kubectl", *drain, "--dry-run=server", "--timeout=5s").stderr
@@ -334,7 +335,7 @@ def test_helm_keeps_the_majority_and_the_runbooks_work(coffer):
     coffer.await_voters(3)
 
     refusal = coffer.helm("upgrade", "coffer", CHART, "--set=preset.nodes=1").stderr
-    commands = re.findall(r"coffer (operator raft remove-peer \S+)", refusal)
+    commands = re.findall(r"coffer (operator raft remove-peer coffer-\d)", refusal)
     assert len(commands) == 2, refusal
     for command in commands:
         coffer.output(*command.split())

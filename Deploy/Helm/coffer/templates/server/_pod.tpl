@@ -18,14 +18,7 @@
 {{- $bucket = merge (dict) $bucket $defaults }}
 {{- $source = $source | default (printf "s3://%s/%s/" .Values.preset.snapshots.bucket (include "coffer.preset.snapshotFolder" .)) }}
 {{- end }}
-{{- if $restore.drill }}
-{{- if not $source }}{{ fail "server.restore.drill needs server.restore.url or preset.snapshots.bucket" }}{{ end }}
-{{- with lookup "apps/v1" "StatefulSet" (include "coffer.namespace" .) $name }}
-{{- if not (has "-drill" (index .spec.template.spec.containers 0).args) }}
-{{- fail "server.restore.drill is for a second installation: it would replace this server by a copy that forgets all changes" }}
-{{- end }}
-{{- end }}
-{{- end }}
+{{- if and $restore.drill (not $source) }}{{ fail "server.restore.drill needs server.restore.url or preset.snapshots.bucket" }}{{ end }}
 {{- if and $restore.at (not $source) }}{{ fail "server.restore.at needs server.restore.url" }}{{ end }}
 {{- if and $source $isDevelopment }}{{ fail "server.restore needs a server with volumes: turn server.dev off" }}{{ end }}
 metadata:

@@ -1,42 +1,160 @@
-{{/* Stops upgrades that would take the majority away. Tools that cannot look up objects run the hook in
-upgrade-check.yaml instead, whose command has the same rules. */}}
+{{/* What the hook in upgrade-check.yaml checks. The rules are in the program, so they are the same with all tools. */}}
 
 {{- define "coffer.podChecksum" }}{{ include "coffer.server.pod" . | sha256sum | trunc 16 }}{{ end }}
 
-{{- define "coffer.guardsMajority" -}}
-{{- if and (include "coffer.hasServer" .) (not .Values.server.dev.enabled) (not .Values.server.upgradeWithoutMajority) }}true{{ end }}
+{{/* The hook runs the server's image, and HashiCorp's has none of its commands. */}}
+{{- define "coffer.canCheck" -}}
+{{- if and (include "coffer.hasServer" .) (not .Values.server.dev.enabled) (not (include "coffer.isVaultsImage" .Values.server.image)) }}true{{ end }}
 {{- end }}
 
-{{- define "coffer.checkUpgrade" -}}
-{{- $name := include "coffer.fullname" . }}
+{{/* An upgrade with --reuse-values has only the values of the earlier chart, so `upgradeCheck` can be missing. */}}
+{{- define "coffer.checksSettings" -}}
+{{- if ne (toString (.Values.server.upgradeCheck).settings) "false" }}true{{ end }}
+{{- end }}
+
+{{/* The shell's commands for the majority and for drills. Empty if there is nothing to check. */}}
+{{- define "coffer.upgradeCheck.clusterScript" -}}
 {{- $namespace := include "coffer.namespace" . }}
-{{- $set := lookup "apps/v1" "StatefulSet" $namespace $name }}
-{{- if and $set (include "coffer.guardsMajority" .) }}
-{{- $override := "\nTo go on regardless, set server.upgradeWithoutMajority=true for one upgrade.\n" }}
-{{- $restarts := and (eq (include "coffer.updateStrategy" .) "RollingUpdate") (ne (get ($set.metadata.annotations | default dict) "coffer.dev/pods") (include "coffer.podChecksum" .)) }}
-{{- $removals := "" }}
-{{- $down := "" }}
-{{- range $number := until (int $set.spec.replicas) }}
-{{- $podName := printf "%s-%d" $name $number }}
-{{- $pod := lookup "v1" "Pod" $namespace $podName }}
-{{- $labels := ($pod.metadata).labels | default dict }}
-{{- $isReady := false }}
-{{- range ($pod.status).conditions }}
-{{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}{{ $isReady = true }}{{ end }}
+{{- $server := include "coffer.fullname" . }}
+{{- if include "coffer.isDrill" . }}
+run_if_known -drill kubernetes check-upgrade -namespace={{ $namespace }} -drill -without-majority {{ $server }}
 {{- end }}
-{{- if ge $number (include "coffer.replicas" $ | int) }}
-{{- if and (ne (get $labels "coffer.dev/removed") "true") (ne (get $labels "vault-initialized") "false") }}
-{{- $removals = printf "    coffer operator raft remove-peer %s\n%s" $podName $removals }}
-{{- end }}
-{{- else if not $isReady }}
-{{- $down = $down | default $podName }}
-{{- else if and $down $restarts }}
-{{- /* Kubernetes begins with the highest number, and looks only at that pod. */}}
-{{- fail (printf "\n\nThe upgrade would stop %s while %s is not ready. Repair that pod first.\n%s" $podName $down $override) }}
+{{- if not .Values.server.upgradeWithoutMajority }}
+run_if_known -checksum kubernetes check-upgrade -namespace={{ $namespace }} -nodes={{ include "coffer.replicas" . }} -checksum={{ include "coffer.podChecksum" . }} {{ $server }}
 {{- end }}
 {{- end }}
-{{- with $removals }}
-{{- fail (printf "\n\nFewer pods would drop members of the cluster. Remove these first, as an administrator:\n\n%s%s" . $override) }}
+
+{{/* The input of `coffer operator diagnose -chart-settings`, as JSON. Each text has the name of its value, and the same
+lines, so that an error can name both. */}}
+{{- define "coffer.upgradeCheck.settings" -}}
+{{- $server := .Values.server }}
+{{- $container := (include "coffer.server.pod" . | fromYaml).spec.containers | first }}
+{{- $main := "server.standalone.config" }}
+{{- if include "coffer.isCluster" . }}{{ $main = empty $server.ha.raft.config | ternary "server.ha.config" "server.ha.raft.config" }}{{ end }}
+{{- $files := list (dict "value" $main "text" (include "coffer.configuration" .)) }}
+{{- $files = append $files (dict "value" "server.extraConfig" "text" (tpl $server.extraConfig .)) }}
+{{- $generated := include "coffer.configurationFiles" . | fromYaml }}
+{{- range $file, $value := dict "metrics.hcl" "server.metrics" "notifications.hcl" "notifications" "preset.hcl" "preset" }}
+{{- with get $generated $file }}{{ $files = append $files (dict "value" $value "text" .) }}{{ end }}
+{{- end }}
+{{- if include "coffer.hasPreset" . }}
+{{- $files = append $files (dict "value" "preset.snapshots" "text" (include "coffer.preset.recovery" .)) }}
+{{- end }}
+
+{{- /* Flags, volumes and OpenBao's variables can add settings. */}}
+{{- $hasAll := not (regexMatch `(^| )--?(config|dev)` $server.extraArgs) }}
+{{- range $container.volumeMounts }}
+{{- if and (regexMatch `^/(vault|openbao)/config` .mountPath) (or (ne .name "config") (ne .mountPath "/vault/config")) }}{{ $hasAll = false }}{{ end }}
+{{- end }}
+{{- range $container.env }}{{ if regexMatch `^BAO_|^VAULT_(LOCAL_CONFIG|\w+_INTERFACE)$` .name }}{{ $hasAll = false }}{{ end }}{{ end }}
+
+{{- $origins := dict "VAULT_API_ADDR" "server.ha.apiAddr" "VAULT_CLUSTER_ADDR" "server.ha.clusterAddr" "VAULT_LOG_LEVEL" "server.logLevel" "VAULT_LOG_FORMAT" "server.logFormat" }}
+{{- range $name, $_ := $server.extraEnvironmentVars }}{{ $_ := set $origins $name "server.extraEnvironmentVars" }}{{ end }}
+{{- $settings := dict "serverFiles" $files "hasAllServerFiles" $hasAll "env" $container.env "origins" $origins "podName" (print (include "coffer.fullname" .) "-0") }}
+
+{{- if include "coffer.hasFiles" . }}
+{{- $declared := list }}
+{{- range $name, $text := include "coffer.configuration.files" . | fromYaml }}
+{{- $declared = append $declared (dict "value" $name "text" $text) }}
+{{- end }}
+{{- $_ := set $settings "declaredFiles" $declared }}
+{{- $variables := dict }}
+{{- range $name, $value := .Values.configuration.variables }}{{ $_ := set $variables $name (toString $value) }}{{ end }}
+{{- if not (or (contains "-var" (toJson .Values.configuration.extraArgs)) (contains "$(" (toJson $variables))) }}
+{{- $_ := set $settings "variables" $variables }}
 {{- end }}
 {{- end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{/* A Job of the hook: {root, name, events, script, settings}. If it fails, its log says what to do. */}}
+{{- define "coffer.upgradeCheck.job" -}}
+{{- $root := .root }}
+{{- $server := $root.Values.server }}
+{{- $image := include "coffer.image" (dict "root" $root "image" dict) }}
+{{- $deadline := ($server.upgradeCheck).deadlineSeconds | default 120 }}
+{{- /* The server's affinity to other pods could keep the Job from every machine. */}}
+{{- $scheduling := pick $server "tolerations" "nodeSelector" }}
+{{- with $server.affinity }}
+{{- with (include "coffer.yaml" (dict "root" $root "value" .) | fromYaml).nodeAffinity }}
+{{- $_ := set $scheduling "affinity" (dict "nodeAffinity" .) }}
+{{- end }}
+{{- end }}
+{{- $scheduling = include "coffer.scheduling" (dict "root" $root "values" $scheduling) | trim -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # A Job cannot change, and `kubectl apply` takes it for an ordinary object.
+  name: {{ .name }}-{{ print .events .script .settings $image $server.image.pullPolicy $deadline $scheduling | sha256sum | trunc 6 }}
+  namespace: {{ include "coffer.namespace" $root }}
+  labels:
+    app.kubernetes.io/component: upgrade-check
+    {{- include "coffer.labels" $root | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ .events }}
+    helm.sh/hook-weight: "1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  activeDeadlineSeconds: {{ $deadline }}
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: {{ .name }}
+        # The sidecar of a service mesh would keep the Job from ending.
+        sidecar.istio.io/inject: "false"
+      annotations:
+        linkerd.io/inject: disabled
+    spec:
+      serviceAccountName: {{ .name }}
+      restartPolicy: Never
+      {{- with $scheduling }}
+      {{- . | nindent 6 }}
+      {{- end }}
+      securityContext:
+        {{- include "coffer.podSecurity" $root | nindent 8 }}
+      containers:
+        - name: check
+          image: {{ quote $image }}
+          imagePullPolicy: {{ $server.image.pullPolicy }}
+          command:
+            - sh
+            - -ec
+            - |
+              # run_if_known FLAG TOPIC COMMAND ARGUMENT...: an older image skips a check whose flag it lacks.
+              run_if_known() {
+                flag=$1 && shift
+                help=$(coffer "$1" "$2" -help 2>&1) || coffer version > /dev/null
+                case $help in
+                  *"$flag"*) coffer "$@" ;;
+                  *) echo "Skipped, because this image is too old for it: coffer $1 $2 $flag" ;;
+                esac
+              }
+              {{- .script | trim | nindent 14 }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          # A ResourceQuota can require each of these.
+          resources:
+            requests: {cpu: 10m, memory: 64Mi}
+            limits: {cpu: 500m, memory: 256Mi}
+          securityContext:
+            {{- include "coffer.containerSecurity" $root | nindent 12 }}
+      {{- if .settings }}
+          volumeMounts:
+            - {name: settings, mountPath: /vault/check}
+      volumes:
+        - name: settings
+          configMap: {name: {{ .name }}}
+      {{- end }}
+{{- end }}
+
+{{- define "coffer.upgradeCheck.rules" -}}
+- apiGroups: [apps]
+  resources: [statefulsets]
+  resourceNames: [{{ include "coffer.fullname" . }}]
+  verbs: [get]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 {{- end }}

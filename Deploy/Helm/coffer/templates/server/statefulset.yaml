@@ -1,6 +1,5 @@
 {{- if include "coffer.hasServer" . }}
 {{- include "coffer.checkUnchangeable" . }}
-{{- include "coffer.checkUpgrade" . }}
 {{- $server := .Values.server }}
 {{- $name := include "coffer.fullname" . }}
 {{- $pod := include "coffer.server.pod" . | trim }}

@@ -1,12 +1,15 @@
-{{- if include "coffer.guardsMajority" . }}
-{{- $server := include "coffer.fullname" . }}
+{{- if include "coffer.canCheck" . }}
 {{- $namespace := include "coffer.namespace" . }}
-{{- $name := print (trunc 39 $server | trimSuffix "-") "-upgrade-check" }}
-{{- $replicas := include "coffer.replicas" . }}
-{{- $checksum := include "coffer.podChecksum" . }}
-{{- /* With Helm and Flux, _upgrade.tpl has checked already. A rollback renders nothing, so it needs the hook. */}}
-{{- $events := or (lookup "v1" "ConfigMap" $namespace (print $server "-config")) (lookup "apps/v1" "StatefulSet" $namespace $server) | empty | ternary "pre-upgrade,pre-rollback" "pre-rollback" }}
-{{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $name := print (include "coffer.fullname" . | trunc 39 | trimSuffix "-") "-upgrade-check" }}
+{{- $clusterScript := include "coffer.upgradeCheck.clusterScript" . }}
+{{- $script := $clusterScript }}
+{{- $settings := "" }}
+{{- if include "coffer.checksSettings" . }}
+{{- $settings = include "coffer.upgradeCheck.settings" . }}
+{{- $script = print "run_if_known -chart-settings operator diagnose -chart-settings=/vault/check/settings.json" $script }}
+{{- end }}
+{{- if $script }}
+{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -19,60 +22,26 @@ metadata:
 ---
 {{ include "coffer.role" (dict "root" . "name" $name "account" $name "namespace" $namespace "annotations" $hook
   "rules" (include "coffer.upgradeCheck.rules" .)) }}
+{{- with $settings }}
 ---
-# If it fails, its log says what to do.
-apiVersion: batch/v1
-kind: Job
+apiVersion: v1
+kind: ConfigMap
 metadata:
-  # A Job cannot change, and `kubectl apply` takes it for an ordinary object.
-  name: {{ $name }}-{{ print $checksum $replicas | sha256sum | trunc 6 }}
+  name: {{ $name }}
   namespace: {{ $namespace }}
   labels:
-    {{- include "coffer.labels" . | nindent 4 }}
+    {{- include "coffer.labels" $ | nindent 4 }}
   annotations:
     {{- toYaml $hook | nindent 4 }}
-    helm.sh/hook-weight: "1"
-spec:
-  activeDeadlineSeconds: 300
-  backoffLimit: 0
-  ttlSecondsAfterFinished: 86400
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/name: {{ $name }}
-    spec:
-      serviceAccountName: {{ $name }}
-      restartPolicy: Never
-      {{- with include "coffer.scheduling" (dict "root" . "values" (pick .Values.server "tolerations" "nodeSelector")) | trim }}
-      {{- . | nindent 6 }}
-      {{- end }}
-      securityContext:
-        {{- include "coffer.podSecurity" . | nindent 8 }}
-      containers:
-        - name: check
-          image: {{ include "coffer.image" (dict "root" . "image" dict) | quote }}
-          imagePullPolicy: {{ .Values.server.image.pullPolicy }}
-          args:
-            - coffer
-            - kubernetes
-            - check-upgrade
-            - -namespace={{ $namespace }}
-            - -nodes={{ $replicas }}
-            - -checksum={{ $checksum }}
-            - {{ $server }}
-          terminationMessagePolicy: FallbackToLogsOnError
-          resources:
-            requests: {cpu: 10m, memory: 32Mi}
-          securityContext:
-            {{- include "coffer.containerSecurity" . | nindent 12 }}
+data:
+  settings.json: {{ quote . }}
 {{- end }}
-
-{{- define "coffer.upgradeCheck.rules" -}}
-- apiGroups: [apps]
-  resources: [statefulsets]
-  resourceNames: [{{ include "coffer.fullname" . }}]
-  verbs: [get]
-- apiGroups: [""]
-  resources: [pods]
-  verbs: [get]
+---
+{{ include "coffer.upgradeCheck.job" (dict "root" . "name" $name "events" "pre-install,pre-upgrade" "script" $script "settings" $settings) }}
+{{- with $clusterScript }}
+---
+# A rollback is a repair, so no check of settings stands in its way.
+{{ include "coffer.upgradeCheck.job" (dict "root" $ "name" $name "events" "pre-rollback" "script" . "settings" "") }}
+{{- end }}
+{{- end }}
 {{- end }}

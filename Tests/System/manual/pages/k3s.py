@@ -51,7 +51,8 @@ class K3s(Setting):
         super().write(block)
 
     def command(self, command):
-        return super().command(command).replace("-f values.yaml", "-f " + ",".join(self.values))
+        command = super().command(command).replace("-f values.yaml", "-f " + ",".join(self.values))
+        return command.replace("shop values.yaml", "shop " + " ".join(self.values))
 
     def log(self):
         return self.cluster.describe("coffer")

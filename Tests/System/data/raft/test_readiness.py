@@ -1,4 +1,4 @@
-"""A rollout stops the next node as soon as one is ready, so a node that has just started must not be ready too early."""
+"""A rollout stops the next node as soon as one is ready, so a node must not be ready too early after its start."""
 
 import contextlib
 import time

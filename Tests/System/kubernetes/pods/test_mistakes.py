@@ -103,7 +103,7 @@ class Repository(Installation):
 
 @pytest.fixture
 def coffer(binary, cluster, image, tmp_path):
-    cluster.use_disposable_volumes(20)
+    cluster.use_disposable_volumes(50)
     cluster.kubectl("create", "namespace", "coffer")
     cluster.kubectl("label", "namespace", "coffer", "pod-security.kubernetes.io/enforce=restricted")
     repository = Repository(binary, cluster, image, tmp_path)

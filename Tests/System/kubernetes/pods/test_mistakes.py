@@ -198,6 +198,7 @@ def test_a_release_of_another_name_waits_beside_the_data(coffer):
     coffer.remove()
     coffer.release = "coffer"
     coffer.correct()
+    coffer.kubectl("delete namespace coffer-login-coffer-lab-coffer")
     coffer.await_ready()
     assert coffer.secret() == "kept"
 

@@ -29,6 +29,12 @@ struct ClusterChecks {
       guard let machine = machines.first(where: { name in 2 * machines.count { $0 == name } > pods.count }) else {
         return nil
       }
+      if hasOneMachine {
+        return DoctorFinding(
+          .warning, "placement",
+          "all pods of the server in \(pods[0].name.namespace) run on the machine \(machine), which is the only one",
+          advice: "add machines, or run one pod: set nodes: 1 in the chart's preset")
+      }
       return DoctorFinding(
         .warning, "placement",
         "most pods of the server in \(pods[0].name.namespace) run on the machine \(machine), so its loss stops the server",
@@ -36,6 +42,12 @@ struct ClusterChecks {
           "move one pod after the other: kubectl cordon the machine, delete the pod with its volume claims (and so "
           + "its audit log), and wait until it has rejoined")
     }
+  }
+
+  /// False without the right to list the machines.
+  private var hasOneMachine: Bool {
+    let type = ResourceType(group: "", version: "v1", kind: "Node", plural: "nodes", isNamespaced: false)
+    return (try? cluster.list(type, namespace: nil, selector: ""))?.objects.count == 1
   }
 
   private func failingAgents() throws(KubernetesError) -> [DoctorFinding] {

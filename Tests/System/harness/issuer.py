@@ -46,6 +46,9 @@ class Issuer:
         return json.dumps({"issuer": issuer, "jwks_uri": self.url + "/keys", "authorization_endpoint": self.url + "/authorize",
                            "token_endpoint": self.url + "/token"}).encode()
 
+    def public_key(self):
+        return subprocess.check_output(["openssl", "pkey", "-in", self.file, "-pubout"], text=True)
+
     def token(self, **claims):
         now = int(time.time())
         claims = {"iss": self.url, "iat": now, "exp": now + 3600, **claims}

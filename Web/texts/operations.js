@@ -144,6 +144,23 @@ export const operations = {
       tokens: 'Tokens',
     }),
     node: 'Node',
+    headlines: {
+      /** For the checks whose messages do not name their subject. */
+      checks: /** @type {Record<string, string>} */ ({
+        token: 'You are logged in with a root token, which is meant for emergencies',
+        tokens: 'Some tokens have more rights than they were given',
+        policies: 'A policy needs attention',
+        cluster: 'The cluster needs attention',
+        snapshots: 'The snapshots need attention',
+        'seal key': 'Nobody has checked a copy of the seal key',
+      }),
+      /** @param {string} name */
+      policy: (name) => `The policy ${name} needs attention`,
+      /** @param {string} mount @param {boolean} isFailing */
+      login: (mount, isFailing) => (isFailing ? `Logins at ${mount} fail` : `The auth method ${mount} needs attention`),
+      /** @param {string} mount @param {boolean} isFailing */
+      engine: (mount, isFailing) => `The secrets engine ${mount} ${isFailing ? 'does not work' : 'needs attention'}`,
+    },
     remedies: /** @type {Record<string, string>} */ ({
       'inventory/leases': 'Review leases',
       'access/logins': 'Set up a login',
@@ -247,6 +264,11 @@ export const operations = {
     taken: 'Taken',
     cluster: 'Cluster',
     place: 'the place of the file',
+    copyPlace: 'Copy its address',
+    downloadStored: 'Download',
+    actions: 'Actions',
+    /** @param {string} name */
+    actionsFor: (name) => `Actions for ${name}`,
     thisCluster: 'This one',
     /** @param {string} tag */
     otherCluster: (tag) => (tag ? `Another: ${tag}` : 'Not named'),

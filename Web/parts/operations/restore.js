@@ -1,4 +1,4 @@
-// Replaces all data by an uploaded snapshot.
+// Replaces all data by a snapshot.
 
 import { read, request } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
@@ -9,14 +9,16 @@ import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { operations } from '../../texts/operations.js';
 import { openDialog } from '../dialog.js';
-import { button, check, field, form } from '../fields.js';
+import { attempt, button, check, field, form } from '../fields.js';
 import { forgetMounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { ago, exactTime } from '../time.js';
 import { toast } from '../toast.js';
-import { originOf } from './snapshot-files.js';
 
 const t = operations.snapshots;
+const TAR_BLOCK = 512;
+/** `meta.json` comes first in the archive, and is small. */
+const HEAD_BYTES = 16_384;
 
 /** @param {File} file @param {boolean} isForced */
 async function restore(file, isForced) {
@@ -40,24 +42,27 @@ async function describe(file) {
   );
 }
 
-/** @param {boolean} canForce */
-export const restoreDialog = (canForce) =>
+/** @param {boolean} canForce @param {File} [stored] a listed snapshot, in place of one that the person chooses */
+export const restoreDialog = (canForce, stored) =>
   void openDialog(
     t.restore,
     (close) => {
       const preview = signal(/** @type {Node | null} */ (null));
+      const chosen = () => stored ?? picker.files?.[0];
       const onchange = async () => {
-        const [file] = picker.files ?? [];
+        const file = chosen();
         preview.value = null;
         const described = file && (await describe(file));
-        if (file === picker.files?.[0]) preview.value = described;
+        if (file === chosen()) preview.value = described ?? null;
       };
       /** @type {HTMLInputElement} */
       const picker = h('input', { type: 'file', required: true, onchange });
+      if (stored) void attempt(onchange);
       const cancel = button(texts.cancel, () => close());
       const submit = async (/** @type {Record<string, string>} */ { word, force }) => {
         if (word !== t.restoreWord) throw new Error(texts.typeName(t.restoreWord));
-        const [file] = picker.files ?? [];
+        const file = chosen();
+        if (!file) return;
         // Closing the dialog would not stop the server.
         cancel.hidden = true;
         await restore(file, Boolean(force)).finally(() => (cancel.hidden = false));
@@ -68,7 +73,7 @@ export const restoreDialog = (canForce) =>
       return form(
         { label: t.restoreAction, kind: 'primary danger', more: cancel, submit },
         message('warning', t.restoreText),
-        field(t.file, { control: picker }),
+        stored ? h('p', null, h('code', null, stored.name)) : field(t.file, { control: picker }),
         h('div', { role: 'status' }, () => preview.value),
         canForce && h('div', null, check(t.force, { name: 'force' }), h('p', { class: 'small muted' }, t.forceHint)),
         field(texts.typeName(t.restoreWord), { name: 'word' }),
@@ -76,3 +81,24 @@ export const restoreDialog = (canForce) =>
     },
     { isFirm: true },
   );
+
+/**
+ * What a file says about itself. The server verifies that when it restores the file.
+ * @param {File} file
+ * @returns {Promise<{ Time?: string, ClusterID?: string } | null>} null if it is no snapshot
+ */
+async function originOf(file) {
+  const reader = file.stream().pipeThrough(new DecompressionStream('gzip')).getReader();
+  try {
+    let text = '';
+    for (let part; text.length < HEAD_BYTES && (part = (await reader.read()).value);) {
+      text += new TextDecoder('latin1').decode(part.subarray(0, HEAD_BYTES));
+    }
+    const size = parseInt(text.slice(124, 136), 8);
+    return text.startsWith('meta.json\0') ? JSON.parse(text.slice(TAR_BLOCK, TAR_BLOCK + size)) : null;
+  } catch {
+    return null;
+  } finally {
+    reader.cancel().catch(() => {});
+  }
+}

@@ -1,34 +1,63 @@
-// When and where snapshots were taken: those in the folders of schedules, and one that a person has chosen.
+// The snapshots in the folders of schedules, and what a person can do with one.
 
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { may } from '../../lib/rights.js';
+import { texts } from '../../texts.js';
 import { operations } from '../../texts/operations.js';
-import { copyButton } from '../clipboard.js';
+import { copy } from '../clipboard.js';
+import { download } from '../download.js';
+import { menu } from '../menu.js';
 import { table } from '../table.js';
 import { exactTime, time } from '../time.js';
+import { toast } from '../toast.js';
+import { withUnit } from './chart.js';
 import { loaded } from './loaded.js';
+import { restoreDialog } from './restore.js';
 
-/** @typedef {{ url: string, time: string, cluster: string, is_of_this_cluster: boolean }} StoredFile */
+/** @typedef {{ name: string, url: string, time: string, cluster: string, is_of_this_cluster: boolean }} StoredFile */
 
 const t = operations.snapshots;
-const TAR_BLOCK = 512;
-/** `meta.json` comes first in the archive, and is small. */
-const HEAD_BYTES = 16_384;
 
-/** @param {string} schedule its name */
-export function storedSnapshots(schedule) {
+/** @param {string} schedule its name @param {Record<string, boolean>} can */
+export function storedSnapshots(schedule, can) {
   const path = `sys/storage/raft/snapshot-auto/files/${schedule}`;
   /** @param {AbortSignal} signal @returns {Promise<StoredFile[] | null>} */
   const load = async (signal) => ((await may(path, true, 'read')) ? (await read(path, { signal })).data.files : null);
   return loaded(
     load,
-    (rows) => rows && h('section', { class: 'stack tight' }, h('h2', null, t.storedBy(schedule)), fileTable(rows)),
+    (rows) =>
+      rows &&
+      h('section', { class: 'stack tight' }, h('h2', null, t.storedBy(schedule)), fileTable(rows, schedule, can)),
   );
 }
 
-/** @param {StoredFile[]} rows */
-const fileTable = (rows) =>
+/**
+ * A restore uploads the file again, so the person confirms the very bytes that the server gets.
+ * @param {StoredFile} file @param {string} schedule @param {Record<string, boolean>} can
+ */
+function actionsOf({ name, url }, schedule, can) {
+  const fetched = async () => {
+    const { data } = await read('sys/storage/raft/snapshot', { query: { schedule, file: name }, isFile: true });
+    return new File([data], name.split('/').at(-1) ?? name);
+  };
+  const save = async () => {
+    const file = await fetched();
+    download(file.name, file);
+    toast(t.done(withUnit('memory_bytes', file.size)));
+  };
+  const restore = async () => restoreDialog(can.force, await fetched());
+  // The leader of an earlier release lists no names, and would send a new snapshot.
+  const canFetch = can.save && Boolean(name);
+  return /** @type {import('../menu.js').Item[]} */ ([
+    canFetch && { label: t.downloadStored, icon: 'download', action: save },
+    { label: t.copyPlace, icon: 'copy', action: () => copy(url).then(() => toast(texts.copied(t.place))) },
+    canFetch && can.restore && { label: t.restoreAction, icon: 'upload', kind: 'danger', action: restore },
+  ]);
+}
+
+/** @param {StoredFile[]} rows @param {string} schedule @param {Record<string, boolean>} can */
+const fileTable = (rows, schedule, can) =>
   table({
     rows,
     empty: h('p', { class: 'muted' }, t.noFiles),
@@ -44,27 +73,11 @@ const fileTable = (rows) =>
           isOwn ? t.thisCluster : h('span', { class: 'badge warning' }, t.otherCluster(cluster)),
       },
       { label: t.file, content: ({ url }) => h('code', null, url) },
-      { label: t.place, isActions: true, content: ({ url }) => copyButton(() => url, t.place) },
+      {
+        label: t.actions,
+        isActions: true,
+        content: (file) =>
+          menu({ name: t.actionsFor(file.name), kind: 'quiet', items: () => actionsOf(file, schedule, can) }),
+      },
     ],
   });
-
-/**
- * What a file says about itself. The server verifies that when it restores the file.
- * @param {File} file
- * @returns {Promise<{ Time?: string, ClusterID?: string } | null>} null if it is no snapshot
- */
-export async function originOf(file) {
-  const reader = file.stream().pipeThrough(new DecompressionStream('gzip')).getReader();
-  try {
-    let text = '';
-    for (let part; text.length < HEAD_BYTES && (part = (await reader.read()).value);) {
-      text += new TextDecoder('latin1').decode(part.subarray(0, HEAD_BYTES));
-    }
-    const size = parseInt(text.slice(124, 136), 8);
-    return text.startsWith('meta.json\0') ? JSON.parse(text.slice(TAR_BLOCK, TAR_BLOCK + size)) : null;
-  } catch {
-    return null;
-  } finally {
-    reader.cancel().catch(() => {});
-  }
-}

@@ -64,7 +64,7 @@ export function render({ data, can }) {
       ),
       schedules ? scheduleTable(schedules) : h('p', { class: 'muted' }, operations.schedules.hidden),
     ),
-    schedules?.map(({ name }) => storedSnapshots(name)),
+    schedules?.map(({ name }) => storedSnapshots(name, can)),
     h('p', { class: 'muted' }, t.keepHint),
   );
 }

@@ -55,6 +55,9 @@ extension SystemEngine {
     Route(
       "storage/raft/snapshot", traits: [.rawBody], summary: "Take or restore a snapshot of the storage",
       help: """
+        A read with the query `schedule=NAME&file=FILE` sends a stored snapshot instead of a new one. FILE must be \
+        a `name` that `snapshot-auto/files/NAME` lists, and the caller must be allowed to read that list, too.
+
         While a snapshot is downloaded, the database cannot reuse the space of changed and deleted values, so \
         every write grows `state/data.mdb`. Save the snapshot on the server's machine or over a fast connection, \
         and copy it afterwards.
@@ -157,8 +160,21 @@ extension SystemEngine {
   // MARK: Snapshots
 
   private static func snapshot(_ call: Call) throws -> Reply {
-    let state = try call.active.state
-    return Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
+    let (session, state) = try call.active
+    let query = session.inbound.query
+    if query["schedule"] == nil, query["file"] == nil {
+      return Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
+    }
+    guard let schedule = query["schedule"]?.stringValue, let file = query["file"]?.stringValue else {
+      throw EngineError.invalid("a stored snapshot needs one schedule and one file")
+    }
+    guard try session.wouldAllow(.read, path: "sys/storage/raft/snapshot-auto/files/" + schedule) else {
+      throw EngineError.denied
+    }
+    guard let send = try state.snapshotScheduler.download(file, of: schedule) else {
+      throw EngineError.notFound("the schedule lists no snapshot of this name")
+    }
+    return Reply(.stream(contentType: "application/gzip", send))
   }
 
   private static func restore(_ call: Call, force: Bool) throws -> Reply {

@@ -114,6 +114,34 @@ def test_restores_an_uploaded_snapshot(root, person, tmp_path):
     assert root.read("kv/a") == {"value": "old"}
 
 
+def test_downloads_and_restores_a_listed_snapshot(root, person, tmp_path):
+    root.write("sys/mounts/kv", type="kv")
+    root.write("kv/a", value="old")
+    stored, downloads = tmp_path / "stored", tmp_path / "downloads"
+    stored.mkdir()
+    root.write(RAFT + "snapshot-auto/config/disk", interval="24h", storage_type="local", path_prefix=str(stored))
+    person.wait("no snapshot", lambda: root.read(RAFT + "snapshot-auto/status/disk")["last_snapshot_url"])
+    root.write("kv/a", value="new")
+    (file,) = stored.glob("*.snap")
+    person.command("Page.setDownloadBehavior", behavior="allow", downloadPath=str(downloads))
+    person.press("Reload")
+    person.press(f"Actions for {file.name}")
+    person.press("Download")
+    copy = downloads / file.name
+    person.wait("no copy", lambda: copy.exists() and copy.read_bytes() == file.read_bytes())
+    person.press(f"Actions for {file.name}")
+    person.press("Restore")
+    person.await_text("It is a snapshot of this cluster")
+    person.fill("Type restore to confirm", "yes")
+    person.confirm("Restore")
+    person.await_quiet()
+    assert root.read("kv/a") == {"value": "new"}
+    person.fill("Type restore to confirm", "restore")
+    person.confirm("Restore")
+    person.await_text(f"Restored {file.name}")
+    assert root.read("kv/a") == {"value": "old"}
+
+
 def test_schedules_snapshots(root, person, tmp_path):
     person.press("New schedule")
     person.fill("Name", "disk")

@@ -83,7 +83,7 @@ package struct SnapshotFolder {
     try names().compactMap { SnapshotName($0) }.sorted { $0.time > $1.time }.map { file in
       [
         "url": .string(storage.url(of: file.text)), "time": .string(file.time.rfc3339),
-        "cluster": .string(file.cluster ?? ""),
+        "cluster": .string(file.cluster ?? ""), "name": .string(file.text),
       ]
     }
   }

@@ -17,4 +17,20 @@ extension SnapshotScheduler {
       }
     } catch let error as SnapshotStorageError { throw EngineError(status: 502, messages: [error.description]) }
   }
+
+  /// Sends a snapshot that `files` lists. Nil if it lists none of this name.
+  package func download(_ file: String, of name: String) throws
+    -> (@Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void)?
+  {
+    guard try files(of: name)?.contains(where: { $0["name"]?.stringValue == file }) == true,
+      let storage = try schedule(name).map(storage)
+    else { return nil }
+    // Whoever can write to the folder can give any file such a name, or link to one.
+    do { _ = try SnapshotHead(upTo: .origin) { try storage.read(file, receive: $0) } } catch let damage
+      as DamagedSnapshot
+    {
+      throw EngineError.invalid(damage.description)
+    } catch let error as SnapshotStorageError { throw EngineError(status: 502, messages: [error.description]) }
+    return { send in try storage.read(file) { try send(Array($0)) } }
+  }
 }

@@ -8,6 +8,7 @@ import PackageDescription
 let cLibraries: [Target] = [
   cLibrary("CAres", links: ["cares"], isStatic: true),
   cLibrary("CAWSCertificates", settings: [.headerSearchPath(".")], excluding: ["certificates.pem"]),
+  cLibrary("CByteSearch"),
   // In C, so that a new commit compiles nothing below the program.
   cLibrary(
     "CCommit", settings: [.define("COFFER_COMMIT", to: "\"\(Context.environment["COFFER_COMMIT"] ?? "unknown")\"")]),
@@ -231,7 +232,7 @@ let core = Folder(
   "Core",
   [
     Module("AccessPolicy", imports: ["GoTemplate", "HCL", "IdentityTemplates"], tests: []),
-    Module("AuditSearch"),
+    Module("AuditSearch", imports: ["Archive", "CByteSearch"]),
     Module(
       "AuditTrail", imports: ["AuditAPI", "Cryptography", "Filters", "ServerLogging", "ServerMetrics"],
       tests: ["FiberFixture"]),

@@ -24,7 +24,10 @@ export const inventories = {
     expiring: 'Expires soon',
     waiting: 'Waiting',
     denied: 'Denied',
+    refused: 'Refused',
     failed: 'Failed',
+    absent: 'Not found',
+    pending: 'Waiting for approval',
     allowed: 'Allowed',
     valid: 'Valid',
     active: 'Active',
@@ -164,16 +167,17 @@ export const inventories = {
 
   audit: {
     title: 'Activity',
-    about: 'Who has done what, the latest first. Values of secrets are never shown.',
+    about: 'Changes and refusals, the latest first. Values of secrets are never shown.',
     search: 'Find a path, person or request ID',
     device: 'Audit device',
-    onlyDenied: 'Only denied',
-    hideRoutine: 'Hide routine requests',
+    onlyRefusals: 'Only refusals',
+    showReads: 'Show reads and logins',
     what: 'What happened',
     /** A token without a name of its own is called `token`. @param {string} name */
     caller: (name) => (name === 'token' ? 'A token' : name || 'Somebody'),
-    /** @param {number} count */
-    times: (count) => `${count} times`,
+    /** @param {string} name */
+    claimed: (name) => `Somebody with the username ${name}`,
+    searching: 'Searching older entries…',
     time: 'Time',
     address: 'Client address',
     requestId: 'request ID',
@@ -183,11 +187,16 @@ export const inventories = {
     source: (device, node) => `From the audit device ${device} on the active node${node && ` ${node}`}.`,
     /** @param {string} time */
     since: (time) => `Searched back to ${time}.`,
-    rotated: 'That is all of the current file; rotated files are not searched.',
-    otherNodes: 'In a cluster, requests that other nodes have answered are only in their own logs.',
+    /** @param {string} time */
+    complete: (time) => `Searched back to ${time}, where its oldest file begins.`,
+    /** @param {string[]} names */
+    otherNodes: (names) =>
+      `Not searched: the logs of ${names.join(', ')}, with the reads that they served, and all requests while they led.`,
+    /** @param {string[]} names */
+    unreadable: (names) => `These files could not be read completely: ${names.join(', ')}.`,
     filtered: 'This device leaves out some requests or fields.',
     /** @param {number} count */
-    skipped: (count) => `Lines that were too long or unreadable: ${count}.`,
+    skipped: (count) => `Lines that were unreadable: ${count}.`,
     forbidden: 'To see audit entries, you need “update” and “sudo” on sys/audit-entries.',
     noDevice: 'There is no audit log to search',
     noDeviceHint: 'This needs an audit device that writes JSON to a file on the server.',

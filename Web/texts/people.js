@@ -235,7 +235,7 @@ export const people = {
     /** @param {string} node @param {string} since @param {boolean} isFiltered */
     coverage: (node, since, isFiltered) =>
       `This covers the ${isFiltered ? 'filtered ' : ''}audit log of ${node} since ${since}. ` +
-      'Search older files and those of other nodes with:',
+      'Search older entries and those of other nodes with:',
     noLog: 'Unknown, because no audit device writes to a file. Rotate all that they could read, or search other logs:',
     forbidden: 'Unknown, because you may not search the audit log. Ask an operator of the server to run:',
   },

@@ -3,6 +3,10 @@ package import Primitives
 
 /// An entry of an audit log of Coffer or Vault.
 package struct AuditEntry {
+  static let writeOperations: [String] = ["update", "create", "patch", "delete"]
+  /// The first segments of the paths of a KV version 2 engine that name a secret.
+  private static let kvAreas: [String] = ["data", "metadata", "delete", "undelete", "destroy", "subkeys"]
+
   package let json: JSONValue
 
   /// Returns nil if the line is not an entry. An audit device can write a prefix before the JSON object.
@@ -23,6 +27,28 @@ package struct AuditEntry {
   package var relativePath: String { request("path") }
   /// With the namespace, so that equal paths of different tenants stay apart.
   package var path: String { namespace + relativePath }
+  package var mountType: String { request("mount_type") }
+  var writes: Bool { Self.writeOperations.contains(operation) }
+
+  /// Nil if the entry names no mount.
+  var pathInMount: String? {
+    let mount = request("mount_point")
+    guard !mount.isEmpty, path.hasPrefix(mount) else { return nil }
+    return String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self)
+  }
+
+  /// The path as people and `kv` commands write it: `secret/app` for `secret/data/app`.
+  var shownPath: String {
+    var segments = path.split(separator: "/").map { String($0) }
+    let mountLength = request("mount_point").split(separator: "/").count
+    guard mountType == "kv" || mountType.isEmpty,
+      let area = segments.indices.dropFirst(max(1, mountLength)).first(where: { Self.kvAreas.contains(segments[$0]) }),
+      mountLength == 0 || area == mountLength
+    else { return path }
+    segments.remove(at: area)
+    return segments.joined(separator: "/")
+  }
+
   package var remoteAddress: String { request("remote_address") }
   package var requestID: String { request("id") }
   package var entityID: String { auth("entity_id") }

@@ -46,7 +46,7 @@ package struct AuditQuery {
     if !words.isEmpty {
       let texts: [String] =
         [entry.path, entry.operation, entry.displayName, entry.person, entry.remoteAddress, entry.requestID]
-        + entry.approvalIDs
+        + entry.approvalIDs + [entry.shownPath]
       if !words.allSatisfy({ word in texts.contains { $0.lowercased().contains(word) } }) { return false }
     }
     if skipsHashRequests, entry.path.hasPrefix("sys/audit-hash/") { return false }

@@ -74,6 +74,8 @@ package final class AuditRequest {
   /// Returns the values of a header by its lower-case name. Only called for headers that operators have configured.
   package var headers: (String) -> [String] = { _ in [] }
   package var policyOverride = false
+  /// True if the server itself sends the request, as a check for `sys/doctor`.
+  package var isProbe: Bool = false
   /// Nil if the client did not request wrapping.
   package var wrapTTL: TimeSpan?
   package var remoteAddress = ""

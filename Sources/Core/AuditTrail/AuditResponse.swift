@@ -31,6 +31,8 @@ package final class AuditResponse {
   package var data: JSONText?
   /// True if all of `data` is a secret. Otherwise numbers are hashed only below a member with the name `data`.
   package var isSecret = false
+  /// True for a write whose object does not exist. It has no error, and would look like a success.
+  package var isNotFound: Bool = false
   /// The token that the response contains.
   package var auth: AuditAuth?
   package var leaseID = ""

@@ -144,6 +144,7 @@ struct EntryWriter: ~Copyable {
     string("operation", request.operation)
     string("path", request.path)
     flag("policy_override", request.policyOverride)
+    flag("probe", request.isProbe)
     string("remote_address", request.remoteAddress)
     number("remote_port", Int64(request.remotePort))
     string("replication_cluster", request.replicationCluster)
@@ -179,6 +180,7 @@ struct EntryWriter: ~Copyable {
       json.endObject()
     }
     if let mount = response.mount { json.members(mount.responseMembers) }
+    flag("not_found", response.isNotFound)
     string("redirect", response.redirect)
     if !response.leaseID.isEmpty {
       json.name("secret")

@@ -38,6 +38,8 @@ package struct ListenerBehaviour: Sendable {
   package var nodeHeaders: [(name: String, value: String)] = []
   /// The listener has the pages below `/ui/`.
   package var servesWebInterface = true
+  /// Its requests are the server's own checks. No configuration sets this.
+  package var sendsProbes: Bool = false
   package var metricsWithoutToken = false
   /// The listener has no other path than `sys/metrics`.
   package var servesOnlyMetrics = false

@@ -165,5 +165,5 @@ def test_audit_entries_come_newest_first_and_without_values(root, tmp_path):
     assert find(entity_id="nobody") == []
     cursor = root.write("sys/audit-entries", limit=1)["next"]
     log.rename(tmp_path / "old.log")
-    log.write_bytes((tmp_path / "old.log").read_bytes())
+    log.write_text("another file\n")
     root.is_refused("POST", "sys/audit-entries", {"after": cursor}, 400, "rotated")

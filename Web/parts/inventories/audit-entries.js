@@ -13,24 +13,29 @@ import { mounts } from '../mounts/mounts.js';
 import { empty, failure, message } from '../states.js';
 import { table } from '../table.js';
 import { exactTime } from '../time.js';
-import { folded, isRoutine, ROUTINE, sentences } from './activity.js';
+import { claimedUser, sentences } from './activity.js';
 import { stateBadge, timeColumn } from './inventory-table.js';
 
 /**
- * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'person' | 'entity_id' | 'remote_address',
- *   string> & { denied: boolean, failed: boolean, version: number | null }} Entry
- * @typedef {Entry & { count: number }} Folded
+ * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'person' | 'entity_id' | 'remote_address'
+ *   | 'kind' | 'object_name', string> & { denied: boolean, failed: boolean, version: number | null,
+ *   outcome: 'done' | keyof typeof STATES }} Entry
  * @typedef {import('../mounts/mounts.js').Mount} Mount
  */
 /**
  * @typedef {{ entries: Entry[], node: string, device: string, devices: string[], since: string | null, next: string,
- *   filtered: boolean, skipped_lines: number }} Found
+ *   filtered: boolean, skipped_lines: number, other_nodes: string[], unreadable_files: string[] }} Found
  */
 /** @typedef {{ paths?: string[], entityId?: string }} Subject `paths` are exact paths of the API. */
 /** @typedef {{ people: boolean, devices: boolean }} Links The pages that the person may open. */
 
 const t = inventories.audit;
 const PATH = 'sys/audit-entries';
+const PAGE_ENTRIES = 50;
+/** The server searches for about a second each time. After so many requests, the person decides whether to go on. */
+const MOST_REQUESTS = 30;
+const STATES = /** @type {const} */ ({ refused: 'refused', failed: 'failed', not_found: 'absent', waiting: 'pending' });
+
 /** @param {Subject} [subject] */
 export function auditEntries(subject = {}) {
   const content = signal(/** @type {() => import('../../lib/dom.js').Child} */ (() => null));
@@ -59,7 +64,8 @@ function searchable({ paths, entityId }, can, engines) {
   const typed = signal('');
   const found = signal(/** @type {Found | null} */ (null));
   const problem = signal(/** @type {unknown} */ (null));
-  const choices = { denied: false, hidesRoutine: true, device: '' };
+  const isSearching = signal(false);
+  const choices = { onlyRefusals: false, showsReads: false, device: '' };
   let running = new AbortController();
   let timer = 0;
   const stop = () => {
@@ -75,28 +81,33 @@ function searchable({ paths, entityId }, can, engines) {
     running.abort();
     const { signal } = (running = new AbortController());
     try {
-      const { data } = await write(PATH, { ...body, after: newer?.next }, { signal });
-      question = body;
-      found.value = newer ? joined(newer, data) : data;
-      problem.value = null;
+      const wanted = (newer?.entries.length ?? 0) + PAGE_ENTRIES;
+      isSearching.value = true;
+      for (let count = 0; count < MOST_REQUESTS; count += 1) {
+        const limit = wanted - (newer?.entries.length ?? 0);
+        /** @type {Found} */
+        const data = (await write(PATH, { ...body, limit, after: newer?.next }, { signal })).data;
+        question = body;
+        found.value = newer = newer ? joined(newer, data) : data;
+        problem.value = null;
+        if (!newer.next || newer.entries.length >= wanted) break;
+      }
     } catch (error) {
       if (!signal.aborted) problem.value = error;
     }
+    if (!signal.aborted) isSearching.value = false;
   }
   const search = (/** @type {Partial<typeof choices>} */ changes = {}) => {
-    const { denied, hidesRoutine, device } = Object.assign(choices, changes);
+    const { onlyRefusals, showsReads, device } = Object.assign(choices, changes);
     return ask({
       paths,
       entity_id: entityId,
       search: typed.peek(),
-      denied,
+      show: onlyRefusals ? 'refusals' : showsReads ? 'requests' : 'changes',
       device,
-      // A refusal is never routine.
-      except: hidesRoutine && !denied ? ROUTINE : [],
-      limit: 500,
     });
   };
-  const toggle = (/** @type {string} */ label, /** @type {'denied' | 'hidesRoutine'} */ name) =>
+  const toggle = (/** @type {string} */ label, /** @type {'onlyRefusals' | 'showsReads'} */ name) =>
     check(label, { checked: choices[name], onchange: () => search({ [name]: !choices[name] }) });
   const box = filterBox(typed, t.search);
   box.addEventListener('input', () => {
@@ -110,10 +121,6 @@ function searchable({ paths, entityId }, can, engines) {
       value: found.peek()?.device,
       onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => search({ device: target.value }),
     });
-  // The server leaves out paths, not operations.
-  const shown = computed(() =>
-    folded((found.value?.entries ?? []).filter((entry) => !(choices.hidesRoutine && isRoutine(entry, engines)))),
-  );
   void search();
   return h(
     'div',
@@ -131,8 +138,8 @@ function searchable({ paths, entityId }, can, engines) {
       { class: 'toolbar', hidden: () => deviceCount.value < 1 },
       box,
       () => deviceCount.value > 1 && devices(),
-      toggle(t.onlyDenied, 'denied'),
-      toggle(t.hideRoutine, 'hidesRoutine'),
+      toggle(t.showReads, 'showsReads'),
+      toggle(t.onlyRefusals, 'onlyRefusals'),
       button(inventories.reload, () => search()),
     ),
     () => problem.value && failure(problem.value, () => search()),
@@ -140,14 +147,14 @@ function searchable({ paths, entityId }, can, engines) {
       'div',
       { class: 'stack', hidden: () => deviceCount.value < 1 || Boolean(problem.value) },
       table({
-        rows: () => shown.value,
-        empty: empty({ icon: 'search', title: t.none }),
+        rows: () => found.value?.entries ?? [],
+        empty: h('div', null, () => empty({ icon: 'search', title: isSearching.value ? t.searching : t.none })),
         columns: columns(can, engines),
       }),
-      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value)),
+      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value, isSearching.value)),
       h(
         'div',
-        { hidden: () => !found.value?.next },
+        { hidden: () => !found.value?.next || isSearching.value },
         button(t.older, () => ask(question, found.peek() ?? undefined)),
       ),
     ),
@@ -159,27 +166,33 @@ const joined = (newer, older) => ({
   ...older,
   entries: [...newer.entries, ...older.entries],
   since: older.since ?? newer.since,
+  unreadable_files: [...new Set([...newer.unreadable_files, ...older.unreadable_files])],
   skipped_lines: newer.skipped_lines + older.skipped_lines,
 });
 
-/** @param {Found} found */
-const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped }) =>
+/** @param {Found} found @param {boolean} isSearching */
+const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped, ...gaps }, isSearching) =>
   [
     t.source(device, node),
-    since && t.since(exactTime(since)),
-    !next && t.rotated,
-    t.otherNodes,
+    since && (next ? t.since : t.complete)(exactTime(since)),
+    isSearching && t.searching,
+    gaps.other_nodes.length > 0 && t.otherNodes(gaps.other_nodes),
+    gaps.unreadable_files?.length > 0 && t.unreadable(gaps.unreadable_files),
     filtered && t.filtered,
     skipped && t.skipped(skipped),
   ]
     .filter(Boolean)
     .join(' ');
 
-/** @param {Links} can @param {Mount[]} engines @returns {import('../table.js').Column<Folded>[]} */
+/** @param {Links} can @param {Mount[]} engines @returns {import('../table.js').Column<Entry>[]} */
 function columns(can, engines) {
   const sentence = sentences(engines);
-  const who = (/** @type {Entry} */ { person: name, entity_id: id }) =>
-    id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : t.caller(name);
+  const who = (/** @type {Entry} */ entry) => {
+    const { person: name, entity_id: id } = entry;
+    if (id && can.people) return h('a', { href: href(`access/people/${id}`) }, name || id);
+    const claimed = !name && claimedUser(entry);
+    return claimed ? t.claimed(claimed) : t.caller(name);
+  };
   return [
     {
       label: t.what,
@@ -190,8 +203,7 @@ function columns(can, engines) {
           who(entry),
           ' ',
           sentence(entry),
-          entry.count > 1 && [' ', h('span', { class: 'badge' }, t.times(entry.count))],
-          (entry.denied || entry.failed) && [' ', stateBadge(entry.denied ? 'denied' : 'failed')],
+          entry.outcome !== 'done' && [' ', stateBadge(STATES[entry.outcome])],
         ),
     },
     timeColumn(t.time, (entry) => entry.time),

@@ -28,6 +28,8 @@ const COLOURS = {
   revoked: 'error',
   irrevocable: 'error',
   denied: 'error',
+  refused: 'error',
+  pending: 'warning',
 };
 
 /** @param {State} state */

@@ -50,6 +50,7 @@ final class RequestRecord {
       request.clearKeys = exchange.route?.fields.map(\.name)
     }
     request.headers = { inbound.headers.values($0) }
+    request.isProbe = inbound.isProbe
     request.wrapTTL = inbound.wrapTTL
     request.remoteAddress = inbound.remoteAddress
     request.remotePort = inbound.remotePort
@@ -63,6 +64,7 @@ final class RequestRecord {
   func response(_ outcome: Outcome) throws {
     guard let receipt else { return }
     let response = AuditResponse(mount: mount)
+    response.isNotFound = outcome.status == 404 && exchange.writes
     var error = ""
     switch outcome.body {
     case .failure(let failure):
@@ -70,7 +72,7 @@ final class RequestRecord {
       // Such texts can contain client input. The response data contains them as hashes, so omit them here.
       error = refusal ?? (Failures.isInvalidRequest(failure) ? Failures.invalidRequest : message)
       response.data = JSONText(["error": .string(message)] as JSONObject)
-    case .none: return try broker.response(receipt, nil)
+    case .none: return try broker.response(receipt, response.isNotFound ? response : nil)
     case .envelope(let envelope):
       response.data = envelope.data.flatMap { $0.isNull ? nil : $0 }
       response.isSecret = exchange.route?.traits.contains(.freeFields) == true

@@ -413,7 +413,7 @@ final class Exchange {
     }
   }
 
-  private var writes: Bool { operation.isWrite || operation == .patch || operation == .delete }
+  var writes: Bool { operation.isWrite || operation == .patch || operation == .delete }
 
   private var mayChangeConfiguration: Bool {
     guard writes, let traits = route?.traits else { return false }

@@ -48,6 +48,8 @@ package final class InboundRequest: Sendable {
   package let acceptsUnprintablePaths: Bool
   /// Routes with one of these traits, such as metrics, need no token at the request's listener.
   package let unauthenticatedTraits: RouteTraits
+  /// The server itself sends the request, as a check for `sys/doctor`. Nothing that a client sends can set this.
+  let isProbe: Bool
 
   package init(
     id: String, operation: Operation, path: String, query: JSONObject, body: [UInt8],
@@ -56,12 +58,13 @@ package final class InboundRequest: Sendable {
     remotePort: Int, clientCertificates: [[UInt8]]? = nil, received: Timestamp, limits: JSONLimits,
     deadline: UInt64 = .max,
     acceptsUnprintablePaths: Bool = false, unauthenticatedTraits: RouteTraits = [],
-    namespaceHeader: NamespaceHeader = .root
+    namespaceHeader: NamespaceHeader = .root, isProbe: Bool = false
   ) {
     self.id = id
     self.operation = operation
     self.path = path
     self.namespaceHeader = namespaceHeader
+    self.isProbe = isProbe
     self.query = query
     self.body = body
     self.spooledBody = spooledBody
@@ -90,6 +93,6 @@ package final class InboundRequest: Sendable {
       token: token, wrapTTL: wrapTTL, wrapsAsJWT: wrapsAsJWT, remoteAddress: remoteAddress, remotePort: remotePort,
       clientCertificates: clientCertificates, received: received, limits: limits, deadline: deadline,
       acceptsUnprintablePaths: acceptsUnprintablePaths,
-      unauthenticatedTraits: unauthenticatedTraits, namespaceHeader: namespaceHeader)
+      unauthenticatedTraits: unauthenticatedTraits, namespaceHeader: namespaceHeader, isProbe: isProbe)
   }
 }

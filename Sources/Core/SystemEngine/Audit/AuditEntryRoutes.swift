@@ -13,13 +13,23 @@ private enum Fields {
   static let except: Field<[String]> = .strings("except", "Leave out the paths that begin with one of these texts.")
   static let entity: Field<String> = .string("entity_id", "Only requests of this entity.")
   static let search: Field<String> = .string(
-    "search", "Words that are each in the path, the operation, the caller's name or address, or the request's ID.")
+    "search",
+    """
+    Words that are each in the path, the operation, the caller's name or address, or the request's ID. The path of a \
+    KV secret needs no `data/`.
+    """)
+  static let show: Field<String> = .string(
+    "show",
+    """
+    `all`, the default; `requests`: without the checks that `sys/doctor` makes; `changes`: entries of the kind \
+    `change`, refusals, and requests that wait for approval; or `refusals`.
+    """)
   static let denied: Field<Bool> = .bool("denied", "Only requests that were denied.")
   static let after: Field<String> = .string("after", "Continue with older entries: `next` of the previous response.")
   static let limit: Field<Int64> = .int("limit", "The maximum number of entries: 50 by default, at most 500.")
   static let all: [FieldDescription] = [
     device.description, paths.description, except.description, entity.description, search.description,
-    denied.description, after.description, limit.description, namespace.description,
+    denied.description, after.description, limit.description, namespace.description, show.description,
   ]
 }
 
@@ -28,43 +38,74 @@ extension SystemEngine {
     Route(
       "audit-entries", traits: .sudo, fields: Fields.all, summary: "Find the latest requests in the audit log",
       help: """
-        Searches the current file of a file device on the active node, from its end and for at most a second. \
-        `node` and `since` say what the response covers. `devices` is empty if no device writes JSON to a regular \
-        file. An entry has the time, caller, operation, path and result, but no bodies or headers. The caller sees \
-        everybody's requests, whatever its other policies say. Paths are complete: `kv/app` finds only requests \
-        in the root namespace.
+        Searches the log of a file device on the active node, from its end, and continues into rotated and \
+        compressed files. It stops after about a second, or after the compressed file that it has begun, so a \
+        response can be empty and still have a `next`. `node` and `since` say what it covers, and `other_nodes` and \
+        `unreadable_files` what it does not. `devices` is empty if no device writes JSON to a regular file.
+
+        An entry has the time, caller, operation and path, but no bodies or headers. Its `outcome` is `done`, \
+        `refused`, `not_found`, `failed` or `waiting` for approval. Its `kind` is `change`, `read` (also for \
+        lookups and encryption) or `session` (logins, logouts and renewals). `object_name` names the entity or \
+        group whose ID is in the path. The caller sees everybody's requests, whatever its other policies say. Paths \
+        are complete: `kv/app` finds only requests in the root namespace.
         """,
       [.update: { try findEntries($1) }])
   ]
 
   private static func findEntries(_ call: Call) throws -> Reply {
-    let query = try auditQuery(call)
-    let limit = min(Int(clamping: try call[Fields.limit] ?? 50), 500)
-    guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
-    let devices = try call.active.state.audit.all.compactMap(SearchableDevice.init)
-    let settings = try call.session.node.settings
+    let search = try auditSearch(call)
+    let (session, state) = try call.active
+    let devices = state.audit.all.compactMap(SearchableDevice.init)
+    let settings = session.node.settings
+    let members = session.node.composition.cluster?.status.members ?? []
     var data: JSONObject = [
       "node": .string(settings.raftNodeID.isEmpty ? settings.hostname : settings.raftNodeID),
+      "other_nodes": .strings(members.filter { !$0.isLeader }.map(\.name)),
       "devices": .strings(devices.map(\.path)), "entries": [], "next": "",
     ]
     guard let device = try chosen(among: devices, call) else { return .data(data) }
-    do {
-      var log = try ReversedLog(device.file)
-      if let cursor = try call[Fields.after], !cursor.isEmpty, !log.resume(at: cursor) {
-        throw EngineError.invalid("the log has been rotated, or another node is active: start the search again")
-      }
-      let found = try RecentEntries(
-        query, in: &log, limit: limit, deadline: Deadline(after: .seconds(1)))
-      data["entries"] = .array(found.summaries.map { .object($0) })
-      data["since"] = found.since.map { .string($0.rfc3339) } ?? .null
-      data["skipped_lines"] = .int(found.skipped)
-      data["next"] = .string(log.cursor ?? "")
-    } catch let failure as FileFailure {
-      throw EngineError.invalid("cannot read the file of the audit device \"\(device.path)\": \(failure.reason)")
+    let history: LogHistory
+    do throws(FileFailure) { history = try LogHistory(device.file, except: devices.map(\.file)) } catch {
+      throw EngineError.invalid("cannot read the file of the audit device \"\(device.path)\": \(error.reason)")
     }
+    let after = try call[Fields.after] ?? ""
+    let cursor = LogCursor(after)
+    guard after.isEmpty || cursor != nil,
+      let found = RecentEntries(search, in: history, after: cursor, deadline: Deadline(after: .seconds(1)))
+    else {
+      throw EngineError.invalid("the rotated file has been deleted, or another node is active: start the search again")
+    }
+    data["entries"] = .array(found.summaries.map { .object($0) })
+    data["since"] = found.since.map { .string($0.rfc3339) } ?? .null
+    data["skipped_lines"] = .int(found.skipped)
+    data["unreadable_files"] = .strings(found.unreadableFiles)
+    data["next"] = .string(found.next?.description ?? "")
     data["device"] = .string(device.path)
     data["filtered"] = .bool(device.isFiltered)
     return .data(data)
+  }
+
+  private static func auditSearch(_ call: Call) throws -> RecentEntries.Search {
+    let limit = min(Int(clamping: try call[Fields.limit] ?? 50), 500)
+    guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
+    let name = try call[Fields.show] ?? ""
+    guard let show = name.isEmpty ? .all : ActivityFilter.allCases.first(where: { $0.rawValue == name }) else {
+      throw EngineError.invalid("show must be all, requests, changes or refusals")
+    }
+    let node = try call.session.node
+    let query = try auditQuery(call)
+    let state = try call.active.state
+    var search = RecentEntries.Search(query, paths: try call[Fields.paths] ?? [], show: show, limit: limit)
+    search.nameOfObject = { state.nameOfObject(at: $0) }
+    search.purpose = { entry in
+      // Another engine can have the path of the entry's mount by now.
+      guard let route = try? node.route(of: entry.path, header: .root),
+        entry.mountType.isEmpty || entry.mountType == route.engine
+      else { return nil }
+      if route.traits.isSuperset(of: .login) || route.traits.contains(.finishesLogin) { return .login }
+      return route.traits.isSuperset(of: .pureUpdates) ? .computation : nil
+    }
+    return search
   }
 
   private static func chosen(among devices: [SearchableDevice], _ call: Call) throws -> SearchableDevice? {

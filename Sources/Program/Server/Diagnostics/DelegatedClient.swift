@@ -14,7 +14,9 @@ final class DelegatedClient: HTTPClient {
 
   init(_ session: Session, until deadline: Deadline) {
     self.session = session
-    node = InProcessClient(session.node, remoteAddress: session.inbound.remoteAddress) { deadline.hasPassed }
+    node = InProcessClient(session.node, remoteAddress: session.inbound.remoteAddress, sendsProbes: true) {
+      deadline.hasPassed
+    }
   }
 
   var forbiddenPaths: [String] { forbidden.withLock { $0.sorted() } }

@@ -13,8 +13,10 @@ struct InProcessClient: HTTPClient {
   private let remoteAddress: String
   private let isStopped: @Sendable () -> Bool
 
-  init(_ node: Node, remoteAddress: String = "", isStopped: @escaping @Sendable () -> Bool) {
-    gateway = HTTPGateway(node: node, listeners: [ListenerBehaviour()])
+  init(_ node: Node, remoteAddress: String = "", sendsProbes: Bool = false, isStopped: @escaping @Sendable () -> Bool) {
+    var behaviour = ListenerBehaviour()
+    behaviour.sendsProbes = sendsProbes
+    gateway = HTTPGateway(node: node, listeners: [behaviour])
     self.remoteAddress = remoteAddress
     self.isStopped = isStopped
   }

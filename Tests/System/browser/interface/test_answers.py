@@ -111,12 +111,13 @@ def test_activity_is_told_in_sentences(site, people, person):
     person.press("Activity")
     for sentence in (
         "olga changed API_KEY in secret/shop/prod",
-        "dana read secret/shop/dev 3 times",
-        "dana tried to read secret/shop/prod Denied",
-        "emil logged in at office/",
+        "dana tried to read secret/shop/prod Refused",
         "A token saved the policy shop-app",
     ):
         person.await_text(sentence)
-    assert "renew" not in person.text and "identity/entity" not in person.text
-    person.press("Hide routine requests")
-    person.await_text("auth/token/renew-self")
+    assert "renewed" not in person.text and "dana read" not in person.text
+    person.press("Show reads and logins")
+    person.fill("Find a path, person or request ID", "dana")
+    person.await_gone("olga")
+    for sentence in ("dana read secret/shop/dev", "dana renewed a token", "dana logged in at office/"):
+        person.await_text(sentence)

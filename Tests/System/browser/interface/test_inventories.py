@@ -69,7 +69,7 @@ def test_searches_the_audit_log(site, person):
     person.await_text("A token created secret/wifi")
     assert "secret/metadata/" not in person.text
     assert "on the active node" in person.text and "Searched back to" in person.text
-    person.press("Only denied")
+    person.press("Only refusals")
     person.await_gone("secret/wifi")
     assert "tried to read secret/payroll" in person.text
     person.fill("Find a path, person or request ID", "wifi")

@@ -202,6 +202,7 @@ def test_shows_who_can_read_a_secret_and_who_did(site, person, tmp_path):
     ann.read("secret/data/billing/production/database")
     person.log_in(to=DATABASE)
     person.press("Activity")
+    person.press("Show reads and logins")
     person.element("ann")
     person.press("Access")
     person.element("staff")

@@ -1,0 +1,140 @@
+"""`sys/audit-entries` on a server that has been in use."""
+
+import datetime
+import gzip
+import time
+
+import pytest
+
+from harness.client import Client
+from harness.used_server import DAYS, NESTED_MOUNT, UsedServer
+
+
+@pytest.fixture(scope="module")
+def used(module_servers):
+    return UsedServer(module_servers.start(dev=True), rounds=2)
+
+
+def pages(root, after="", **query):
+    while True:
+        page = root.write("sys/audit-entries", after=after, **query)
+        yield page
+        if not (after := page["next"]):
+            return
+
+
+def entries(root, **query):
+    return [entry for page in pages(root, **query) for entry in page["entries"]]
+
+
+def age(moment):
+    return (datetime.datetime.now(datetime.UTC) - datetime.datetime.fromisoformat(moment)).days
+
+
+def test_finds_an_old_change_by_the_path_that_people_see(used):
+    found = entries(used.root, search="secret/shop/prod", show="changes", limit=1)
+    assert [(entry["person"], entry["outcome"], age(entry["time"])) for entry in found[:3]] == [
+        ("sami", "waiting", 0),
+        ("dana", "refused", 0),
+        ("olga", "done", 10),
+    ]
+    assert [entry["person"] for entry in entries(used.root, search=f"{NESTED_MOUNT}/Router")] == ["noor"]
+    *_, last = pages(used.root, search="nothing-has-this")
+    assert (age(last["since"]), last["unreadable_files"], last["other_nodes"]) == (DAYS, [], [])
+
+
+def test_pages_neither_lose_nor_repeat_an_entry(used):
+    found = entries(used.root, paths=["secret/data/gitea/credentials"], search="secrets-operator", limit=3)
+    assert len({entry["request_id"] for entry in found}) == len(found) == DAYS * 2 + 1
+    assert [entry["time"] for entry in found] == sorted((entry["time"] for entry in found), reverse=True)
+    assert entries(used.root, search="secrets-operator", show="changes") == []
+    used.root.is_refused("POST", "sys/audit-entries", {"show": "some"}, 400, "show must be")
+    used.root.is_refused("POST", "sys/audit-entries", {"after": "../etc"}, 400, "start the search again")
+
+
+def test_says_what_has_become_of_a_request(used):
+    root, patch = used.root, [("Content-Type", "application/merge-patch+json")]
+    root.write("sys/auth/office", type="userpass")
+    root.write("sys/mounts/transit", type="transit")
+    root.write("transit/keys/a")
+    root.write("secret/data/gone", data={"a": "1"})
+    root.request("DELETE", "secret/data/gone")
+    for method, path, fields, headers, expected in [
+        ("GET", "secret/data/wiki/config", None, [], "read done"),
+        ("GET", "secret/data/absent", None, [], "read not_found"),
+        ("GET", "secret/data/gone", None, [], "read not_found"),
+        ("GET", "secret/without-data", None, [], "read not_found"),
+        ("PATCH", "secret/data/absent", {"data": {"a": "1"}}, patch, "change not_found"),
+        ("POST", "nowhere/a", {}, [], "change not_found"),
+        ("POST", "secret/data/gone", {"data": {}, "options": {"cas": 9}}, [], "change failed"),
+        ("POST", "secret/data/wrapped", {"data": {}}, [("X-Vault-Wrap-TTL", "1m")], "change done"),
+        ("POST", "auth/office/login/ann", {"password": "wrong"}, [], "session refused"),
+        ("POST", "transit/encrypt/a", {"plaintext": "YQ=="}, [], "read done"),
+        ("POST", "sys/capabilities-self", {"paths": ["a"]}, [], "read done"),
+        ("POST", "secret/data/config/check", {"data": {}}, [], "change done"),
+    ]:
+        root.answer(method, path, fields, headers)
+        (entry,) = root.write("sys/audit-entries", paths=[path], limit=1)["entries"]
+        assert f"{entry['kind']} {entry['outcome']}" == expected, (method, path)
+    dana = used.people["dana"].read("auth/token/lookup-self")["entity_id"]
+    root.write(f"identity/entity/id/{dana}", policies=[])
+    assert root.write("sys/audit-entries", show="changes", limit=1)["entries"][0]["object_name"] == "dana"
+
+
+def test_leaves_out_only_the_checks_of_the_server_itself(used):
+    def checks(show):
+        return len(entries(used.root, paths=["auth/sso/config/check"], show=show))
+
+    used.root.read("sys/doctor")
+    assert (checks("all"), checks("requests")) == (1, 0)
+    used.root.answer("POST", "auth/sso/config/check", {"probe": True})
+    assert (checks("all"), checks("requests"), checks("changes")) == (2, 1, 0)
+
+
+def test_a_long_request_does_not_hide(used):
+    used.root.write("secret/data/long", data={f'{number}"}}' + "k" * 5000: "" for number in range(900)})
+    assert [entry["outcome"] for entry in entries(used.root, search="secret/long", show="changes")] == ["done"]
+
+
+def test_continues_after_a_rotation_and_names_what_it_cannot_read(servers, tmp_path):
+    root = Client(server := servers.start(dev=True), server.root)
+    log = tmp_path / "audit.log"
+    root.write("sys/audit/file", type="file", options={"file_path": str(log)})
+    for name in "abc":
+        root.write(f"secret/data/{name}", data={})
+    first = next(pages(root, search="secret/", limit=1))
+    content = log.read_bytes()
+    log.write_bytes(b"")
+    (tmp_path / "audit.log.2.gz").write_bytes(gzip.compress(content))
+    (tmp_path / "elsewhere").write_bytes(content)
+    (tmp_path / "audit.log.3").symlink_to(tmp_path / "elsewhere")
+    (tmp_path / "audit.log.4.zst").write_bytes(b"other")
+    (tmp_path / "audit.log.10.gz").write_bytes(b"damaged")
+    rest = list(pages(root, after=first["next"], search="secret/"))
+    assert [entry["path"][-1] for page in (first, *rest) for entry in page["entries"]] == ["c", "b", "a"]
+    assert [name for page in rest for name in page["unreadable_files"]] == [
+        "audit.log.3",
+        "audit.log.4",
+        "audit.log.10",
+    ]
+
+
+@pytest.mark.bench
+def test_measures_a_search_in_200_megabytes(servers):
+    used = UsedServer(servers.start(dev=True), rounds=330)
+    files = list(used.log.parent.iterdir())
+    size = sum(
+        len(gzip.decompress(file.read_bytes())) if file.suffix == ".gz" else file.stat().st_size for file in files
+    )
+    assert size >= 200e6
+    for name, query in (
+        ("its page", {"paths": ["secret/data/shop/prod"]}),
+        ("Activity", {"search": "secret/shop/prod"}),
+    ):
+        began = time.monotonic()
+        found = entries(used.root, show="changes", **query)
+        seconds = time.monotonic() - began
+        assert ("olga", 10) in [(entry["person"], age(entry["time"])) for entry in found]
+        print(
+            f"\nAll changes of a secret in {size / 1e6:.0f} MB of audit log, from {name}: {seconds:.2f} s (goal: 2 s)"
+        )

@@ -15,6 +15,8 @@ export const tools = {
     size: (count) => `A long text of ${count.toLocaleString('en')} characters`,
     edit: 'Edit in parts',
     clear: 'Clear',
+    endsInSpace: 'This value begins or ends with a space or a line break, which is saved with it.',
+    trim: 'Remove it',
     lineBreaks: 'This value has carriage returns. If you edit it, all its line breaks become line feeds.',
   },
 
@@ -143,12 +145,16 @@ export const tools = {
   grid: {
     list: 'List',
     compare: 'Compare values',
-    hint: '= equal, ≠ different, × missing. Values are read only when you ask for them. Each read appears in the audit log.',
-    /** @param {number} fields @param {number} missing @param {number | null} different null before a comparison */
-    summary: (fields, missing, different) =>
+    hint: '= equal, ≠ different, × missing. A warning marks a value that production shares with another stage. Values are read only when you ask for them. Each read appears in the audit log.',
+    /**
+     * @param {number} fields @param {number} missing @param {number | null} different null before a comparison
+     * @param {number} shared
+     */
+    summary: (fields, missing, different, shared) =>
       [
         fields > 0 && `${fields} ${fields === 1 ? 'field' : 'fields'}`,
         missing > 0 && `${missing} missing somewhere`,
+        shared > 0 && `${shared} shared with production`,
         different !== null && `${different} different`,
       ]
         .filter(Boolean)
@@ -191,11 +197,20 @@ export const tools = {
     /** @param {string} field @param {string} path */
     gone: (field, path) => `${path} has no field ${field}.`,
     filter: 'Filter secrets and fields',
+    choose: 'Choose columns',
+    showColumns: 'Show',
+    /** @param {number} most */
+    columnCount: (most) => `Choose between 2 and ${most} columns.`,
+    mixed: 'Choose either folders or secrets.',
+    moreChoices: 'The folder has more entries. To compare those, select them in its list.',
+    noStages: 'No two names here look like stages',
+    noStagesHint: 'Folders or secrets with names such as dev, staging and prod become columns by themselves.',
+    onlyAttention: 'Only what needs attention',
     onlyDifferences: 'Only differences',
     /** @param {number} count */
     leftOut: (count) => `Not compared: the last ${secretCount(count)}. Choose smaller folders.`,
     /** @param {number} count */
-    moreColumns: (count) => `Not compared: ${count} more. To choose the columns, select them in the list.`,
+    moreColumns: (count) => `Not compared: ${count} more. “Choose columns” has all of them.`,
     /** @param {number} count */
     obstacles: (count) =>
       `Not compared: ${secretCount(count)} that you may not read now, or whose newest version is deleted.`,

@@ -204,6 +204,7 @@
   FILE("parts/secrets/field-form.js") \
   FILE("parts/secrets/folder-table.js") \
   FILE("parts/secrets/grid-cells.js") \
+  FILE("parts/secrets/grid-columns.js") \
   FILE("parts/secrets/grid-data.js") \
   FILE("parts/secrets/kv-settings.js") \
   FILE("parts/secrets/kv.js") \

@@ -37,13 +37,15 @@ const ICONS = {
 
 /** @param {GridData} data @param {string[]} labels of the columns @param {Row} row @param {number} column */
 export function gridCell(data, labels, row, column) {
-  const { state, twin } = row.cells[column];
-  const text = state === 'equal' && differs(row) ? t.equalTo(labels[twin]) : t.states[state];
+  const { state, twin, sharedWith } = row.cells[column];
+  const isShared = sharedWith !== undefined;
+  const text =
+    isShared || (state === 'equal' && differs(row)) ? t.equalTo(labels[sharedWith ?? twin]) : t.states[state];
   const opener = menu({
     name: t.cell(row.field ?? '', row.secret, labels[column], text),
     label: text,
-    icon: ICONS[state] ?? 'lock',
-    kind: `quiet cell ${state}`,
+    icon: isShared ? 'warning' : (ICONS[state] ?? 'lock'),
+    kind: `quiet cell ${isShared ? 'shared' : state}`,
     items: () => actionsOf(data, labels, row, column),
   });
   opener.tabIndex = -1;

@@ -4,7 +4,7 @@ import { HeldError, read } from '../../lib/api.js';
 import { rights } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { inBatches } from '../batches.js';
-import { rowsOf } from './environments.js';
+import { productionAmong, rowsOf } from './environments.js';
 import { apiPath, readSecret, secretAt } from './kv.js';
 import { secretsIn } from './walk.js';
 
@@ -106,7 +106,8 @@ export class GridData {
 
   #update() {
     const sourcesOf = (/** @type {string} */ name) => this.columns.map((one) => this.#sources.get(one + name) ?? {});
-    this.rows.value = this.#names.flatMap((name) => rowsOf(name, sourcesOf(name)));
+    const isProduction = productionAmong(this.columns);
+    this.rows.value = this.#names.flatMap((name) => rowsOf(name, sourcesOf(name), isProduction));
   }
 
   /** How many secrets exist, but could not be read. */

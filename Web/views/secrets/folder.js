@@ -9,6 +9,7 @@ import { computed, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { engineDescription, engineList, engineType } from '../../parts/secrets/engine-list.js';
 import { field, form, linkButton } from '../../parts/fields.js';
+import { environmentsAmong } from '../../parts/secrets/environments.js';
 import { actionsFor, folderTable } from '../../parts/secrets/folder-table.js';
 import { isKeyValue, mayCreate, secretAt } from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
@@ -57,7 +58,7 @@ export function render({ place: { rest }, data: { engines, canEnable, folder, ca
   const names = computed(() => listing().names);
   const hasNames = computed(() => names.value.length > 0);
   const hasSecrets = computed(() => names.value.some((name) => !name.endsWith('/')));
-  const isComparable = computed(() => names.value.length > 1);
+  const isComparable = computed(() => environmentsAmong(names.value).length > 0);
   const byName = () =>
     form(
       {

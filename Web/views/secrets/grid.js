@@ -9,8 +9,9 @@ import { button, check, linkButton } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
 import { pager, ROWS_IN_PART } from '../../parts/pager.js';
 import { browse } from '../../parts/secrets/browse.js';
-import { differs, environmentsAmong, MOST_COLUMNS } from '../../parts/secrets/environments.js';
+import { differs, environmentsAmong, isShared, MOST_COLUMNS, withinLimit } from '../../parts/secrets/environments.js';
 import { gridCell } from '../../parts/secrets/grid-cells.js';
+import { chooseColumns, namesIn } from '../../parts/secrets/grid-columns.js';
 import { GridData } from '../../parts/secrets/grid-data.js';
 import { pathProblem } from '../../parts/secrets/path-field.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
@@ -42,16 +43,9 @@ export async function load({ rest, query }, signal) {
     const folders = paths.map((one) => one.replace(/\/?$/, '/'));
     if (paths.some((one) => one.endsWith('/')) || (await secretsIn(folders, signal)).found.length) paths = folders;
   } else {
-    // Without the right to list, the tree has the names from the person's policies.
-    const tree = secretTree();
-    await tree.load(rest);
-    // The tree beside the page may have begun to load the folder again.
-    while (tree.folders.get(rest)?.isLoading) await tree.folders.get(rest)?.loaded;
-    const { names = [], error } = tree.folders.get(rest) ?? {};
-    if (error) throw error;
-    paths = environmentsAmong(names).map((name) => rest + name);
+    paths = environmentsAmong(await namesIn(rest)).map((name) => rest + name);
   }
-  return { data: await new GridData(paths.slice(0, MOST_COLUMNS)).start(signal), count: paths.length };
+  return { data: await new GridData(withinLimit(paths)).start(signal), count: paths.length };
 }
 
 /** @param {Row} row @param {string} state */
@@ -61,16 +55,36 @@ const has = ({ cells }, state) => cells.some((cell) => cell.state === state);
 export function render({ place: { rest }, data: { data, count } }) {
   const labels = data.columns.map((one) => (one.startsWith(rest) ? one.slice(rest.length) : one).replace(/\/$/, ''));
   const filter = signal('');
-  const only = choiceInAddress('only', ['', 'differences']);
+  const only = choiceInAddress('only', ['', 'differences', 'attention']);
   const isCompared = signal(false);
   const leaving = new AbortController();
   onEnd(() => leaving.abort());
+  const isWanted = (/** @type {Row} */ row) =>
+    !only.value || has(row, 'missing') || (only.value === 'attention' ? isShared : differs)(row);
   const rows = computed(() =>
-    data.rows.value.filter(
-      (row) =>
-        fits(filter.value, [row.secret, row.field ?? '']) && (!only.value || has(row, 'missing') || differs(row)),
-    ),
+    data.rows.value.filter((row) => fits(filter.value, [row.secret, row.field ?? '']) && isWanted(row)),
   );
+  const onlyCheck = (/** @type {string} */ label, /** @type {string} */ choice) =>
+    check(label, {
+      checked: () => only.value === choice,
+      onchange: () => (only.value = only.peek() === choice ? '' : choice),
+    });
+  const choose = () => chooseColumns(rest, data.columns);
+  const list = linkButton(t.list, href(`secrets/${rest}`), { icon: icon('list') });
+  if (count === 0) {
+    const action = button(t.choose, choose, { kind: 'primary' });
+    return h(
+      'div',
+      { class: 'page' },
+      h(
+        'header',
+        { class: 'head' },
+        h('div', { class: 'titles' }, pathTitle(rest)),
+        h('div', { class: 'actions' }, list),
+      ),
+      empty({ icon: 'exchange', title: t.noStages, text: t.noStagesHint, action }),
+    );
+  }
   const compare = async () => {
     await data.readAll(leaving.signal);
     isCompared.value = data.obstacles === 0;
@@ -81,6 +95,7 @@ export function render({ place: { rest }, data: { data, count } }) {
       all.filter(({ field }) => field !== null).length,
       all.filter((row) => has(row, 'missing')).length,
       all.some((row) => has(row, 'equal') || has(row, 'different')) ? all.filter(differs).length : null,
+      all.filter(isShared).length,
     );
   };
   return h(
@@ -93,7 +108,8 @@ export function render({ place: { rest }, data: { data, count } }) {
       h(
         'div',
         { class: 'actions' },
-        linkButton(t.list, href(`secrets/${rest}`), { icon: icon('list') }),
+        list,
+        button(t.choose, choose),
         () => !isCompared.value && button(t.compare, compare, { kind: 'primary', icon: icon('exchange') }),
       ),
     ),
@@ -108,10 +124,8 @@ export function render({ place: { rest }, data: { data, count } }) {
         'div',
         { class: 'toolbar' },
         filterBox(filter, t.filter),
-        check(t.onlyDifferences, {
-          checked: Boolean(only.peek()),
-          onchange: () => (only.value = only.peek() ? '' : 'differences'),
-        }),
+        onlyCheck(t.onlyAttention, 'attention'),
+        onlyCheck(t.onlyDifferences, 'differences'),
       ),
       gridOf(data, labels, rows),
       () => rows.value.length === 0 && empty({ icon: 'search', title: data.rows.value.length ? t.noMatch : t.nothing }),

@@ -26,13 +26,13 @@ def test_shows_what_is_missing_without_reading_a_value_and_fills_it(site, people
     person.element("SENTRY_DSN in prod: missing")
     assert not [path for path in api_calls(person) if "/data/" in path]
     person.press("Compare values")
-    for cell in ("API_KEY in dev: same as staging", "API_KEY in prod: different", "MAIL_FROM in prod: equal"):
+    for cell in ("API_KEY in dev: same as staging", "API_KEY in prod: different", "MAIL_FROM in dev: equal"):
         person.element(cell)
     assert "pa55" not in person.run("return document.documentElement.outerHTML")
     person.press("SENTRY_DSN in prod")
     site.root.write("secret/data/shop/prod", data=site.root.read("secret/data/shop/prod")["data"] | {"LATE": "1"})
     person.press("Fill from staging")
-    person.element("SENTRY_DSN in prod: equal")
+    person.element("SENTRY_DSN in prod: same as staging")
     saved = site.root.read("secret/data/shop/prod")["data"]
     assert (saved["SENTRY_DSN"], saved["LATE"]) == ("https://key@sentry.example/1", "1")
     person.press("API_KEY in prod")

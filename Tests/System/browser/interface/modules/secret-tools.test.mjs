@@ -83,7 +83,27 @@ test('two pairs of equal values differ', () => {
 
 test('environments are ordered from development to production', () => {
   const names = ['eu/', 'prod/', 'readme', 'staging/', 'dev/'];
-  assert.deepEqual(environmentsAmong(names), ['dev/', 'staging/', 'eu/', 'prod/']);
+  assert.deepEqual(environmentsAmong(names), ['dev/', 'staging/', 'prod/']);
+});
+
+test('only names that differ in their stage are environments', () => {
+  for (const names of [
+    ['config', 'credentials'],
+    ['dev-portal/', 'test-runner/', 'products/', 'devices/', 'livekit/', 'prod/'],
+    ['dev', 'prod/'],
+  ])
+    assert.deepEqual(environmentsAmong(names), []);
+  assert.deepEqual(environmentsAmong(['Prod-EU', 'pre-prod', 'qa2']), ['qa2', 'pre-prod', 'Prod-EU']);
+  assert.deepEqual(environmentsAmong(['shop-prod', 'shop-dev', 'blog-dev']), ['shop-dev', 'shop-prod']);
+});
+
+test('production is marked only where another stage has its value', () => {
+  const sources = ['a', 'b', 'b', 'a'].map((value) => ({ fields: ['key'], content: { values: { key: value } } }));
+  const [{ cells }] = rowsOf('', sources, [false, true, true, true]);
+  assert.deepEqual(
+    cells.map(({ sharedWith }) => sharedWith),
+    [undefined, undefined, undefined, 0],
+  );
 });
 
 test('the map of a folder has the rules that can match in it', () => {

@@ -288,6 +288,12 @@ export const texts = {
   value: {
     masked: 'Hidden value',
     empty: 'Empty text',
+    padding: {
+      blank: 'only white space',
+      leading: 'begins with white space',
+      trailing: 'ends with white space',
+      lineBreak: 'ends with a line break',
+    },
     /** @param {string} name */
     show: (name) => `Show ${name}`,
     /** @param {string} name */

@@ -1,7 +1,7 @@
 // The HTTP API. Nothing else in the web interface sends requests.
 
 import { encodePath, hasDotSegment, namespace } from './paths.js';
-import { parse } from './json.js';
+import { parse, parseAnswer } from './json.js';
 import { signal } from './signals.js';
 
 /**
@@ -25,6 +25,7 @@ import { signal } from './signals.js';
  * @property {AbortSignal} [signal]
  * @property {boolean} [quiet] Background work that the page does not show among its requests.
  * @property {boolean} [showsWarnings] The page itself shows the warnings in the answer.
+ * @property {boolean} [isSecret] The answer has values that may be saved again, so its numbers keep their spelling.
  * @property {boolean} [isUntrusted] A tenant may have chosen the path, so it must not lead to a token's own routes.
  * @property {boolean} [isNew] It is sent even if the same request is held already.
  * @property {boolean} [isFile] The answer is a file, and `data` its Blob.
@@ -186,7 +187,7 @@ export async function request(method, path, options = {}) {
       body = { data: await response.blob() };
     } else {
       const text = await response.text();
-      body = text ? parse(text) : null;
+      body = text ? (options.isSecret ? parse : parseAnswer)(text) : null;
     }
   } catch (error) {
     if (options.signal?.aborted) throw error;

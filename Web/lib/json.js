@@ -1,4 +1,4 @@
-// JSON whose large numbers keep their digits.
+// JSON whose numbers keep their digits.
 
 /** @typedef {string | number | boolean | null | { [name: string]: any } | any[]} Json */
 
@@ -9,28 +9,34 @@ const canKeep = 'rawJSON' in JSON;
  * so it happens only after a match.
  */
 const LONG_NUMBER = /(?:^|[\s:,[])-?\d[\d.eE+-]{15}/;
+/** Also what JavaScript would spell differently, such as `1.10`, `1e3` and `-0`. */
+const UNUSUAL_NUMBER = /(?:^|[\s:,[])(?:-0|-?\d+[.eE][\d.eE+-]+|-?\d{16,})(?:$|[\s,\]}])/;
 
 /**
+ * For the values of secrets, whose numbers are written back as they came.
  * @param {string} text
  * @returns {any}
  */
-export function parse(text) {
-  return canKeep && LONG_NUMBER.test(text) ? JSON.parse(text, keepDigits) : JSON.parse(text);
-}
+export const parse = (text) => parseKeeping(text, UNUSUAL_NUMBER, () => true);
 
 /**
- * @param {string} _name
- * @param {any} value
- * @param {{ source?: string }} [context] the third argument of newer browsers
+ * For other answers, with whose numbers the pages calculate.
+ * @param {string} text
+ * @returns {any}
  */
-function keepDigits(_name, value, context) {
-  const source = context?.source;
-  if (typeof value !== 'number' || String(value) === source || !isLong(source)) return value;
-  return /** @type {any} */ (JSON).rawJSON(source);
-}
+export const parseAnswer = (text) =>
+  parseKeeping(text, LONG_NUMBER, (source) => source.replace(/[^0-9]/g, '').length > 15);
 
-/** @param {string | undefined} source */
-const isLong = (source) => (source?.replace(/[^0-9]/g, '').length ?? 0) > 15;
+/** @param {string} text @param {RegExp} sign @param {(source: string) => boolean} isKept */
+function parseKeeping(text, sign, isKept) {
+  if (!canKeep || !sign.test(text)) return JSON.parse(text);
+  /** @type {(name: string, value: any, context?: { source?: string }) => any} */
+  const keep = (_name, value, { source } = {}) =>
+    typeof value === 'number' && source && String(value) !== source && isKept(source)
+      ? /** @type {any} */ (JSON).rawJSON(source)
+      : value;
+  return JSON.parse(text, keep);
+}
 
 /** @param {unknown} value */
 export const isKeptNumber = (value) => canKeep && /** @type {any} */ (JSON).isRawJSON(value);

@@ -10,6 +10,27 @@ import { pagedText } from './pager.js';
 /** The number of dots says nothing about the length of the value. */
 export const dots = () => h('span', { class: 'dots', role: 'img', 'aria-label': texts.value.masked }, '••••••••••••');
 
+/** A text of several lines, such as a key, usually ends with one line break. @param {string} text */
+export const withoutUsualEnd = (text) => (/\S\r?\n.*\S/.test(text) ? text.replace(/\r?\n$/, '') : text);
+
+/** Nobody sees white space at an end, whether the value is masked or not. @param {string} text */
+function paddingBadge(text) {
+  const { blank, leading, lineBreak, trailing } = texts.value.padding;
+  const label =
+    text === text.trim()
+      ? ''
+      : !text.trim()
+        ? blank
+        : [
+            text !== text.trimStart() && leading,
+            text !== text.trimEnd() && (text.endsWith('\n') ? lineBreak : trailing),
+          ]
+            .filter(Boolean)
+            .join(', ');
+  const bare = withoutUsualEnd(text);
+  return label && h('span', { class: bare === bare.trim() ? 'badge' : 'badge warning' }, label);
+}
+
 export class Value extends HTMLElement {
   #value = /** @type {any} */ ('');
   #isShown = false;
@@ -50,8 +71,9 @@ export class Value extends HTMLElement {
     const shown = () =>
       this.#value === '' ? h('span', { class: 'shown muted' }, texts.value.empty) : pagedText(this.text);
     this.replaceChildren(
-      this.#isShown ? shown() : dots(),
+      this.#isShown || this.#value === '' ? shown() : dots(),
       type === 'string' ? '' : h('span', { class: 'badge' }, texts.value.types[type]),
+      type === 'string' ? paddingBadge(this.#value) : '',
     );
   }
 }

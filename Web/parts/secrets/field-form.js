@@ -42,8 +42,8 @@ export function fieldForm({ secret, content, name, can, end }) {
   };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => {
     if (event.key === 'Escape' && !isChanged()) end(false);
-    // In a value of several lines, Enter begins the next one.
-    if (event.key !== 'Enter' || event.shiftKey || (text.peek().includes('\n') && !event.ctrlKey)) return;
+    // In a value of several lines, Enter begins the next one. A pasted final line break does not make it one.
+    if (event.key !== 'Enter' || event.shiftKey || (text.peek().trim().includes('\n') && !event.ctrlKey)) return;
     event.preventDefault();
     element.requestSubmit();
   };

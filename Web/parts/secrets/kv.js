@@ -103,6 +103,7 @@ export async function readSecret(secret, { version, signal } = {}) {
     query: { version: version || undefined },
     accept: [403, 404],
     isUntrusted: true,
+    isSecret: true,
   });
   const nothing = { values: null, version: 0, created: '', deleted: '', isDestroyed: false };
   if (answer.status === 403) return { ...nothing, isDenied: true, requestId: answer.requestId };

@@ -5,12 +5,16 @@ import { signal } from '../../lib/signals.js';
 import { tools } from '../../texts/secret-tools.js';
 import { button } from '../fields.js';
 import { isLong, pager, partsOf } from '../pager.js';
+import { withoutUsualEnd } from '../value.js';
 import { textOf } from './env-paste.js';
 
 const t = tools.long;
 
 /** A text area knows only one kind of line break. @param {string} text */
 const withLineFeeds = (text) => text.replace(/\r\n?/g, '\n');
+
+/** @param {string} text */
+const hasPadding = (text) => withoutUsualEnd(text) !== text.trim();
 
 /**
  * @param {string} first
@@ -27,6 +31,12 @@ export function valueInput(first, changed, attributes) {
   const area = (/** @type {string} */ text) => {
     const parts = partsOf(withLineFeeds(text));
     const index = signal(0);
+    const isPadded = signal(hasPadding(text));
+    const trim = () => {
+      const parent = input.parentElement;
+      replace(parts.join('').trim());
+      parent?.querySelector('textarea')?.focus();
+    };
     const insert = (/** @type {ClipboardEvent | DragEvent} */ event) => {
       const { value, selectionStart, selectionEnd } = input;
       const added = withLineFeeds(textOf(event));
@@ -48,9 +58,20 @@ export function valueInput(first, changed, attributes) {
       oninput: () => {
         parts[index.peek()] = input.value;
         changed(parts.join(''));
+        isPadded.value = hasPadding(parts.join(''));
       },
     });
-    return [input, pager(index, parts.length), text.includes('\r') && h('span', { class: 'hint' }, t.lineBreaks)];
+    return [
+      input,
+      pager(index, parts.length),
+      text.includes('\r') && h('span', { class: 'hint' }, t.lineBreaks),
+      h(
+        'div',
+        { class: 'row', hidden: () => !isPadded.value },
+        h('span', { class: 'hint caution' }, t.endsInSpace),
+        button(t.trim, trim, { kind: 'quiet' }),
+      ),
+    ];
   };
 
   return h('div', { class: 'stack tight' }, () => {

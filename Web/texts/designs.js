@@ -62,6 +62,9 @@ export const designs = {
     member_group_ids: { help: 'Their members are members here, too.' },
     metadata: { help: '' },
   },
+  namespace: {
+    custom_metadata: { label: 'Notes', help: 'Such as who owns it. The list of namespaces shows them.' },
+  },
   mfaMethod: {
     method_name: { label: 'Name', help: 'The login page shows it.', example: 'Such as phone' },
     issuer: { label: 'Name in the app', help: 'Authenticator apps show it beside the code.', example: 'Such as Acme' },

@@ -4,6 +4,11 @@ export const home = {
   title: 'Home',
   guides: 'Get started',
   done: 'Done.',
+  safeguards: {
+    login: { title: 'Get a login of your own', about: 'Keep the root token for emergencies.' },
+    audit: { title: 'Turn on the audit log', about: 'Without it, nobody can tell who has read or changed a secret.' },
+    snapshots: { title: 'Schedule snapshots', about: 'They bring the secrets back if the server is lost.' },
+  },
   pinned: 'Pinned',
   recent: 'Recent',
   engines: 'Your secrets',
@@ -26,7 +31,8 @@ export const home = {
   healthy: 'No problems are known',
   unchecked: 'The server could not be checked',
   /** @param {string} title @param {number} others */
-  problems: (title, others) => `${title}${others > 0 ? `, and ${others} more` : ''}`,
+  problems: (title, others) =>
+    `${title.replace(/\.$/, '')}.${others > 0 ? ` There ${others === 1 ? 'is 1 more problem' : `are ${others} more problems`}.` : ''}`,
 
   openWork: 'Open work',
   noWork: 'Nothing that you can see waits for you.',

@@ -9,6 +9,13 @@ export const identity = {
     about: 'Everybody who can log in, programs included. Groups give their policies to all members.',
     entities: 'People',
     neverLoggedIn: 'never logged in',
+    lastLogin: 'Last login',
+    /** The server records one login a week. @param {string | null} [recorded] */
+    loggedIn: (recorded) => {
+      if (!recorded) return 'None recorded';
+      if (Date.now() - Date.parse(recorded) < 7 * 86_400_000) return 'In the last 7 days';
+      return `In the week from ${new Date(recorded).toLocaleDateString('en', { dateStyle: 'medium' })}`;
+    },
     more: 'More actions',
     groups: 'Groups',
     name: 'Name',

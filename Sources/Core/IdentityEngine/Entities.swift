@@ -127,7 +127,12 @@ extension IdentityEngine {
 
   // MARK: Lists
 
-  private static let detailed: Field<Bool> = .bool("detailed", "Adds `person`, the name to show, and `disabled`.")
+  private static let detailed: Field<Bool> = .bool(
+    "detailed",
+    """
+    Adds `person`, the name to show, `disabled`, `direct_group_ids` and `last_login`. A login is recorded only once \
+    a week, so the last one can be up to seven days later.
+    """)
 
   private static func listByID(_ call: Call) throws -> Reply {
     let isDetailed = try call[detailed] == true
@@ -142,6 +147,8 @@ extension IdentityEngine {
           if isDetailed {
             info["person"] = .string(responses.store.personName(of: entity.id))
             info["disabled"] = .bool(entity.isDisabled)
+            info["direct_group_ids"] = .strings(responses.store.directGroupIDs(of: entity.id))
+            info["last_login"] = entity.lastLogin.map { .string($0.rfc3339) } ?? .null
           }
           return (entity.id, .object(info))
         }))

@@ -2,6 +2,7 @@
 
 import { designs } from '../../texts/designs.js';
 import { namesAt } from '../name-picker.js';
+import { helpInForm } from './labels.js';
 
 /** @typedef {keyof typeof designs} DesignName */
 /** @typedef {import('./subject.js').Subject} Subject */
@@ -12,14 +13,14 @@ export const assignablePolicies = async () =>
 
 /** @param {Subject} subject @param {DesignName} [name] @returns {Promise<Subject>} */
 export async function withDesign(subject, name = subject.kind.design) {
-  if (!name) return subject;
   /** @type {Record<string, Partial<import('./values.js').Field>>} */
-  const wording = designs[name];
+  const wording = name ? designs[name] : {};
   const fields = await Promise.all(
     subject.fields.map(async (field) => {
+      if (!name) return field;
       const among = field.namesAt === 'sys/policies/acl/' && (await assignablePolicies());
       return { ...field, isDesigned: true, ...(among && { among, takesOthers: true }), ...wording[field.name] };
     }),
   );
-  return { ...subject, fields };
+  return { ...subject, fields: fields.map((field) => ({ ...field, help: helpInForm(field.help, fields) })) };
 }

@@ -179,6 +179,7 @@ export const SERVER_KINDS = {
     },
     {
       path: 'namespaces/{name}',
+      design: 'namespace',
       usual: 'custom_metadata',
       reshape: (declared) => declared.filter(({ name }) => name !== 'seal'),
     },

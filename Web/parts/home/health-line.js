@@ -14,7 +14,7 @@ export async function healthLine(signal) {
   const open = problemsOf(cluster, { findings: findings ?? [] }).filter((one) => !one.accepted && one.kind !== 'info');
   const [worst] = open;
   const kind = worst?.kind ?? (findings ? 'good' : 'warning');
-  const text = worst ? t.problems(worst.title, open.length - 1) : findings ? t.healthy : t.unchecked;
+  const text = worst ? t.problems(worst.headline ?? worst.title, open.length - 1) : findings ? t.healthy : t.unchecked;
   return () =>
     h(
       'a',

@@ -5,8 +5,8 @@ import { texts } from '../../texts.js';
 
 /** @typedef {{ id: string, name: string, mount_accessor: string, mount_path: string, mount_type: string }} Alias */
 /**
- * @typedef {{ id: string, name: string, person?: string, disabled?: boolean, isAbove?: boolean, aliases?: Alias[] }}
- *   Entity As a list has it.
+ * @typedef {{ id: string, name: string, person?: string, disabled?: boolean, isAbove?: boolean, aliases?: Alias[],
+ *   direct_group_ids?: string[], last_login?: string | null }} Entity As a list has it.
  */
 /** @typedef {{ id: string, name: string, num_member_entities: number, alias?: Alias }} Group As a list has it. */
 /**

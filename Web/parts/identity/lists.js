@@ -73,6 +73,27 @@ export const entityTable = (rows, none, more = []) =>
         },
       );
 
+/**
+ * The columns with a person's groups and last login.
+ * @param {import('./directory.js').Directory} directory
+ * @returns {import('../table.js').Column<Entity>[]}
+ */
+export const overview = (directory) => [
+  ...(directory.groups
+    ? [
+        {
+          label: t.groups,
+          content: (/** @type {Entity} */ one) => groupBadges(one.direct_group_ids ?? null, directory),
+        },
+      ]
+    : []),
+  {
+    label: t.lastLogin,
+    sort: ({ last_login: since }) => Date.parse(since ?? '') || 0,
+    content: ({ id, last_login: since }) => id && h('span', { class: 'muted' }, t.loggedIn(since)),
+  },
+];
+
 /** @param {string[] | null} ids @param {import('./directory.js').Directory} directory */
 export const groupBadges = (ids, { groups }) => (ids?.length ? badges(resolved(ids, groups).map(groupLink)) : null);
 

@@ -18,6 +18,7 @@ const t = operations.problems;
  * @typedef {object} Problem
  * @property {'error' | 'warning' | 'info'} kind
  * @property {string} title
+ * @property {string} [headline] a sentence without the cause, which can be the raw error of another system
  * @property {string} [id] in the server's list
  * @property {Acceptance} [accepted]
  * @property {boolean} [acceptable]
@@ -97,6 +98,17 @@ function ofFinding({ id, check, result, message, advice, mount, policy, details 
   };
 }
 
+/** @param {Finding} finding */
+function headlineOf({ check, result, message, mount, policy, details = [] }) {
+  if (policy) return t.headlines.policy(policy);
+  if (mount && details.length) return undefined;
+  if (mount) return (mount.startsWith('auth/') ? t.headlines.login : t.headlines.engine)(mount, result === 'failure');
+  const known = t.headlines.checks[check];
+  if (known) return known;
+  // Messages name the problem first, and their cause or list after a colon.
+  return capitalised(message.split(/: |\n/)[0]);
+}
+
 /** @param {import('./cluster.js').ClusterNode} node @returns {Problem[]} */
 function ofNode({ name, state, since, address }) {
   if (state !== 'sealed' && state !== 'unreachable' && state !== 'behind') return [];
@@ -126,7 +138,7 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
     const { id, since, accepted, acceptable, check, result, mount } = finding;
     const isKnown = id ? covered.includes(id) : ill.length > 0 && check === 'cluster' && result === 'failure' && !mount;
     if (!KINDS[result] || isKnown) continue;
-    const problem = { ...ofFinding(finding), id, since, accepted, acceptable };
+    const problem = { ...ofFinding(finding), headline: headlineOf(finding), id, since, accepted, acceptable };
     // Several nodes can have the same problem.
     const same = id && found.find((one) => one.id === id && one.kind === problem.kind);
     if (same) same.lines.push(problem.title);

@@ -8,7 +8,7 @@ import { attempt, button } from '../../parts/fields.js';
 import { everybody, groupLink, loadDirectory } from '../../parts/identity/directory.js';
 import { newEntity, newGroup } from '../../parts/identity/editing.js';
 import { aliasText, nameOf } from '../../parts/identity/identity.js';
-import { entityTable, withTile } from '../../parts/identity/lists.js';
+import { entityTable, overview, withTile } from '../../parts/identity/lists.js';
 import { SELF_SERVICE_NEEDS, selfServiceItems } from '../../parts/identity/self-service.js';
 import { menu } from '../../parts/menu.js';
 import { badges, page } from '../../parts/page.js';
@@ -84,7 +84,10 @@ export function render({ place, data: directory, can }) {
         {
           id: 'entities',
           label: t.entities,
-          content: () => (entities ? entityTable(entities, nobody, can.change ? [menuColumn] : []) : forbidden),
+          content: () =>
+            entities
+              ? entityTable(entities, nobody, [...overview(directory), ...(can.change ? [menuColumn] : [])])
+              : forbidden,
         },
         { id: 'groups', label: t.groups, content: () => (groups ? groupTable(groups) : forbidden) },
       ],

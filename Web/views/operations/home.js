@@ -40,7 +40,7 @@ export async function load(_place, signal) {
   /** @type {string[][]} */
   const types = [engines, Object.values(auth ?? {})].map((all) => all.map(({ type }) => plainType(type)));
   const isNew = auth && types.some((all) => all.every((type) => BUILT_IN.includes(type)));
-  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat()) : null;
+  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat(), signal) : null;
   return { engines, can, steps };
 }
 

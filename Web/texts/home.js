@@ -26,6 +26,9 @@ export const home = {
   review: 'Review',
   /** @param {string} name @param {string} subject */
   asks: (name, subject) => `${name} requests ${subject}`,
+  /** @param {string} name @param {string} operation @param {string} path */
+  asksTo: (name, operation, path) =>
+    `${name} asks to ${['create', 'update', 'patch'].includes(operation) ? 'write to' : operation} ${path}`,
 
   checking: 'The server is checking itself…',
   healthy: 'No problems are known',

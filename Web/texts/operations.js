@@ -138,6 +138,7 @@ export const operations = {
     subjects: /** @type {Record<string, string>} */ ({
       cluster: 'Cluster',
       policies: 'Policy',
+      'seal key': 'Seal key',
       server: 'Server',
       snapshots: 'Snapshots',
       token: 'Your login',

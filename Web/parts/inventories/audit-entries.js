@@ -146,12 +146,12 @@ function searchable({ paths, entityId }, can, engines) {
     h(
       'div',
       { class: 'stack', hidden: () => deviceCount.value < 1 || Boolean(problem.value) },
+      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value, isSearching.value)),
       table({
         rows: () => found.value?.entries ?? [],
         empty: h('div', null, () => empty({ icon: 'search', title: isSearching.value ? t.searching : t.none })),
         columns: columns(can, engines),
       }),
-      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value, isSearching.value)),
       h(
         'div',
         { hidden: () => !found.value?.next || isSearching.value },
@@ -190,7 +190,7 @@ function columns(can, engines) {
   const who = (/** @type {Entry} */ entry) => {
     const { person: name, entity_id: id } = entry;
     if (id && can.people) return h('a', { href: href(`access/people/${id}`) }, name || id);
-    const claimed = !name && claimedUser(entry);
+    const claimed = entry.outcome !== 'done' && claimedUser(entry);
     return claimed ? t.claimed(claimed) : t.caller(name);
   };
   return [

@@ -108,7 +108,13 @@ function drawWork(work) {
       h(
         'div',
         null,
-        h('b', null, t.asks(requester(held), subject(held))),
+        h(
+          'b',
+          null,
+          held.kind === 'access'
+            ? t.asks(requester(held), subject(held))
+            : t.asksTo(requester(held), held.request_operation, held.request_path),
+        ),
         h('div', { class: 'small muted' }, held.reason),
       ),
       linkButton(t.review, href(`approvals/${held.accessor}`)),

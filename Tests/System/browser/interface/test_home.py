@@ -15,6 +15,7 @@ def test_leads_an_administrator_to_each_remedy_without_a_refusal(site, person):
     root.write("sys/config/watchers/git", interval="1m", error="a.hcl:1: unknown block")
     person.log_in(root.login("auth/token/create", policies=["admin"]).token)
     person.await_text("Get started")
+    person.element("Turn on the audit log")
     person.await_text("secret/old")
     person.element("Secrets to rotate")
     assert "unknown" not in person.text.replace("unknown block", "") and len(api_calls(person)) <= 15, api_calls(person)

@@ -22,12 +22,36 @@ def used(site):
     return UsedServer(site.server, rounds=3)
 
 
+@pytest.mark.long
+def test_takes_the_pictures_of_the_manual(used, person, pytestconfig, tmp_path):
+    """It comes first, because the other tests leave their traces on the server."""
+    folder = pytestconfig.getoption("pictures") or tmp_path
+    os.makedirs(folder, exist_ok=True)
+    person.log_in(used.people["olga"].token, to="/ui/secrets/secret/gitea/credentials")
+    person.press("Pin to Home")
+    for name, path, steps, scheme in (
+        ("secret", "secrets/secret/shop/prod", [], "light"),
+        ("environments", "secrets/secret/shop/?grid", ["Compare values"], "light"),
+        ("environments-dark", "secrets/secret/shop/?grid", ["Compare values"], "dark"),
+        ("activity", "inventory/audit", [], "light"),
+        ("home", "home", [], "light"),
+    ):
+        person.show_as(1360, 800, scheme)
+        person.go(f"/ui/{path}")
+        for step in steps:
+            person.press(step)
+        person.await_text({"secret": "Who can read it", "home": "Open work"}.get(name, "shop"))
+        person.await_quiet()
+        assert person.run("return document.querySelector('main [role=alert]')") is None, name
+        person.screenshot(os.path.join(folder, f"{name}.png"))
+
+
 def test_three_clicks_tell_who_changed_a_secret_ten_days_ago(used, person):
     person.log_in(used.people["noor"].token)
-    person.keys("/")
-    person.keys("shop/prod")
-    person.act("click", "secret/shop/prod", "[role=option]")
-    person.act("click", "Activity", "main .tabs *")
+    person.press("Search or paste a path")
+    person.fill("Search or paste a path", "shop prod")
+    person.act("click", "secret/shop/prod", "#found .grow")
+    person.act("click", "Activity", "[role=tab]")
     person.await_text("olga changed API_KEY in secret/shop/prod\t10 days ago")
 
 
@@ -40,7 +64,7 @@ def test_activity_shows_what_happened_and_not_the_polling(used, person):
     for sentence in (
         "sami asked to change secret/shop/prod Waiting for approval",
         "dana tried to read secret/shop/prod Refused",
-        "tried to log in at office/ Refused",
+        "Somebody with the username ann tried to log in at office/ Refused",
         "olga changed API_KEY in secret/shop/prod",
     ):
         person.await_text(sentence)
@@ -113,25 +137,3 @@ def test_people_home_and_forms_speak_to_people(used, person):
     person.press("New namespace")
     person.await_text("Such as who owns it")
     assert "patch" not in person.text
-
-
-@pytest.mark.long
-def test_takes_the_pictures_of_the_manual(used, person, pytestconfig, tmp_path):
-    folder = pytestconfig.getoption("pictures") or tmp_path
-    os.makedirs(folder, exist_ok=True)
-    person.log_in(used.people["olga"].token, to="/ui/secrets/secret/gitea/credentials")
-    person.press("Pin to Home")
-    for name, path, steps, scheme in (
-        ("secret", "secrets/secret/shop/prod", [], "light"),
-        ("environments", "secrets/secret/shop/?grid", ["Compare values"], "light"),
-        ("environments-dark", "secrets/secret/shop/?grid", ["Compare values"], "dark"),
-        ("activity", "inventory/audit", [], "light"),
-        ("home", "home", [], "light"),
-    ):
-        person.show_as(1360, 800, scheme)
-        person.go(f"/ui/{path}")
-        for step in steps:
-            person.press(step)
-        person.await_quiet()
-        assert person.run("return document.querySelector('main [role=alert]')") is None, name
-        person.screenshot(os.path.join(folder, f"{name}.png"))

@@ -27,9 +27,9 @@ def test_sends_only_listed_snapshots_to_those_who_may_save_and_list(servers, tmp
     for other in (f"../{name}", str(tmp_path / name), "unlisted.snap", ""):
         assert download(schedule="disk", file=other).status == 404, other
     assert (download(schedule="other", file=name).status, download(file=name).status) == (404, 400)
-    (tmp_path / "private").write_text("no snapshot" * 100)
-    (folder / f"link-{name}").symlink_to(tmp_path / "private")
-    assert download(schedule="disk", file=f"link-{name}").status == 400
+    (folder / f"text-{name}").write_text("no snapshot" * 100)
+    (folder / f"link-{name}").symlink_to(tmp_path / name)
+    assert [download(schedule="disk", file=f"{kind}-{name}").status for kind in ("text", "link")] == [400, 502]
 
     saving = f'path "{RAFT}snapshot" {{ capabilities = ["read"] }}\n'
     listing = f'path "{RAFT}snapshot-auto/files/*" {{ capabilities = ["read", "sudo"] }}\n'

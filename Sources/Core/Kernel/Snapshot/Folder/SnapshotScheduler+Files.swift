@@ -25,7 +25,7 @@ extension SnapshotScheduler {
     guard try files(of: name)?.contains(where: { $0["name"]?.stringValue == file }) == true,
       let storage = try schedule(name).map(storage)
     else { return nil }
-    // Whoever can write to the folder can give any file such a name, or link to one.
+    // Whoever can write to the folder can give any file such a name.
     do { _ = try SnapshotHead(upTo: .origin) { try storage.read(file, receive: $0) } } catch let damage
       as DamagedSnapshot
     {

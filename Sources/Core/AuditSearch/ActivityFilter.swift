@@ -1,4 +1,5 @@
 internal import JSONText
+internal import Primitives
 
 /// Which requests a search returns.
 package enum ActivityFilter: String, CaseIterable {

@@ -13,9 +13,12 @@ from harness.client import Client
 from harness.issuer import Issuer
 from harness.people import controlled_rule
 
-APPLICATIONS = """authentik billing blog cert-manager dev-portal gitea grafana harbor immich jellyfin keycloak livekit
-    longhorn mail matrix minio nextcloud paperless postgres products prometheus redis registry shop test-runner traefik
-    vaultwarden velero wiki woodpecker""".split()
+APPLICATIONS = [
+    *("authentik", "billing", "blog", "cert-manager", "dev-portal", "gitea", "grafana", "harbor", "immich", "jellyfin"),
+    *("keycloak", "livekit", "longhorn", "mail", "matrix", "minio", "nextcloud", "paperless", "postgres", "products"),
+    *("prometheus", "redis", "registry", "shop", "test-runner", "traefik", "vaultwarden", "velero", "wiki"),
+    "woodpecker",
+]
 WITH_STAGES = ("billing", "blog", "shop")
 NESTED_MOUNT = "homelab/infra/kv"
 POLLED = [name for name in APPLICATIONS if name not in WITH_STAGES][:16]

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Copies a long entry piece by piece, without the data of its request and response. Otherwise a client could hide a
 /// request from searches by making it too long to parse.
 struct EntryShortener {

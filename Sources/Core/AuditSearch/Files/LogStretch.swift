@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// The lines that pass a filter in a part of a file. It gets the content from front to back, and keeps the last lines.
 struct LogStretch {

@@ -40,7 +40,7 @@ export async function load(_place, signal) {
   /** @type {string[][]} */
   const types = [engines, Object.values(auth ?? {})].map((all) => all.map(({ type }) => plainType(type)));
   const isNew = auth && types.some((all) => all.every((type) => BUILT_IN.includes(type)));
-  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat()) : null;
+  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat(), signal) : null;
   return { engines, can, steps };
 }
 
@@ -108,7 +108,13 @@ function drawWork(work) {
       h(
         'div',
         null,
-        h('b', null, t.asks(requester(held), subject(held))),
+        h(
+          'b',
+          null,
+          held.kind === 'access'
+            ? t.asks(requester(held), subject(held))
+            : t.asksTo(requester(held), held.request_operation, held.request_path),
+        ),
         h('div', { class: 'small muted' }, held.reason),
       ),
       linkButton(t.review, href(`approvals/${held.accessor}`)),

@@ -2,18 +2,18 @@ package import IdentityTemplates
 package import JSONText
 package import Primitives
 
-/// The decision about a request.
+/// What the rules say about a request. `RouteRequirement.verdict` adds what its route requires.
 package struct AccessDecision: Sendable, Equatable {
   /// Why the request is denied; nil if the rules allow it. A protected path also requires `hasSudo`.
   package let refusal: DenialReason?
-  package let hasSudo: Bool
+  let hasSudo: Bool
   /// The policies that grant the capability; empty if it is not granted.
   package let grantingPolicies: [PolicyName]
   package let isRoot: Bool
   /// Nil unless rules with factors grant the operation.
   var controlled: ControlledAccess?
 
-  package init(
+  init(
     refusal: DenialReason? = nil, hasSudo: Bool = false, grantingPolicies: [PolicyName] = [], isRoot: Bool = false
   ) {
     self.refusal = refusal
@@ -121,6 +121,8 @@ package final class CompiledACL: Sendable {
     self.init(joined, base: levels.way(to: target) ?? [], isRoot: levels.isRoot)
   }
 
+  /// Allows everything.
+  package static let root: CompiledACL = CompiledACL([:], base: [], isRoot: true)
   /// Allows nothing.
   package static let empty: CompiledACL = CompiledACL([:], base: [])
 
@@ -171,6 +173,15 @@ package final class CompiledACL: Sendable {
     _ operation: AccessOperation, path: String, parameters: JSONObject, wrapTTL: TimeSpan?,
     meaning: RequestMeaning = RequestMeaning()
   ) -> AccessDecision {
+    decide(operation, path: path, meaning: meaning) {
+      $0.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+    }
+  }
+
+  /// - Parameter objection: why one rule refuses the request.
+  func decide(
+    _ operation: AccessOperation, path: String, meaning: RequestMeaning, objection: (Permissions) -> DenialReason?
+  ) -> AccessDecision {
     if isRoot { return AccessDecision(hasSudo: true, grantingPolicies: [.root], isRoot: true) }
     if case .help = operation { return AccessDecision() }
     guard let rule = rule(for: operation, path: path, spelledAs: meaning) else {
@@ -178,12 +189,12 @@ package final class CompiledACL: Sendable {
     }
     let permissions = rule.permissions
     var hasSudo = permissions.capabilities.contains(.sudo)
-    var refusal = permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+    var refusal = objection(permissions)
     var control = permissions.control
     for other in limitingRules(beside: rule, for: operation, path: path, meaning) {
       control.join(other.permissions.control)
       hasSudo = hasSudo && other.permissions.capabilities.contains(.sudo)
-      refusal = refusal ?? other.permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+      refusal = refusal ?? objection(other.permissions)
     }
     if let refusal { return AccessDecision(refusal: refusal, hasSudo: hasSudo) }
     let granting = permissions.policies(granting: CapabilitySet(operation))

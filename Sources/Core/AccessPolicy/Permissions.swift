@@ -86,14 +86,19 @@ struct Permissions: Sendable {
     sources.compactMap { $0.capabilities.contains(capability) ? $0.policy : nil }
   }
 
+  /// Why every request with the operation is denied.
+  func refusal(ofCapability operation: AccessOperation) -> DenialReason? {
+    let needed = CapabilitySet(operation)
+    if capabilities.contains(.deny) { return .denied }
+    return needed.isEmpty || !capabilities.contains(needed) ? .missingCapability(operation) : nil
+  }
+
   /// Why the request is denied; nil if it is allowed.
   func refusal(
     _ operation: AccessOperation, _ parameters: JSONObject, _ declarations: (any ParameterDeclarations)?,
     wrapTTL: TimeSpan?
   ) -> DenialReason? {
-    let needed = CapabilitySet(operation)
-    if capabilities.contains(.deny) { return .denied }
-    if needed.isEmpty || !capabilities.contains(needed) { return .missingCapability(operation) }
+    if let refusal = refusal(ofCapability: operation) { return refusal }
     if minWrapping != nil || maxWrapping != nil {
       // A wrapping TTL of zero means no wrapping.
       guard let ttl = wrapTTL, ttl > .zero else { return .notWrapped(minimum: minWrapping, maximum: maxWrapping) }

@@ -18,8 +18,8 @@ package struct AccessDifference: Sendable {
     let policies: [PolicyName]
   }
 
-  /// Gives the normal form of a path, and what its route makes of it.
-  package typealias Meaning = (_ path: String, _ acl: CompiledACL) -> (path: String, meaning: RequestMeaning)
+  /// Gives the request for an operation: the normal form of its path, and what its route declares.
+  package typealias Meaning = (_ operation: AccessOperation, _ path: String, _ acl: CompiledACL) -> AccessRequest
 
   let region: PathRegion
   package let before: PathOutcome
@@ -96,9 +96,10 @@ extension CompiledACL {
   private func comparison(
     with after: CompiledACL, at path: String, as region: PathRegion, _ meaning: AccessDifference.Meaning
   ) -> AccessDifference {
+    // The paths of a pattern can have different routes, so there only the rules are compared.
     func outcome(_ acl: CompiledACL) -> PathOutcome {
-      let request = meaning(path, acl)
-      return acl.outcome(at: request.path, meaning: request.meaning)
+      if region.isOnePath { return acl.outcome(at: path, meaning) }
+      return acl.outcome(ofRulesFor: meaning(AccessOperation(askedAt: path), path, acl))
     }
     return AccessDifference(
       region: region, before: outcome(self), after: outcome(after),

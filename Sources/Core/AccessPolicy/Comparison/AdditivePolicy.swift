@@ -105,7 +105,7 @@ package struct AdditivePolicy {
         guard let sample = place.region.samples(maxDepth: 0).first,
           try place.deciders.before?.policies.contains(where: { try mayRead($0.name) }) != false
         else { continue }
-        let asked = wanted.outcome(at: sample, meaning: RequestMeaning()).capabilities
+        let asked = wanted.outcome(ofRulesFor: AccessRequest(AccessOperation(askedAt: sample), path: sample)).capabilities
         let isHidden = [.loses, .liftedDenials, .liftedApprovals].contains { !place.capabilities($0).isEmpty }
         // A more general rule decides about the list of a folder, unless the folder has one of its own.
         let lacksList =
@@ -114,7 +114,7 @@ package struct AdditivePolicy {
         var rule = rules[place.path] ?? Rule(capabilities: asked)
         // What only some logins have, such as temporary access, must not become permanent.
         let common = place.before.capabilities.filter { name in
-          before.allSatisfy { $0.outcome(at: sample, meaning: RequestMeaning()).capabilities.contains(name) }
+          before.allSatisfy { $0.outcome(at: sample, meaning).capabilities.contains(name) }
         }
         rule.capabilities.formUnion(common)
         rule.control.join(place.before.control)

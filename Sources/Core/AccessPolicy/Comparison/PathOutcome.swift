@@ -43,15 +43,32 @@ extension Permissions {
 }
 
 extension CompiledACL {
-  /// Asks the same rules as `decide`. A path that ends with a slash is one of a list.
-  package func outcome(at path: String, meaning: RequestMeaning) -> PathOutcome {
-    let operation = AccessOperation(askedAt: path)
-    let own = rule(for: operation, path: path, spelledAs: meaning)
-    let rules = own.map { [$0] + limitingRules(beside: $0, for: operation, path: path, meaning) } ?? []
+  /// What requests to one path would get. A path that ends with a slash is one of a list.
+  package func outcome(at path: String, _ meaning: AccessDifference.Meaning) -> PathOutcome {
+    let asked = AccessOperation(askedAt: path)
+    let request = meaning(asked, path, self)
+    let ofRules = outcome(ofRulesFor: request)
+    var names = ofRules.capabilities
+    for operation in AccessOperation.allCases where operation != .help && operation.listsNames == asked.listsNames {
+      switch verdict(onAny: operation == asked ? request : meaning(operation, path, self)) {
+      // No rule can give or take what every token has.
+      case .open, .allowed(by: []):
+        return PathOutcome(capabilities: [asked.rawValue], isDenied: false, control: ControlGroup(), limits: [])
+      case .denied: names = names.subtracting([operation.rawValue])
+      case .allowed, .needsApproval, .routeDecides: break
+      }
+    }
+    return PathOutcome(
+      capabilities: names, isDenied: ofRules.isDenied, control: ofRules.control, limits: ofRules.limits)
+  }
+
+  /// What the rules say, whatever the route requires.
+  func outcome(ofRulesFor request: AccessRequest) -> PathOutcome {
+    let rules = decidingRules(for: request)
     var control = ControlGroup()
     for rule in rules { control.join(rule.permissions.control) }
-    let names = capabilities(path, meaning: meaning).filter {
-      operation == .list ? ["list", "scan"].contains($0) : $0 != "deny"
+    let names = capabilities(request.path, meaning: request.meaning).filter {
+      request.operation == .list ? ["list", "scan"].contains($0) : $0 != "deny"
     }
     return PathOutcome(
       capabilities: StringSet(names), isDenied: rules.contains(where: \.denies), control: control,

@@ -52,6 +52,7 @@ struct PathRegion: Hashable, Sendable {
   }
 
   var depth: Int { segments.count }
+  var isOnePath: Bool { segments.allSatisfy { if case .literal = $0 { true } else { false } } }
 
   func intersection(_ other: PathRegion) -> PathRegion? {
     if depth > other.depth { return other.intersection(self) }

@@ -18,7 +18,7 @@ extension AccessDecision {
   }
 
   /// The factors that apply, if their approvals are all that the request lacks.
-  package func missingApprovals(needsSudo: Bool) -> ControlGroup? {
+  func missingApprovals(needsSudo: Bool) -> ControlGroup? {
     guard let controlled, controlled.hasSudo || !needsSudo else { return nil }
     return controlled.control.concerning(CapabilitySet(controlled.operation).union(needsSudo ? .sudo : []))
   }

@@ -23,6 +23,8 @@ package enum DenialReason: Sendable, Equatable {
   case tooManyValues(String)
   /// The rules allow the request once other people have approved it.
   case needsApproval
+  /// The route is protected, and the rule grants the operation but not `sudo`.
+  case missingSudo
 
   /// The kind in the API.
   package var kind: String {
@@ -33,6 +35,7 @@ package enum DenialReason: Sendable, Equatable {
     case .deniedParameter, .deniedValue, .tooManyValues: "denied_parameter"
     case .unlistedParameter, .unlistedValue: "allowed_parameter"
     case .needsApproval: "approval"
+    case .missingSudo: "sudo"
     }
   }
 
@@ -63,6 +66,7 @@ package enum DenialReason: Sendable, Equatable {
     case .unlistedValue(let name): "the value of the parameter \"\(name)\" is not in the list of allowed values"
     case .tooManyValues(let name): "the parameter \"\(name)\" is too large to compare it with the rule's values"
     case .needsApproval: "the request needs approval"
+    case .missingSudo: "the path is protected, and the rule that decides does not grant \"sudo\""
     }
   }
 

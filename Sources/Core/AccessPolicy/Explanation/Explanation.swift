@@ -67,11 +67,19 @@ extension PolicySet {
   ///   longer available.
   package func explain(_ request: AccessRequest, refusal recorded: DenialReason? = nil) -> Explanation {
     let decision = decide(request)
-    let control = recorded == nil ? decision.missingApprovals(needsSudo: request.needsSudo) : nil
-    let refusal =
-      control == nil ? recorded ?? (decision.controlled == nil ? decision.refusal : nil) : .needsApproval
+    var control: ControlGroup?
+    var refusal = recorded
+    switch request.route.ofRules.verdict({ decision }) {
+    case .needsApproval(let missing, _) where recorded == nil:
+      control = missing
+      refusal = .needsApproval
+    case .denied(let reason): refusal = recorded ?? reason
+    default: break
+    }
+    let isAllowed = refusal == nil
+    // A request can lack `sudo` and something else. The explanation names both.
     let lacksSudo = request.needsSudo && !(decision.controlled?.hasSudo ?? decision.hasSudo)
-    let isAllowed = refusal == nil && !lacksSudo
+    if refusal == .missingSudo { refusal = nil }
     let deciding =
       decision.isRoot || request.operation == .help ? nil : decidingRule(request)
     let path = acl.bytes(request.path, of: request.operation)
@@ -165,7 +173,7 @@ extension PolicySet {
     if decision.isRoot { return "the root policy allows everything" }
     if request.operation == .help { return "every valid token can read the help of a path" }
     if let refusal { return refusal.description }
-    if lacksSudo { return "the path is protected, and the rule that decides does not grant \"sudo\"" }
+    if lacksSudo { return DenialReason.missingSudo.description }
     return "granted by " + decision.grantingPolicies.map(quoted).joined(separator: ", ")
   }
 

@@ -33,21 +33,22 @@ extension PolicySet {
       return parameters.allowed[name]?.isEmpty == false || parameters.denied[name]?.isEmpty == false
     }
     // First assume that all hidden values are allowed. If the request is denied nevertheless, the decision is certain.
-    let lenient = rule.permissions.withoutValues(of: hidden.map { $0.name.lowercased() })
-    if let refusal = lenient.refusal(request.operation, request.parameters, nil, wrapTTL: request.wrapTTL) {
-      return .refused(refusal, stanzas.map(\.reference))
+    let verdict = request.route.ofRules.verdict {
+      acl.decide(request.operation, path: request.path, meaning: RequestMeaning()) {
+        $0.withoutValues(of: hidden.map { $0.name.lowercased() })
+          .refusal(request.operation, request.parameters, nil, wrapTTL: request.wrapTTL)
+      }
     }
-    if request.needsSudo && !rule.permissions.capabilities.contains(.sudo) {
-      return .missingSudo(stanzas.map(\.reference))
-    }
-    if let member = hidden.first {
+    switch (verdict, hidden.first) {
+    case (.denied(.missingSudo), _): return .missingSudo(stanzas.map(\.reference))
+    case (.denied(let refusal), _): return .refused(refusal, stanzas.map(\.reference))
+    case (_, let member?):
       return .unknown("the rule compares the value of \"\(member.name)\", which the log does not show")
+    case (.needsApproval, nil): return .refused(.needsApproval, stanzas.map(\.reference))
+    case (.open, nil), (.allowed, nil), (.routeDecides, nil):
+      let needed = CapabilitySet(request.operation)
+      return .allowed(stanzas.filter { $0.rule.permissions.capabilities.contains(needed) }.map(\.reference))
     }
-    let needed = CapabilitySet(request.operation)
-    if rule.permissions.control.concerning(needed.union(request.needsSudo ? .sudo : [])) != nil {
-      return .refused(.needsApproval, stanzas.map(\.reference))
-    }
-    return .allowed(stanzas.filter { $0.rule.permissions.capabilities.contains(needed) }.map(\.reference))
   }
 
   private static func containsHidden(_ value: JSONValue, _ isHidden: (JSONValue) -> Bool) -> Bool {

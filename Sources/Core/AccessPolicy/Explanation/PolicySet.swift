@@ -10,8 +10,7 @@ package struct AccessRequest: Sendable {
   package var parameters: JSONObject
   /// Nil if the request has no wrapping.
   package var wrapTTL: TimeSpan?
-  /// Whether the path is protected, so that it requires `sudo` besides the operation's capability.
-  package var needsSudo: Bool
+  package var route: RouteRequirement
   package var meaning: RequestMeaning
 
   package init(
@@ -22,9 +21,12 @@ package struct AccessRequest: Sendable {
     self.path = path
     self.parameters = parameters
     self.wrapTTL = wrapTTL
-    self.needsSudo = needsSudo
+    route = RouteRequirement(needsSudo: needsSudo)
     self.meaning = meaning
   }
+
+  /// Whether the path is protected, so that it requires `sudo` besides the operation's capability.
+  package var needsSudo: Bool { route.needsSudo }
 }
 
 /// The policies of a token with the sources of their rules, and the compiled ACL.
@@ -69,11 +71,8 @@ package struct PolicySet: Sendable {
   /// The capabilities as in `sys/capabilities`.
   package func capabilities(_ path: String) -> [String] { acl.capabilities(path) }
 
-  /// Whether the server would allow the request. This includes `sudo`.
-  package func allows(_ request: AccessRequest) -> Bool {
-    let decision = decide(request)
-    return decision.isAllowed && (decision.hasSudo || !request.needsSudo)
-  }
+  /// Whether the rules allow the request, whatever else its route requires. This includes `sudo`.
+  package func allows(_ request: AccessRequest) -> Bool { request.route.ofRules.verdict { decide(request) }.isAllowed }
 
   func decide(_ request: AccessRequest) -> AccessDecision {
     acl.decide(
@@ -83,13 +82,12 @@ package struct PolicySet: Sendable {
 
   /// The rule of the request's path, unless that allows the request and the rule of another path does not.
   func decidingRule(_ request: AccessRequest) -> DecidingRule? {
-    let operation = request.operation
-    let meaning = request.meaning
-    guard let own = acl.rule(for: operation, path: request.path, spelledAs: meaning) else { return nil }
-    return ([own] + acl.limitingRules(beside: own, for: operation, path: request.path, meaning)).first {
-      $0.permissions.refusal(operation, request.parameters, meaning.parameters, wrapTTL: request.wrapTTL) != nil
+    let rules = acl.decidingRules(for: request)
+    return rules.first {
+      $0.permissions.refusal(
+        request.operation, request.parameters, request.meaning.parameters, wrapTTL: request.wrapTTL) != nil
         || (request.needsSudo && !$0.permissions.capabilities.contains(.sudo))
-    } ?? own
+    } ?? rules.first
   }
 }
 

@@ -36,7 +36,9 @@ extension CompiledACL {
   }
 
   func grantsNames(in folder: String) -> Bool {
-    [AccessOperation.scan, .list].contains { grant(for: AccessRequest($0, path: folder)) != nil }
+    [AccessOperation.scan, .list].contains {
+      if case .denied = verdict(onAny: AccessRequest($0, path: folder)) { false } else { true }
+    }
   }
 
   /// Whether a scan from above may show the names in the folder.

@@ -47,7 +47,7 @@ package struct ListFilter: Sendable {
       guard let rendered = condition.filter.path(of: key, in: condition.way + condition.folder),
         let path = rendered.after(prefix: condition.way)
       else { return false }
-      return acl.grant(for: request(name.hasSuffix("/") ? .list : .read, String(path)))?.needsApproval == false
+      return acl.grants(request(name.hasSuffix("/") ? .list : .read, String(path)))
     }
   }
 

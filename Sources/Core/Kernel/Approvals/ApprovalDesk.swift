@@ -23,9 +23,11 @@ package struct ApprovalDesk {
     let namespace = try call.namespace
     guard let token = session.token, namespace.isWithin(token.namespaceID) else { throw Failures.denied }
     let rights = PathRights(call.operation, path: call.mountPoint + call.path, in: session)
-    func decide(_ operation: AccessOperation, for holder: TokenEntry) throws -> AccessDecision {
-      try state.acl(for: holder, in: namespace).decide(
-        operation, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL, meaning: rights.meaning)
+    // These routes ask the rules themselves, and never need `sudo`.
+    func decide(_ operation: AccessOperation, for holder: TokenEntry) throws -> AccessVerdict {
+      try state.acl(for: holder, in: namespace).verdict(
+        on: AccessRequest(
+          operation, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL, meaning: rights.meaning))
     }
     let operation: AccessOperation = call.operation == .list ? .list : .update
     isGranted = try decide(operation, for: token).isAllowed
@@ -34,13 +36,12 @@ package struct ApprovalDesk {
     var joined: ControlGroup?
     // Whoever writes `create` for these routes means the same request.
     let operations: [AccessOperation] = operation == .update ? [.update, .create] : [operation]
-    for decision in try holders.flatMap({ holder in try operations.map { try decide($0, for: holder) } }) {
-      switch decision.refusal {
-      case nil, .noRule, .missingCapability, .needsApproval: break
-      default: throw Failures.denied
+    for verdict in try holders.flatMap({ holder in try operations.map { try decide($0, for: holder) } }) {
+      switch verdict {
+      case .open, .allowed, .routeDecides, .denied(.noRule), .denied(.missingCapability): break
+      case .needsApproval(let more, _): if joined == nil { joined = more } else { joined?.join(more) }
+      case .denied: throw Failures.denied
       }
-      guard let more = decision.missingApprovals(needsSudo: false) else { continue }
-      if joined == nil { joined = more } else { joined?.join(more) }
     }
     control = joined
     self.call = call

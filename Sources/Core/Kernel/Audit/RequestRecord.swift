@@ -134,7 +134,7 @@ final class RequestRecord {
     let namespace = exchange.namespace
     let decision = TokenAuditCache.Decision(
       isAllowed: isAllowed, granting: exchange.grantingPolicies, identity: exchange.identityPolicies,
-      namespace: namespace.id,
+      person: exchange.person, namespace: namespace.id,
       below: token.entry.namespaceID == namespace.id ? [] : Self.policiesBelow(token.entry, namespace))
     return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) { [exchange] in
       Self.auditAuth(of: token, after: decision, in: exchange)
@@ -151,7 +151,7 @@ final class RequestRecord {
     var auth = auditAuth(of: entry, text: exchange.request.token, identityPolicies: decision.identity)
     auth.namespacePath = home?.path.description ?? ""
     for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
-    auth.person = namespace.personName(of: entry)
+    auth.person = decision.person
     auth.remainingUses = entry.numberOfUses
     auth.tokenIssueTime = entry.issueTime
     auth.policyResults = AuditAuth.PolicyResults(

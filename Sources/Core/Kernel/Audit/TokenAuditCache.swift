@@ -12,6 +12,8 @@ final class TokenAuditCache: Sendable {
     let granting: [PolicyName]
     /// The policies that the token's entity added.
     let identity: [String]
+    /// An entity can be renamed while its tokens are in use.
+    let person: String
     /// That of the request. A later namespace can have the same path.
     let namespace: NamespaceID
     /// The policies that namespaces below the token's added.

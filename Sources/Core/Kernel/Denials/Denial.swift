@@ -15,7 +15,6 @@ package struct Denial: Sendable {
     /// The token's namespace does not contain that of the request.
     case otherNamespace
     case policies(DenialReason)
-    case missingSudo
     /// No policy can allow this operation, for example HEAD.
     case operation
     /// The policies allowed the request, but the engine denied it.
@@ -60,7 +59,6 @@ extension Denial.Cause {
     case .entityUnusable: "the token's entity is disabled or was deleted"
     case .otherNamespace: "a token works only in its own namespace and in those below it"
     case .policies(let refusal): refusal.description
-    case .missingSudo: "the path is protected, and the rule that decides does not grant \"sudo\""
     case .operation: "no policy can allow this operation"
     case .engine: "the policies allowed the request, and the engine refused it"
     }

@@ -29,10 +29,7 @@ package struct DryRun {
     let exchange = Exchange(node: session.node, state: state, request: request)
     defer { exchange.leave() }
     do { try exchange.decide(for: CachedToken(inQuestion: token)) } catch let error as EngineError {
-      switch exchange.denial {
-      case .policies, .missingSudo: isByRules = exchange.route?.traits.contains(.noPolicy) != true
-      default: break
-      }
+      if case .policies = exchange.denial { isByRules = exchange.route?.traits.contains(.noPolicy) != true }
       refusal = exchange.denial?.description ?? error.messages.joined(separator: "; ")
     }
     namespace = exchange.namespace

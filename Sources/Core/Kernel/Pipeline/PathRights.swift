@@ -13,6 +13,12 @@ extension MountedEngine.BoundRoute {
   }
 
   func needsSudo(_ operation: Operation) -> Bool { traits.contains(.sudo) || sudoOperations.contains(operation) }
+
+  func requirement(for operation: Operation, isOpen: Bool) -> RouteRequirement {
+    RouteRequirement(
+      isOpen: isOpen, needsRule: !traits.contains(.noPolicy), needsSudo: needsSudo(operation),
+      hasOwnCheck: permits != nil)
+  }
 }
 
 /// The permissions that a path requires, determined without a request.
@@ -26,18 +32,11 @@ package struct PathRights: Sendable {
   /// True if the route exists, but not in this namespace.
   package private(set) var isForRootNamespace: Bool = false
   package private(set) var hasOtherPaths = false
-  package private(set) var isOpen = false
-  /// True if every token may use the path, whatever its policies are.
-  package private(set) var isForAnyToken = false
-  /// True if the route itself decides who may use it.
-  package private(set) var hasOwnCheck: Bool = false
-  /// Whether a policy has to allow the request, beside the route's own check.
-  private(set) var needsRule: Bool = true
   /// True if the request moves to the namespace of its token or lease.
   package private(set) var followsObject: Bool = false
-  package private(set) var needsSudo = false
   /// True if a write can be a create or an update.
   package private(set) var distinguishesCreate = false
+  private var requirement: RouteRequirement = RouteRequirement()
   private let parameters: JSONObject
 
   /// - Parameter acl: the policies that the question is about.
@@ -61,12 +60,8 @@ package struct PathRights: Sendable {
     hasRoute = true
     hasOtherPaths = route.otherPaths != nil
     if self.path.hasPrefix(mountPoint) { self.path = mountPoint + match.path }
-    isOpen = route.isOpen(session.node.settings, state)
-    hasOwnCheck = route.permits != nil
+    requirement = route.requirement(for: operation, isOpen: route.isOpen(session.node.settings, state))
     followsObject = !route.traits.isDisjoint(with: [.followsCaller, .followsToken, .followsLease])
-    needsRule = !route.traits.contains(.noPolicy)
-    isForAnyToken = route.traits.contains(.noPolicy) && !hasOwnCheck
-    needsSudo = route.needsSudo(operation)
     distinguishesCreate = route.exists != nil
     meaning = match.meaning(in: mount.engine, at: mountPoint, isList: operation.listsNames)
     guard hasOtherPaths else { return }
@@ -80,8 +75,9 @@ package struct PathRights: Sendable {
   }
 
   package func request(_ operation: AccessOperation, wrapTTL: TimeSpan? = nil) -> AccessRequest {
-    AccessRequest(
-      operation, path: path, parameters: parameters, wrapTTL: wrapTTL, needsSudo: needsSudo, meaning: meaning)
+    var request = AccessRequest(operation, path: path, parameters: parameters, wrapTTL: wrapTTL, meaning: meaning)
+    request.route = requirement
+    return request
   }
 }
 

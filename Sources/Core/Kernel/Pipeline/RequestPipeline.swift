@@ -57,6 +57,11 @@ final class Exchange {
   private var access: TokenAccess?
   /// The policies that the token's entity adds.
   var identityPolicies: [String] { access?.identityPolicies ?? [] }
+  /// The present name of the token's person.
+  var person: String {
+    guard let token, namespace.isWithin(token.namespaceID) else { return "" }
+    return access?.person ?? namespace.personName(of: token)
+  }
   var grantingPolicies: [PolicyName] = []
   private var nameFilter: (any NameFilter)?
   /// The factors whose approvals the request needs. Its handler runs only after `requireApproval`.
@@ -352,42 +357,63 @@ final class Exchange {
   }
 
   func authorise() throws {
-    guard let cachedToken, operation != .help, !isOpen else { return }
-    if cachedToken.isRoot {
+    guard let cachedToken, operation != .help else { return }
+    let isOpen = isOpen
+    if cachedToken.isRoot, !isOpen {
       grantingPolicies = Self.root
       return
     }
-    guard route?.traits.contains(.noPolicy) != true else { return }
+    var asked: AskedRules?
+    let verdict = try (route?.requirement(for: operation, isOpen: isOpen) ?? RouteRequirement()).verdict {
+      let rules = try askRules(of: cachedToken)
+      asked = rules
+      return rules.decision
+    }
+    switch verdict {
+    case .open: break
+    // A route with conditions of its own checks them when it runs.
+    case .allowed(let policies), .routeDecides(let policies):
+      if let error = asked?.lookupError { throw error }
+      grantingPolicies = policies
+    case .needsApproval(let missing, let policies):
+      control = missing
+      controlledPaths = StringSet(asked?.otherPaths.map(\.path) ?? []).subtracting([path, request.path]).sorted()
+      if approved != nil, let asked { approvedACL = asked.acl.after(missing, of: asked.operation) }
+      if let error = asked?.lookupError { throw error }
+      grantingPolicies = policies
+    case .denied(let reason):
+      denial = .policies(reason)
+      throw Failures.denied
+    }
+  }
+
+  private struct AskedRules {
+    let acl: CompiledACL
+    let operation: AccessOperation
+    let decision: AccessDecision
+    let otherPaths: [RequestMeaning.OtherPath]
+    /// It may tell about objects, so it is only for a caller who may use the path.
+    let lookupError: (any Error)?
+  }
+
+  private func askRules(of token: CachedToken) throws -> AskedRules {
     guard let operation = AccessOperation(operation) else {
       denial = .operation
       throw Failures.denied
     }
-    let acl = try acl(of: cachedToken)
-    let isLong = acl.takesLong(path: path, parameters: fields)
-    try compute(isLong: isLong) { try authorise(operation, by: acl) }
+    let acl = try acl(of: token)
+    return compute(isLong: acl.takesLong(path: path, parameters: fields)) {
+      let (meaning, lookupError) = meaning(for: acl)
+      let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
+      return AskedRules(
+        acl: acl, operation: operation, decision: decision, otherPaths: meaning.otherPaths, lookupError: lookupError)
+    }
   }
 
   private func acl(of token: CachedToken) throws -> CompiledACL {
     func compile() throws -> CompiledACL { try state.acl(for: token.entry, in: namespace) }
     guard let access, token.entry.namespaceID == namespace.id else { return try compile() }
     return try access.acl(compile: compile)
-  }
-
-  private func authorise(_ operation: AccessOperation, by acl: CompiledACL) throws {
-    let (meaning, lookupError) = meaning(for: acl)
-    let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
-    control = decision.missingApprovals(needsSudo: needsSudo)
-    if control != nil {
-      controlledPaths = StringSet(meaning.otherPaths.map(\.path)).subtracting([path, request.path]).sorted()
-    }
-    if approved != nil { approvedACL = control.map { acl.after($0, of: operation) } }
-    guard control != nil || (decision.isAllowed && (decision.hasSudo || !needsSudo)) else {
-      denial = decision.refusal.flatMap { $0 == .needsApproval ? nil : .policies($0) } ?? .missingSudo
-      throw Failures.denied
-    }
-    // The error may tell about objects, so it is only for a caller who may use the path.
-    if let lookupError { throw lookupError }
-    grantingPolicies = decision.grantingPolicies
   }
 
   /// - Returns: with an error if the other paths of the request's objects are unknown.

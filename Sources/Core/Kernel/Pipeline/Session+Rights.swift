@@ -1,4 +1,4 @@
-internal import AccessPolicy
+package import AccessPolicy
 package import EngineAPI
 package import JSONText
 internal import Primitives
@@ -12,18 +12,22 @@ extension Session {
     guard namespace?.isWithin(token.namespaceID) == true else { return false }
     if token.isRoot { return true }
     guard let acl = try callersACL() else { return false }
-    let rights = PathRights(operation, path: path, parameters: parameters, acl: acl, in: self)
-    if rights.isOpen || rights.isForAnyToken { return true }
-    if rights.hasOwnCheck, !rights.needsRule { return !acl.denies(access, rights.path) }
-    let decision = acl.decide(
-      access, path: rights.path, parameters: parameters, wrapTTL: nil, meaning: rights.meaning)
-    return decision.isAllowed && (decision.hasSudo || !rights.needsSudo)
+    let request = PathRights(operation, path: path, parameters: parameters, acl: acl, in: self).request(access)
+    switch acl.verdict(on: request) {
+    case .open, .allowed: return true
+    case .routeDecides: return !acl.denies(access, request.path)
+    case .needsApproval, .denied: return false
+    }
   }
 
   /// Whether the caller has `sudo` beside the capability on the path, without a further approval.
   package func hasSudo(_ operation: Operation, _ path: String) throws -> Bool {
     guard let access = AccessOperation(operation) else { return false }
-    let request = AccessRequest(access, path: path, needsSudo: true)
-    return try token?.isRoot == true || callersACL()?.grant(for: request)?.needsApproval == false
+    return try holds(AccessRequest(access, path: path, needsSudo: true))
+  }
+
+  /// Whether the caller's rules allow some such request, with the right parameters and wrapping.
+  package func holds(_ request: AccessRequest) throws -> Bool {
+    try token?.isRoot == true || callersACL()?.grants(request) == true
   }
 }

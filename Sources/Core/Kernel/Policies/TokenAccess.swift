@@ -10,6 +10,8 @@ final class TokenAccess: Sendable {
   let identityPolicies: [String]
   /// False if the token's entity was deleted or is disabled.
   let hasUsableEntity: Bool
+  /// Empty without an entity.
+  let person: String
   private let policyGeneration: UInt64
   private let identityGeneration: UInt64
   private let compiled: Locked<CompiledACL?> = Locked(nil)
@@ -34,7 +36,8 @@ final class TokenAccess: Sendable {
     policyGeneration = generations.policies
     identityGeneration = generations.identity
     identityPolicies = entityID.isEmpty ? [] : identity.policies(of: entityID)
-    hasUsableEntity = entityID.isEmpty || identity.entity(ofTokens: entityID)?.isDisabled == false
+    hasUsableEntity = identity.admitsTokens(of: entityID)
+    person = entityID.isEmpty ? "" : identity.personName(of: entityID)
   }
 
   /// The token's policies for requests in its own namespace.
@@ -44,4 +47,9 @@ final class TokenAccess: Sendable {
     compiled.withLock { $0 = acl }
     return acl
   }
+}
+
+extension IdentityStore {
+  /// False if the entity was deleted or is disabled. Tokens without an entity have an empty ID.
+  func admitsTokens(of entityID: String) -> Bool { entityID.isEmpty || entity(ofTokens: entityID)?.isDisabled == false }
 }

@@ -16,8 +16,7 @@ extension ActiveState {
 
   /// A token is invalid if its entity was deleted, is disabled or cannot be read.
   package func hasUsableEntity(_ token: TokenEntry) -> Bool {
-    token.entityID.isEmpty
-      || (try? namespace(of: token))?.identity.entity(ofTokens: token.entityID)?.isDisabled == false
+    token.entityID.isEmpty || (try? namespace(of: token))?.identity.admitsTokens(of: token.entityID) == true
   }
 
   /// The policies that the token's entity and its groups currently add.

@@ -44,10 +44,11 @@ package final class Session: CallOrigin {
     return try callersACL()?.denies(operation, path) == true
   }
 
+  /// A route that stands in for another path must obey that path's rule on wrapping, too.
   package func grants(_ operation: Operation, _ path: String) throws -> Bool {
     guard let operation = AccessOperation(operation) else { return false }
     return try token?.isRoot == true
-      || callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == false
+      || callersACL()?.verdict(on: AccessRequest(operation, path: path, wrapTTL: inbound.wrapTTL)).isAllowed == true
   }
 
   package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool {

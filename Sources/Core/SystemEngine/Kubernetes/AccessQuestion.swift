@@ -38,15 +38,25 @@ struct AccessQuestion {
     let path = completePath(destination.path, namespace)
     let rights = PathRights(operation, path: path, acl: policies.acl, in: session)
     let request = rights.request(access)
-    let isAllowed = policies.allows(request)
-    var response: JSONObject = [
-      "path": .string(destination.prefix + path), "allowed": .bool(isAllowed), "missing_rule": "",
-    ]
+    var response: JSONObject = ["path": .string(destination.prefix + path), "allowed": false, "missing_rule": ""]
     // No rule helps a path that does not fit its mount.
     let mount = namespace.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
     response["mount"] = .string(mount.map { destination.prefix + $0.entry.requestPath } ?? "")
     response["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
-    guard isAllowed else {
+    if rights.isForRootNamespace {
+      response["obstacle"] = "root_namespace_only"
+      return response
+    }
+    switch policies.acl.verdict(on: request) {
+    case .open, .allowed: response["allowed"] = true
+    case .needsApproval:
+      response["obstacle"] = "needs_approval"
+      return response
+    case .routeDecides(let granting):
+      response["allowed"] = .bool(!granting.isEmpty)
+      response["obstacle"] = "route_decides"
+      return response
+    case .denied:
       response["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
       return response
     }

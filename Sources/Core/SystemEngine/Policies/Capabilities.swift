@@ -80,7 +80,7 @@ extension SystemEngine {
       }
       var names = acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"]
       let isElsewhere = try rights.followsObject && destination.call.namespace.id != token.namespaceID
-      if acl != nil, rights.hasOwnCheck || rights.isForAnyToken || isElsewhere {
+      if acl != nil, !rights.request(.read).route.isDescribedByRules || isElsewhere {
         names = try PathAction.all(at: destination.path, destination.call)
           .filter { try $0.passes(with: token, destination.call) }.map(\.name).sorted()
       }

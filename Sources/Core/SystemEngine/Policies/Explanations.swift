@@ -111,23 +111,24 @@ extension SystemEngine {
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
     let rights = PathRights(
       operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, in: session)
-    let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
-    var data = try withHint(explanation.json, path: rights.path, set, call)
+    let request = rights.request(access, wrapTTL: try call[Fields.wrapTTL])
+    var data = try withHint(set.explain(request).json, path: rights.path, set, call)
     if let tried { data["token"] = try description(of: tried.token, state) }
     if rights.isForRootNamespace {
       deny(&data, "the path is only available in the root namespace")
     } else if let run = tried?.run, let refusal = run.refusal {
       if !run.isByRules || data["allowed"] == true { deny(&data, refusal) }
-      if rights.hasOwnCheck { data["note"] = "" }
-    } else if rights.isOpen {
-      allow(&data, "the path works without a token")
-    } else if rights.hasOwnCheck, tried != nil {
-      allow(&data, "the token meets the conditions of the route")
-    } else if rights.hasOwnCheck {
-      deny(&data, "unknown: this route has conditions of its own")
-      data["note"] = "ask for a token instead of policies"
-    } else if rights.isForAnyToken, data["allowed"] == false {
-      allow(&data, "any valid token may use the path")
+      if case .routeDecides = CompiledACL.root.verdict(on: request) { data["note"] = "" }
+    } else {
+      switch set.acl.verdict(on: request) {
+      case .open: allow(&data, "the path works without a token")
+      case .routeDecides where tried != nil: allow(&data, "the token meets the conditions of the route")
+      case .routeDecides:
+        deny(&data, "unknown: this route has conditions of its own")
+        data["note"] = "ask for a token instead of policies"
+      case .allowed: if data["allowed"] == false { allow(&data, "any valid token may use the path") }
+      case .needsApproval, .denied: break
+      }
     }
     return .data(data, warnings: warnings(rights, access))
   }
@@ -145,6 +146,8 @@ extension SystemEngine {
 
   private static func allow(_ data: inout JSONObject, _ reason: String) {
     data["allowed"] = true
+    data["needs_approval"] = false
+    data["factors"] = []
     data["reason"] = .string(reason)
     data["missing"] = []
     data["smallest_rule"] = ""
@@ -217,12 +220,7 @@ extension SystemEngine {
     let hasChanged = try found.havePoliciesChanged
     data["policies_changed"] = .bool(hasChanged)
     data["explanation"] = .null
-    var refusal: DenialReason?
-    switch denial.cause {
-    case .policies(let found): refusal = found
-    case .missingSudo: break
-    default: return .data(data)
-    }
+    guard case .policies(let refusal) = denial.cause else { return .data(data) }
     guard let access = AccessOperation(rawValue: denial.operation.rawValue) else { return .data(data) }
     let question = PathRights(denial.operation, path: denial.path, in: try call.session).request(
       access, wrapTTL: denial.wrapTTL)

@@ -39,7 +39,7 @@ extension SystemEngine {
 
   /// Whoever may wrap may track it. Stored `default` policies do not name these routes.
   private static func mayShare(_ call: Call) throws -> Bool {
-    try call.origin.grants(.update, "sys/wrapping/wrap")
+    try call.session.holds(AccessRequest(.update, path: "sys/wrapping/wrap"))
       && !call.origin.denies(call.operation, call.mountPoint + call.path)
   }
 

@@ -95,6 +95,14 @@ struct LoginResponses {
   private func access(_ response: JSONObject, _ need: AccessNeed) -> [ManifestFinding] {
     let path = response["path"]?.stringValue ?? need.paths.first ?? ""
     let problem = Self.problem(in: path, response)
+    let request = "\(need.operation.rawValue) \(path)"
+    if response["obstacle"] == "route_decides" {
+      return [ManifestFinding(.warning, "only a real login shows whether \(role) may \(request): the route decides")]
+    } else if response["obstacle"] == "needs_approval" {
+      return [ManifestFinding(.failed, "\(role) may not \(request): each request needs an approval")]
+    } else if response["obstacle"] == "root_namespace_only" {
+      return [ManifestFinding(.failed, "\(role) may not \(request): only the root namespace has this path")]
+    }
     guard response["allowed"] == true else {
       // A rule for such a path would not help.
       if let problem {

@@ -1,8 +1,9 @@
-import AccessPolicy
 import JSONText
 import Primitives
 import SampleFixture
 import Testing
+
+@testable import AccessPolicy
 
 @Suite struct ExplanationTests {
   private func set(_ texts: String...) throws -> PolicySet {

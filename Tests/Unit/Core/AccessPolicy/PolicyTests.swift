@@ -1,8 +1,9 @@
-import AccessPolicy
 import IdentityTemplates
 import JSONText
 import Primitives
 import Testing
+
+@testable import AccessPolicy
 
 func compiled(_ texts: String..., subject: TemplateSubject? = nil) throws -> CompiledACL {
   CompiledACL(

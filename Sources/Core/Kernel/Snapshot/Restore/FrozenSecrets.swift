@@ -110,7 +110,7 @@ extension ActiveState {
     guard namespaces.isAvailable(target.id),
       target.path.description.hasPrefix(try namespace(of: token).path.description),
       try token.isRoot
-        || acl(for: token, in: target).grant(for: AccessRequest(.read, path: relative))?.needsApproval == false
+        || acl(for: token, in: target).grants(AccessRequest(.read, path: relative))
     else { return nil }
     // Policies are written for the normal form of a path.
     guard let found = target.mounts.resolve(relative), found.mount.entry.mountClass == .secret,

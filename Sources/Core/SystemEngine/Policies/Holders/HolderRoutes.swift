@@ -213,15 +213,15 @@ extension SystemEngine {
       return row(of: holder, verdict, access.actions, report)
     }
     let rights = access.actions.map(\.rights)
-    let openTo =
-      rights.contains(where: \.isOpen) ? "everybody" : rights.contains(where: \.isForAnyToken) ? "any_token" : ""
+    let general = access.actions.map(\.verdictForAnybody)
+    let openTo = general.contains(.open) ? "everybody" : general.contains(where: \.isAllowed) ? "any_token" : ""
     var caveats: [String] = [
       "The row of a role, user or group leaves out what an entity adds or denies. Entities have their own rows."
     ]
     if path.contains("*") || path.contains("+") {
       caveats.append("The answer is for exactly this path: * and + are not wildcards here.")
     }
-    if rights.contains(where: \.needsSudo) {
+    if access.actions.contains(where: { $0.rights.request($0.access).needsSudo }) {
       caveats.append("A future token can get sudo from one group or policy, and the capability from another.")
     }
     if rights.contains(where: { $0.hasOtherPaths || !$0.meaning.otherNames.isEmpty }) {

@@ -97,7 +97,7 @@ struct PathAccess {
     self.home = home
     self.call = call
     let isBelow = try call.namespace.id != home.id
-    needsTokens = actions.contains { $0.rights.hasOwnCheck || $0.rights.followsObject && isBelow }
+    needsTokens = actions.contains { $0.isDecidedByRoute || $0.rights.followsObject && isBelow }
     target = try call.namespace
     let point = target.mounts.resolve(path)?.mount.entry.requestPath ?? ""
     mountShape = PathShape(String(point.dropLast())) + .anyText
@@ -205,11 +205,18 @@ struct PathAccess {
     let acl = CompiledACL(levels, target: target.path.description)
     var result = Verdict()
     for action in actions {
-      guard let grant = action.grant(by: acl, in: session) else { continue }
+      var request = action.request(under: acl, in: session)
+      // The report says once that a path is open to all. Its rows are those who also have a rule for it.
+      if action.verdictForAnybody.isAllowed { request.route = request.route.ofRules }
+      switch acl.verdict(onAny: request) {
+      case .open, .routeDecides, .denied: continue
+      case .allowed(let policies): for policy in policies { result.add(policy, home: home) }
+      case .needsApproval(_, let policies):
+        for policy in policies { result.add(policy, home: home) }
+        result.conditions.insert(.approval)
+      }
       result.allowed.insert(action.name)
-      for policy in grant.policies { result.add(policy, home: home) }
-      if grant.isLimited { result.conditions.insert(.parameters) }
-      if grant.needsApproval { result.conditions.insert(.approval) }
+      if acl.limits(request) { result.conditions.insert(.parameters) }
     }
     return result
   }

@@ -54,9 +54,17 @@ struct PathAction {
     try DryRun(operation, rights.path, by: token, call).refusal == nil
   }
 
-  func grant(by acl: CompiledACL, in session: Session) -> Grant? {
-    guard rights.hasOtherPaths, acl.hasDenials else { return acl.grant(for: rights.request(access)) }
-    // The other paths of a route can depend on what the policies deny.
-    return acl.grant(for: PathRights(operation, path: rights.path, acl: acl, in: session).request(access))
+  /// The request as the rules see it. The other paths of a route can depend on what the policies deny.
+  func request(under acl: CompiledACL, in session: Session) -> AccessRequest {
+    guard rights.hasOtherPaths, acl.hasDenials else { return rights.request(access) }
+    return PathRights(operation, path: rights.path, acl: acl, in: session).request(access)
+  }
+
+  /// What a token without any policy gets.
+  var verdictForAnybody: AccessVerdict { CompiledACL.empty.verdict(on: rights.request(access)) }
+
+  /// Whether the route has conditions that no policy can meet in advance.
+  var isDecidedByRoute: Bool {
+    if case .routeDecides = CompiledACL.root.verdict(on: rights.request(access)) { true } else { false }
   }
 }

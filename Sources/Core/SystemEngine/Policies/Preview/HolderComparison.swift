@@ -165,18 +165,14 @@ final class HolderComparison {
   }
 
   private var meaning: AccessDifference.Meaning {
-    { [session] path, acl in
-      let rights = PathRights(path.hasSuffix("/") ? .list : .read, path: path, acl: acl, in: session)
-      return (rights.path, rights.meaning)
+    { [session] operation, path, acl in
+      PathRights(Operation(rawValue: operation.rawValue) ?? .read, path: path, acl: acl, in: session).request(operation)
     }
   }
 
   /// What all logins may do at a path, and which of that needs an approval in any of them.
   private func outcome(at path: String, _ acls: [CompiledACL]) -> JSONValue {
-    let outcomes: [PathOutcome] = acls.map { acl in
-      let request = meaning(path, acl)
-      return acl.outcome(at: request.path, meaning: request.meaning)
-    }
+    let outcomes = acls.map { $0.outcome(at: path, meaning) }
     let names = (outcomes.first?.capabilities.sorted() ?? []).filter { name in
       outcomes.allSatisfy { $0.capabilities.contains(name) }
     }

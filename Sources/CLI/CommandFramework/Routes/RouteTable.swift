@@ -64,6 +64,7 @@ extension RouteAccess {
         Fact(.sudo, "policies/holders/{name...}"),
         Fact(.sudo, "policies/who-can"),
         Fact(.sudo, "policies/preview"),
+        Fact(.sudo, "policies/map"),
         Fact(.sudo, "audit/"),
         Fact(.sudo, "audit/{path...}"),
         Fact(.sudo, "audit-chain/{path...}"),

@@ -161,6 +161,10 @@ struct ServerChecks {
       let policy = PlainText.oneLine(rule["policy"].cell)
       let message = PlainText.oneLine(
         "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
+      if rule["kind"] == "ineffective_deny" {
+        return DoctorFinding(
+          .warning, "policies", message, advice: "correct the rule's path: " + advised.text("policy read", policy))
+      }
       return rule["kind"] == "changed"
         ? DoctorFinding(.info, "policies", message)
         : DoctorFinding(

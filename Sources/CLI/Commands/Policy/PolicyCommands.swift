@@ -52,7 +52,8 @@ struct PolicyWriteCommand: Command {
   let synopsis = "Upload a policy from a file"
   let usage = "NAME FILE"
   let details = """
-    Creates or replaces a policy. The file "-" is standard input.
+    Creates or replaces a policy. The file "-" is standard input. Warns of a deny for KV
+    version 2 that lacks data/, and so protects nothing.
 
         $ coffer policy write team team.hcl
         $ echo 'path "secret/data/team/*" { capabilities = ["read"] }' | coffer policy write team -
@@ -71,6 +72,7 @@ struct PolicyWriteCommand: Command {
     for path in (try? Policy(name: name, text: rules))?.literalStarPaths ?? [] {
       call.warn("path \"\(path)\": * is a wildcard only at the end. Use + for one path segment.")
     }
+    for warning in IneffectiveDenials.warnings(for: rules, client) { call.warn("Warning: " + warning) }
     if name != typed { call.warn("Policy name was converted from \"\(typed)\" to \"\(name)\"") }
     if let secret { try call.output().warnings(of: secret) }
     call.print("Success! Uploaded policy: \(name)")

@@ -12,31 +12,46 @@ struct AccessPlan {
     ("added_approvals", "needs an approval for"), ("changed_limits", "has other conditions for"), ("loses", "loses"),
     ("gains", "gains"),
   ]
-  private static let fieldsOfHolders: StringMap<String> = [
-    "member_entities": "member_entity_names", "member_groups": "member_group_names", "policies": "policies",
-    "token_policies": "token_policies", "value": "value", "token_no_default_policy": "token_no_default_policy",
-    "groups": "groups", "allowed_policies": "allowed_policies", "disallowed_policies": "disallowed_policies",
-    "requester_groups": "requester_groups", "approver_groups": "approver_groups", "approvals": "approvals",
+  private static let admissions: StringMap<String> = [
+    "new": "new", "more": "admits more", "fewer": "admits fewer", "others": "admits others",
+  ]
+  private static let namesInAPI: StringMap<String> = [
+    "member_entities": "member_entity_names", "member_groups": "member_group_names",
+  ]
+  /// These kinds give nobody access to the server, and take none away. The server judges all others.
+  private static let harmlessKinds: StringSet = [
+    "audit_device", "mount", "password_policy", "rate_limit", "rate_limit_config", "lease_limit", "snapshot_schedule",
+    "control_group_config",
   ]
   private static let maxShown: Int = 50
 
   /// The server's rows of the holders whose access changes, each with its `namespace`.
   private(set) var holders: [JSONObject] = []
+  /// What the server has not compared.
+  private(set) var gaps: [String] = []
 
   /// Without the server's answer the plan goes on, with a note.
   init(_ namespaces: [NamespaceComparison], warn: (String) -> Void) {
     for part in namespaces {
       let writes = part.changes.compactMap(Self.write)
-      // Nobody holds anything in a namespace that does not exist yet.
-      guard !writes.isEmpty, part.exists else { continue }
       let place = part.declared.namespace.isEmpty ? "" : " in " + part.declared.namespace
+      func note(_ gap: String) {
+        gaps.append("Who gains and who loses\(place) is incomplete: \(gap)")
+        warn("Who gains and who loses\(place) is incomplete: \(gap)")
+      }
+      guard part.exists else {
+        // A policy alone gives nobody anything.
+        if part.changes.contains(where: { $0.object.kind.name != "policy" && Self.write($0) != nil }) {
+          note("The namespace does not exist yet, so its roles and groups were not compared.")
+        }
+        continue
+      }
+      if writes.isEmpty { continue }
       do throws(APIError) {
         let response = try part.client.put(Self.path, ["changes": .array(writes)])?.data
         // A server of an earlier release ignores the field, and so finds nobody.
         guard response?["compared_changes"] != nil else { throw .malformed("the server is too old") }
-        for gap in response?["gaps"]?.arrayValue ?? [] {
-          warn("Who gains and who loses\(place) is incomplete: \(gap.cell)")
-        }
+        for gap in response?["gaps"]?.arrayValue ?? [] { note(gap.cell) }
         for case .object(var row) in response?["holders"]?.arrayValue ?? []
         where row["represented"] != true
           && Self.effects.contains(where: { row[$0.field]?.arrayValue?.isEmpty == false })
@@ -52,18 +67,22 @@ struct AccessPlan {
     }
   }
 
-  /// Nil for a change that attaches or removes no policy.
+  /// Nil for a change that is known to be harmless.
   private static func write(_ change: Change) -> JSONValue? {
     let object = change.object
-    var data: JSONObject = [:]
-    if object.kind.name == "policy" {
-      data["policy"] = object.fields["policy"]
-    } else {
-      let isHolder = ["auth/", "identity/group/", "sys/access/roles/"].contains(where: object.path.hasPrefix)
-      guard isHolder, object.kind.fields.contains(where: { fieldsOfHolders[$0.name] != nil }) else { return nil }
-      for field in change.fields { if let name = fieldsOfHolders[field.field] { data[name] = field.new } }
-      if data.isEmpty, change.action != .delete { return nil }
+    if case .secretsEngine = object.kind.owner { return nil }
+    if harmlessKinds.contains(object.kind.name) || object.path.hasPrefix("identity/oidc/") { return nil }
+    // They have no holders at first, and lose them only with their own deletion.
+    if ["auth_method", "namespace"].contains(object.kind.name), [.create, .update].contains(change.action) {
+      return nil
     }
+    var data: JSONObject = [:]
+    for field in change.fields {
+      if case .secret = field.type { continue }
+      data[namesInAPI[field.field] ?? field.field] = field.new
+    }
+    if object.kind.name == "policy" { data["policy"] = object.fields["policy"] }
+    if data.isEmpty, change.action == .update { return nil }
     return ["path": .string(object.path), "data": change.action == .delete ? .null : .object(data)]
   }
 
@@ -72,7 +91,8 @@ struct AccessPlan {
     let rows: [String] = holders.prefix(Self.maxShown).flatMap { row -> [String] in
       let name = row["hidden"] == true ? "(hidden by your policies)" : (row["person"] ?? row["name"]).cell
       let place = row["namespace"].cell + (row["mount"].cell.isEmpty ? "" : "auth/" + row["mount"].cell)
-      return ["  \(row["kind"].cell) \(PlainText.oneLine(name + (place.isEmpty ? "" : " in " + place)))"]
+      let admits = Self.admissions[row["admits"].cell].map { " (\($0))" } ?? ""
+      return ["  \(row["kind"].cell) \(PlainText.oneLine(name + (place.isEmpty ? "" : " in " + place)))\(admits)"]
         + Self.effects.flatMap { effect in
           (row[effect.field]?.arrayValue ?? []).map { rule in
             let names = (rule["capabilities"]?.arrayValue ?? []).map(\.cell).joined(separator: ", ")

@@ -127,6 +127,7 @@ package struct ServerComparison {
     if !output.isTable {
       var plan = json.objectValue ?? [:]
       if let holders = access?.holders, !holders.isEmpty { plan["access"] = .array(holders.map { .object($0) }) }
+      if let gaps = access?.gaps, !gaps.isEmpty { plan["access_gaps"] = .strings(gaps) }
       return output.structured(.object(plan))
     }
     for change in changes { for line in ChangeText.lines(change) { output.line(line) } }

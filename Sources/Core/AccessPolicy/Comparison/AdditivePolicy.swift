@@ -2,10 +2,10 @@ package import IdentityTemplates
 internal import JSONText
 package import Primitives
 
-/// A policy that gives one person some access, and changes nothing else as far as rules can express that.
+/// A policy that gives one person some access, and nothing else.
 ///
-/// A new rule replaces the more general ones in its paths. So the policy repeats their capabilities, denials and
-/// approvals there, and leaves out the rules that would add nothing.
+/// A new rule replaces the more general ones in its paths. So the policy repeats their denials and approvals there. It
+/// never repeats a right, which would outlast its source. A comparison shows the rights that it hides.
 package struct AdditivePolicy {
   /// A place where the person still lacks some of the access, or has it only under a condition.
   package struct Exception {
@@ -36,9 +36,10 @@ package struct AdditivePolicy {
   /// - Parameters:
   ///   - wanted: rules with nothing but capabilities.
   ///   - logins: the policies of each way in which the person is logged in.
+  ///   - own: those that are attached to the person, and so outlast groups and logins.
   ///   - mayRead: whether the caller may read a policy. The others are not repeated.
   package init(
-    giving wanted: Policy, to logins: [[Policy]], subject: TemplateSubject?,
+    giving wanted: Policy, to logins: [[Policy]], own: [Policy], subject: TemplateSubject?,
     meaning: @escaping AccessDifference.Meaning,
     mayRead: (String) throws -> Bool
   ) throws {
@@ -55,17 +56,18 @@ package struct AdditivePolicy {
     }
     // A rule can become needless when another one is gone.
     for _ in 0..<2 { try dropNeedlessRules() }
+    if rules.values.allSatisfy({ $0.capabilities.contains("deny") }) || isContained(in: own) { rules = [:] }
   }
 
-  /// Empty if there is nothing that a policy can add.
+  /// Empty if everything is denied, or if the person's own policies have these rules.
   package var text: String { Self.text(of: rules) }
 
-  /// The rules that give more than what is wanted, or deny it, because those of the person do that already.
+  /// The rules that deny or need an approval, because those of the person do that already.
   package var repeated: [(path: String, capabilities: StringSet)] {
-    rules.keys.sorted().compactMap { path in
-      let more = rules[path]?.capabilities.subtracting(StringSet(wanted.capabilities(path)).subtracting(["deny"])) ?? []
-      return more.isEmpty ? nil : (path, more)
-    }
+    rules.sorted { $0.key < $1.key }.filter { _, rule in
+      rule.capabilities.contains("deny")
+        || rule.control.controlled.sortedNames.contains(where: rule.capabilities.contains)
+    }.map { ($0.key, $0.value.capabilities) }
   }
 
   /// Nil if the policies have too many rules to tell.
@@ -98,25 +100,20 @@ package struct AdditivePolicy {
   }
 
   private mutating func repeatHiddenRules(mayRead: (String) throws -> Bool) throws {
-    let before = try acls(with: [:])
-    for (old, new) in try zip(before, acls(with: rules)) {
+    for (old, new) in try zip(acls(with: [:]), acls(with: rules)) {
       for place in old.comparisons(with: new, around: Set(wanted.rules.keys), meaning: meaning) ?? []
       where place.region.isPattern {
         guard let sample = place.region.samples(maxDepth: 0).first,
           try place.deciders.before?.policies.contains(where: { try mayRead($0.name) }) != false
         else { continue }
-        let asked = wanted.outcome(ofRulesFor: AccessRequest(AccessOperation(askedAt: sample), path: sample)).capabilities
-        let isHidden = [.loses, .liftedDenials, .liftedApprovals].contains { !place.capabilities($0).isEmpty }
+        let asked = wanted.outcome(ofRulesFor: AccessRequest(AccessOperation(askedAt: sample), path: sample))
+          .capabilities
+        let isHidden = [.liftedDenials, .liftedApprovals].contains { !place.capabilities($0).isEmpty }
         // A more general rule decides about the list of a folder, unless the folder has one of its own.
         let lacksList =
           sample.hasSuffix("/") && !place.before.isDenied && !place.after.capabilities.isSuperset(of: asked)
         guard isHidden || lacksList else { continue }
         var rule = rules[place.path] ?? Rule(capabilities: asked)
-        // What only some logins have, such as temporary access, must not become permanent.
-        let common = place.before.capabilities.filter { name in
-          before.allSatisfy { $0.outcome(at: sample, meaning).capabilities.contains(name) }
-        }
-        rule.capabilities.formUnion(common)
         rule.control.join(place.before.control)
         rules[place.path] =
           place.before.isDenied || rule.capabilities.contains("deny") ? Rule(capabilities: ["deny"]) : rule
@@ -125,8 +122,8 @@ package struct AdditivePolicy {
   }
 
   private mutating func dropNeedlessRules() throws {
-    // A rule that is exactly as wanted stays, so that the access outlasts its other sources.
-    for path in rules.keys.sorted() where rules[path] != wantedRules[path] {
+    // A wanted rule stays, so that the access outlasts its other sources.
+    for path in rules.keys.sorted() where rules[path]?.capabilities != wantedRules[path]?.capabilities {
       var fewer = rules
       fewer[path] = nil
       let isNeedless = try zip(acls(with: rules), acls(with: fewer)).allSatisfy { with, without in
@@ -134,11 +131,13 @@ package struct AdditivePolicy {
       }
       if isNeedless { rules = fewer }
     }
-    // What adds nothing can only take away.
-    let adds = try zip(acls(with: [:]), acls(with: rules)).contains { before, after in
-      before.differences(to: after, meaning: meaning)?.contains { !$0.capabilities(.gains).isEmpty } != false
+  }
+
+  private func isContained(in policies: [Policy]) -> Bool {
+    let outlines = policies.flatMap(\.outlines)
+    return rules.allSatisfy { path, rule in
+      StringSet(outlines.filter { $0.path == path }.flatMap(\.capabilities)).isSuperset(of: rule.capabilities)
     }
-    if !adds { rules = [:] }
   }
 
   private static func text(of rules: StringMap<Rule>) -> String {

@@ -65,6 +65,8 @@ struct PathRegion: Hashable, Sendable {
     return PathRegion(segments: common + other.segments.dropFirst(depth), isOpen: isOpen && other.isOpen)
   }
 
+  func contains(_ other: PathRegion) -> Bool { intersection(other) == other }
+
   /// One path of each depth up to `maxDepth`. Of the patterns of that depth, only those match it that contain all such
   /// paths of the region.
   func samples(maxDepth: Int) -> [String] {

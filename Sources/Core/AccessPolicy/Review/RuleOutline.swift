@@ -10,6 +10,7 @@ package struct RuleOutline: Sendable {
   /// As written, without a leading slash.
   package var path: String { rule.text.after(prefix: "/").map(String.init) ?? rule.text }
   package var capabilities: [String] { rule.permissions.names }
+  package var denies: Bool { rule.permissions.capabilities.contains(.deny) }
   /// True if the policy's own warnings say that it matches nothing.
   package var isMalformed: Bool { UnreachablePath.reason(rule.path) != nil }
 

@@ -22,6 +22,18 @@ package struct Subtree {
     state.namespaces.index { $0.children(of: top.path.appending(path)) }
   }
 
+  /// The tokens of each namespace below, parents first. This loads no namespace, and checks no right in them.
+  package func tokensOfDescendants() -> [(id: NamespaceID, tokens: NamespaceTokens)] {
+    var found = children()
+    var next = 0
+    while next < found.count {
+      let path = found[next].path
+      found += state.namespaces.index { $0.children(of: path) }
+      next += 1
+    }
+    return found.map { ($0.id, NamespaceTokens(state.tokens, in: $0.id)) }
+  }
+
   /// For a path that is an argument of a route, and so selects no namespace. Where it finds nothing, the route
   /// succeeds, and the caller would believe that something in the child is gone.
   package func refuseIfInChild(_ path: String) throws(EngineError) {

@@ -96,7 +96,9 @@ extension SystemEngine {
     }
     var data: JSONObject = ["valid": true, "error": "", "warnings": .strings(policy.warnings)]
     data["rules"] = policy.ruleSummary
-    if try call[Fields.checkPaths] == true { data["findings"] = .array(try RuleCheck(policy, call).findings()) }
+    if try call[Fields.checkPaths] == true {
+      data["findings"] = .array(try RuleCheck(policy.outlines, call).findings().map(\.json))
+    }
     return .data(data)
   }
 

@@ -30,6 +30,14 @@ extension SystemEngine {
         ]
       }
     }
-    return .data(["findings": .array(findings)])
+    let ineffective = try policies.flatMap { policy in
+      try RuleCheck.missingData(in: policy.outlines.filter(\.denies), call).map { finding -> JSONValue in
+        [
+          "policy": .string(policy.name), "line": .int(finding.rule.line), "path": .string(finding.path),
+          "kind": "ineffective_deny", "text": .string("This deny protects nothing, because it " + finding.text),
+        ]
+      }
+    }
+    return .data(["findings": .array(ineffective + findings)])
   }
 }

@@ -7,12 +7,32 @@ internal import Tokens
 
 /// Finds the rules that no request to this server can match. It uses only the mounts that the caller may see.
 struct RuleCheck {
-  private enum Kind: String {
+  enum Kind: String {
     case missingData = "missing_data"
     case noMount = "no_mount"
     case noRoute = "no_route"
     case unusedCapability = "unused_capability"
     case unchecked
+  }
+
+  struct Finding {
+    let kind: Kind
+    /// Relative to the namespace in which it was checked.
+    let rule: RuleOutline
+    /// As written.
+    let path: String
+    /// Continues a sentence that begins with the rule.
+    let text: String
+    let suggestion: String
+
+    var matchesNothing: Bool { [.missingData, .noMount, .noRoute].contains(kind) }
+
+    var json: JSONValue {
+      [
+        "kind": .string(kind.rawValue), "line": .int(rule.line), "path": .string(path),
+        "text": .string("path \"\(path)\" \(text)"), "suggested_path": .string(suggestion),
+      ]
+    }
   }
 
   private struct OutOfTime: Error {}
@@ -33,8 +53,17 @@ struct RuleCheck {
   private let rules: [RuleOutline]
   private let deadline: Deadline
 
-  init(_ policy: Policy, _ call: Call) throws {
-    try self.init(policy.outlines, prefix: "", until: Deadline(after: Self.timeLimit), call)
+  init(_ rules: [RuleOutline], _ call: Call) throws {
+    try self.init(rules, prefix: "", until: Deadline(after: Self.timeLimit), call)
+  }
+
+  /// The rules that name a secret of KV version 2 without `data/`. This is quick, because it skips all other mounts.
+  static func missingData(in rules: [RuleOutline], _ call: Call) throws -> [Finding] {
+    let versioned = try rules.filter { rule in
+      let destination = try call.destination(of: rule.path)
+      return try VersionedPathHint(destination.path, in: destination.call.namespace) != nil
+    }
+    return versioned.isEmpty ? [] : try RuleCheck(versioned, call).findings().filter { $0.kind == .missingData }
   }
 
   private init(_ rules: [RuleOutline], prefix: String, until deadline: Deadline, _ call: Call) throws {
@@ -57,9 +86,9 @@ struct RuleCheck {
     hasNamespacesBelow = try !call.subtree.children().isEmpty
   }
 
-  func findings() throws -> [JSONValue] {
+  func findings() throws -> [Finding] {
     var below: StringMap<RuleCheck> = [:]
-    var found: [JSONValue] = []
+    var found: [Finding] = []
     for (index, rule) in rules.enumerated() {
       if index == Self.maxRules {
         return found + [finding(.unchecked, rule, "and the later rules were not checked: there are too many.")]
@@ -75,7 +104,7 @@ struct RuleCheck {
 
   /// Checks the rule in the namespace that its path leads to.
   /// - Parameter below: the checks of the descendants so far, by their prefix.
-  private func check(_ rule: RuleOutline, below: inout StringMap<RuleCheck>) throws -> JSONValue? {
+  private func check(_ rule: RuleOutline, below: inout StringMap<RuleCheck>) throws -> Finding? {
     if deadline.hasPassed { throw OutOfTime() }
     let destination = try call.destination(of: rule.path)
     let way = destination.prefix
@@ -89,7 +118,7 @@ struct RuleCheck {
     return try below[way]?.check(relative)
   }
 
-  private func check(_ rule: RuleOutline) throws(OutOfTime) -> JSONValue? {
+  private func check(_ rule: RuleOutline) throws(OutOfTime) -> Finding? {
     guard rule.path.utf8.count <= Self.maxPathBytes else {
       return finding(.unchecked, rule, "was not checked: it is too long.")
     }
@@ -169,10 +198,7 @@ struct RuleCheck {
     operations.subtracting([.header]).map(\.rawValue).sorted().joined(separator: ", ")
   }
 
-  private func finding(_ kind: Kind, _ rule: RuleOutline, _ text: String, suggestion: String = "") -> JSONValue {
-    [
-      "kind": .string(kind.rawValue), "line": .int(rule.line), "path": .string(prefix + rule.path),
-      "text": .string("path \"\(prefix)\(rule.path)\" \(text)"), "suggested_path": .string(suggestion),
-    ]
+  private func finding(_ kind: Kind, _ rule: RuleOutline, _ text: String, suggestion: String = "") -> Finding {
+    Finding(kind: kind, rule: rule, path: prefix + rule.path, text: text, suggestion: suggestion)
   }
 }

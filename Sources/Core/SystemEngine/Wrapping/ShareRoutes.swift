@@ -68,13 +68,28 @@ extension SystemEngine {
     let entity = try call.namespace.identity.entity(id: id)
     // The shares of a token without an entity belong to its accessor.
     var created: [String] = []
-    let gaps = try entity.map {
-      try LiveTokens(call).forEach(of: $0) { token, relation in if relation == .created { created.append(token.id) } }
+    var gaps: [String] = []
+    if let entity {
+      let live = try LiveTokens(call)
+      gaps += try live.forEach(of: entity) { if $1 == .created { created.append($0.id) } }
+      gaps += try live.forEachBelow(of: entity) { token, relation, _ in
+        if relation == .created { created.append(token.accessor) }
+      }
     }
-    let shares = try ([id] + (entity?.mergedIDs ?? []) + created).flatMap {
-      try call.tokens.waitingShares(ofEntity: $0, withdraws: withdraws, now: call.now)
+    // A share is stored where it was made, which can be below the namespace of its sender.
+    var shares: [Share] = []
+    let senders = [id] + (entity?.mergedIDs ?? []) + created
+    let own = try (id: call.namespace.id, tokens: call.tokens)
+    for (namespace, tokens) in try [own] + call.subtree.tokensOfDescendants() {
+      for sender in senders where try !tokens.waitingShares(ofEntity: sender, withdraws: false, now: call.now).isEmpty {
+        guard try call.repeated(in: namespace) != nil else {
+          gaps.append("A namespace below has some. It is locked, or you may not ask there.")
+          break
+        }
+        shares += try tokens.waitingShares(ofEntity: sender, withdraws: withdraws, now: call.now)
+      }
     }
-    if let gap = gaps?.first { throw EngineError.busy("there may be more shares: " + gap) }
+    if let gap = gaps.first { throw EngineError.busy("there may be more shares: " + gap) }
     return .data(["shares": .array(shares.map { .object($0.json) })])
   }
 

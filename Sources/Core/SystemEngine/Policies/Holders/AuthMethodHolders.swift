@@ -126,7 +126,7 @@ struct AuthMethodHolders {
 }
 
 extension TokenRole {
-  fileprivate init(name: String, _ fields: JSONObject) {
+  init(name: String, _ fields: JSONObject) {
     self.init(name: name)
     allowedPolicies = fields.texts("allowed_policies")
     allowedPoliciesGlob = fields.texts("allowed_policies_glob")

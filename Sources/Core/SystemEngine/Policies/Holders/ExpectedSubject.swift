@@ -7,7 +7,7 @@ internal import Primitives
 /// The values for templates of somebody who has no entity yet, and logs in with a role or user, or into a group.
 struct ExpectedSubject {
   /// Stands for a value that only the login will tell. The paths in questions have no control characters.
-  private static let unknown: String = "\0"
+  static let unknown: String = "\0"
   private static let maxServiceAccounts: Int = 256
 
   let subject: TemplateSubject
@@ -42,11 +42,14 @@ struct ExpectedSubject {
 
   /// Whether the values that the login brings decide if the rule matches the path.
   func leavesOpen(_ rule: RuleOutline, for path: String) -> Bool {
+    dependsOnLogin(rule) && rule.canMatch(path, value: value)
+  }
+
+  func dependsOnLogin(_ rule: RuleOutline) -> Bool {
     let open = rule.selectors.filter { value(of: $0) == nil }
     // A new entity has a random name, no metadata and no other alias.
     return !open.isEmpty
       && open.allSatisfy { $0.hasPrefix("identity.entity.aliases.\(accessor).") || $0.hasPrefix("identity.groups.") }
-      && rule.canMatch(path, value: value)
   }
 
   private func value(of selector: String) -> String? {

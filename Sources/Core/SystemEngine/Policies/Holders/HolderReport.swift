@@ -28,10 +28,15 @@ final class HolderReport {
   private let denials: CompiledACL?
   private let namespace: NamespacePath
   private let identity: IdentityStore
-  var gaps: [String]
+  var gaps: [String] = []
   private var omitsAbove: Bool = false
 
-  init(_ directory: HolderDirectory, _ call: Call) throws {
+  convenience init(_ directory: HolderDirectory, _ call: Call) throws {
+    try self.init(call)
+    gaps = directory.gaps
+  }
+
+  init(_ call: Call) throws {
     session = try call.session
     namespace = try call.namespace.path
     let acl = try session.token.flatMap {
@@ -39,7 +44,6 @@ final class HolderReport {
     }
     denials = acl?.hasDenials == true ? acl : nil
     identity = try call.namespace.identity
-    gaps = directory.gaps
   }
 
   func rows(_ holders: [PolicyHolder], judge: Judge) throws -> [JSONValue] {
@@ -164,7 +168,7 @@ final class HolderReport {
   }
 
   /// A hidden holder keeps its row, so that the response does not understate access.
-  private func description(of holder: PolicyHolder) -> JSONObject {
+  func description(of holder: PolicyHolder) -> JSONObject {
     if hides(holder) { return ["kind": .string(holder.kind.rawValue), "hidden": true] }
     var fields: JSONObject = [
       "kind": .string(holder.kind.rawValue), "name": .string(holder.name), "id": .string(holder.id),

@@ -15,12 +15,21 @@ private enum Fields {
 
 /// Who has which access. The responses tell about identities, roles and tokens of others, so they need `sudo`.
 extension SystemEngine {
-  private static let maxQuestionBytes: Int = 4096
+  static let maxQuestionBytes: Int = 4096
+  private static let unexamined: [String] = [
+    "Batch tokens are not stored. An orphan one that the person has created works until it expires.",
+    "Wrapped responses do not name who asked for them. One that is no share link can be opened until it expires.",
+  ]
 
   static let holderRoutes: [Route<SystemEngine>] = [
     Route(
       "policies/effective/{entity_id}", traits: .sudo, fields: [Fields.entity.description],
       summary: "List all policies of an entity with their sources, and its live tokens",
+      help: """
+        `created_tokens` also has those of the namespaces below, each with its `namespace`. If the caller may not \
+        ask in one that has such a token, `complete` is false. `unexamined` names what no report can find: batch \
+        tokens and wrapped responses.
+        """,
       [.read: { try effectivePolicies($1) }]),
     Route(
       "policies/holders/{name...}", names: [.lowercased, .trimmed], traits: .sudo, fields: [Fields.name.description],
@@ -55,7 +64,7 @@ extension SystemEngine {
         as sources, it names only one for each further entity and set of policies. A namespace runs one report \
         about all its holders at a time. Another one waits up to a minute, and then gets status 503.
         """, [.read: { try whoCan($1) }]),
-    AccessPreview.route,
+    AccessPreview.route, AccessMap.route,
   ]
 
   private static func effectivePolicies(_ call: Call) throws -> Reply {
@@ -68,13 +77,24 @@ extension SystemEngine {
     var tokens = HolderRows()
     var created = HolderRows()
     var unknown = 0
-    report.gaps += try LiveTokens(call).forEach(of: entity) { token, relation in
+    let live = try LiveTokens(call)
+    report.gaps += try live.forEach(of: entity) { token, relation in
       switch relation {
       case .own:
         samples.add(token)
         report.add(token, to: &tokens) { ["policies": .strings(token.policies)] }
       case .created: report.add(token, to: &created) { ["policies": .strings(token.policies)] }
       case .unknown: unknown += 1
+      }
+    }
+    var reportsBelow: [NamespaceID: HolderReport] = [:]
+    report.gaps += try live.forEachBelow(of: entity) { token, relation, there in
+      if relation == .unknown { unknown += 1 }
+      guard relation == .created else { return }
+      let below = try reportsBelow[token.namespaceID] ?? HolderReport(there)
+      reportsBelow[token.namespaceID] = below
+      try below.add(PolicyHolder(token, entity: nil), to: &created) {
+        ["policies": .strings(token.policies), "namespace": try there.namespace.path.shown]
       }
     }
     let combinations = directory.combinations(of: PolicyHolder(entity, tokens: samples[entity.id]))
@@ -101,7 +121,7 @@ extension SystemEngine {
         of: combinations.compactMap(\.uncertain), except: StringSet(certain.flatMap(\.policies))),
       "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)),
       "tokens": .array(report.finish(tokens)), "created_tokens": .array(report.finish(created)),
-      "orphans_of_unknown_creators": .int(unknown),
+      "orphans_of_unknown_creators": .int(unknown), "unexamined": .strings(unexamined),
     ]
     var below = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
       .flatMap { membership in membership.policies.map { PolicyName($0, in: membership.namespace.path.description) } }

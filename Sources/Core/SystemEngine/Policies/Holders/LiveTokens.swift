@@ -17,10 +17,13 @@ struct LiveTokens {
   }
 
   private static let timeLimit: TimeSpan = .seconds(15)
+  private static let gapBelow: String =
+    "A namespace below has tokens that the entity may have created. It is locked, or you may not ask there."
 
   private let call: Call
   private let identity: IdentityStore
   private let maxCount: Int
+  private let deadline: Deadline = Deadline(after: timeLimit)
 
   /// - Parameter maxCount: how many stored tokens are read.
   init(_ call: Call, maxCount: Int = .max) throws {
@@ -31,39 +34,63 @@ struct LiveTokens {
 
   /// - Returns: what could not be read.
   func forEach(_ body: (PolicyHolder) throws -> Void) throws -> [String] {
-    try forEachUnexpired { token, entity in
+    try forEachUnexpired(call.tokens) { token, entity in
       if try call.tokens.hasValidAncestors(token, now: call.now) { try body(PolicyHolder(token, entity: entity)) }
     }
   }
 
   /// - Returns: what could not be read.
   func forEach(of wanted: Entity, _ body: (PolicyHolder, Relation) throws -> Void) throws -> [String] {
-    try forEachUnexpired { token, entity in
-      let relation: Relation? =
-        if entity?.id == wanted.id {
-          .own
-        } else if let creator = token.creatorID {
-          identity.entity(ofTokens: creator)?.id == wanted.id ? .created : nil
-        } else {
-          token.orphan ? .unknown : nil
-        }
-      if let relation, try call.tokens.hasValidAncestors(token, now: call.now) {
+    try forEachUnexpired(call.tokens) { token, entity in
+      if let relation = entity?.id == wanted.id ? .own : relation(of: token, to: wanted),
+        try call.tokens.hasValidAncestors(token, now: call.now)
+      {
         try body(PolicyHolder(token, entity: entity), relation)
       }
     }
   }
 
-  private func forEachUnexpired(_ body: (TokenEntry, Entity?) throws -> Void) throws -> [String] {
+  /// The tokens that the entity has created in the namespaces below, or may have.
+  /// - Parameter body: gets the question as it would be asked in the token's namespace.
+  /// - Returns: what could not be read, or is not for the caller.
+  func forEachBelow(of wanted: Entity, _ body: (TokenEntry, Relation, _ there: Call) throws -> Void) throws -> [String]
+  {
+    var gaps: [String] = []
+    for (id, tokens) in try call.subtree.tokensOfDescendants() {
+      let unread = try forEachAlive(tokens) { token in
+        guard let relation = relation(of: token, to: wanted), try tokens.hasValidAncestors(token, now: call.now)
+        else { return }
+        if let there = try call.repeated(in: id) { return try body(token, relation, there) }
+        gaps = (gaps + [Self.gapBelow]).withoutDuplicates()
+      }
+      gaps += unread
+    }
+    return gaps.withoutDuplicates()
+  }
+
+  /// For a token without the entity's identity.
+  private func relation(of token: TokenEntry, to wanted: Entity) -> Relation? {
+    guard let creator = token.creatorID else { return token.orphan ? .unknown : nil }
+    return identity.entity(ofTokens: creator)?.id == wanted.id ? .created : nil
+  }
+
+  private func forEachUnexpired(_ tokens: NamespaceTokens, _ body: (TokenEntry, Entity?) throws -> Void) throws
+    -> [String]
+  {
+    try forEachAlive(tokens) { token in
+      let entity = identity.entity(ofTokens: token.entityID)
+      if token.entityID.isEmpty || entity != nil { try body(token, entity) }
+    }
+  }
+
+  private func forEachAlive(_ tokens: NamespaceTokens, _ body: (TokenEntry) throws -> Void) throws -> [String] {
     struct LimitReached: Error {}
-    let deadline = Deadline(after: Self.timeLimit)
     var count = 0
     do {
-      try call.tokens.forEachStored { token in
+      try tokens.forEachStored { token in
         if count == maxCount || deadline.hasPassed { throw LimitReached() }
         count += 1
-        guard !token.isWrapping, token.isAlive(call.now), token.numberOfUses >= 0 else { return }
-        let entity = identity.entity(ofTokens: token.entityID)
-        if token.entityID.isEmpty || entity != nil { try body(token, entity) }
+        if !token.isWrapping, token.isAlive(call.now), token.numberOfUses >= 0 { try body(token) }
       }
       return []
     } catch is LimitReached {

@@ -43,6 +43,11 @@ struct PathAction {
       }
   }
 
+  /// Every operation, for a path that stands for many and need not have a route.
+  static func each(at path: String, in session: Session) -> [PathAction] {
+    operations.map { PathAction($0.route.rawValue, $0.route, $0.access, at: path, session) }
+  }
+
   private init(_ name: String, _ operation: Operation, _ access: AccessOperation, at path: String, _ session: Session) {
     self.name = name
     self.operation = operation

@@ -13,8 +13,8 @@ private enum Fields {
   static let give: Field<String> = .string(
     "give",
     """
-    With `entity_id`: rules to give it. The response has a `policy` that adds them. It repeats the denials, \
-    approvals and rights that these rules would hide, and lists the `exceptions` that remain.
+    With `entity_id`: rules to give it. The response has a `policy` that adds them. It repeats the denials and \
+    approvals that these rules would hide, but never a right. `exceptions` lists where the access is still lacking.
     """
   ).asFreeText
   static let paths: Field<[String]> = .strings(
@@ -43,7 +43,11 @@ enum AccessPreview {
       (`lifted_denials`), no longer needs an approval or now needs one (`lifted_approvals`, `added_approvals`), or \
       has other conditions on parameters or wrapping (`changed_limits`). Losses include temporary access that it \
       could request. Paths that only unreadable policies name are hidden, and members from other namespaces are \
-      left out. At the limits of a report, or above 500 paths for a holder, `complete` is false.
+      left out.
+
+      If a role or user is new, or its bounds change, `admits` is `new`, `more`, `fewer` or `others`, and all its \
+      access counts as a gain or a loss. A disabled entity has no access. `complete` is false if a field or path is \
+      not known to be harmless, at the limits of a report, and above 500 paths for a holder.
       """,
     [.update: { try preview($1) }])
 
@@ -70,6 +74,7 @@ enum AccessPreview {
     var data: JSONObject = [:]
     if let text = try call[Fields.give] {
       guard let person else { throw EngineError.invalid("give needs an entity_id") }
+      if entity?.isDisabled == true { throw EngineError.invalid("the entity is disabled, so it can get no access") }
       let comparison = try HolderComparison(change, directory, call)
       let policy = try comparison.policy(giving: wanted(text), to: person)
       data = try fields(of: policy, comparison, report)
@@ -86,7 +91,8 @@ enum AccessPreview {
         return JSONObject(members: try fields().members + report.sources(sources).members)
       }
     }
-    var rows = try report.rows(person.map { [$0] } ?? change.newEntities.map { PolicyHolder($0) }, judge: judge)
+    var rows = try report.rows(
+      person.map { [$0] } ?? change.newEntities.map { PolicyHolder($0) } + change.newLogins, judge: judge)
     if person == nil { rows += try report.rows(ofAllIn: directory, call, listsTokensOfEntities: false, judge: judge) }
     data["holders"] = .array(rows)
     data["compared_changes"] = .int(writes.count)
@@ -152,7 +158,10 @@ enum AccessPreview {
       exceptions[reason.rawValue] = .array(try comparison.rules(places))
     }
     let repeated: [JSONValue] = policy.repeated.map {
-      ["path": .string($0.path), "capabilities": .strings($0.capabilities.sorted())]
+      [
+        "path": .string($0.path), "capabilities": .strings($0.capabilities.sorted()),
+        "needs_approval": .bool(!$0.capabilities.contains("deny")),
+      ]
     }
     return ["policy": .string(policy.text), "repeated": .array(repeated), "exceptions": .object(exceptions)]
   }

@@ -57,6 +57,7 @@ final class HolderComparison {
     guard concerned.contains(where: { !$0.isPossible }) else { return nil }
     return { [self] in
       var fields = try effects(of: concerned, on: holder)
+      fields["admits"] = change.admission(of: holder).map { .string($0.rawValue) }
       if paths.isEmpty { return fields }
       let acls = try logins.filter { !$0.isPossible }.map { try acl($0.after, isAfter: true, of: holder.entity) }
       fields["outcomes"] = .object(JSONObject(paths.map { ($0, outcome(at: $0, acls)) }))
@@ -81,6 +82,7 @@ final class HolderComparison {
     try AdditivePolicy(
       giving: wanted,
       to: Set(logins(of: holder).filter { !$0.isPossible }.map(\.after)).map { try policies($0, isAfter: true) },
+      own: policies(StringSet(change.policies(of: holder)), isAfter: true),
       subject: subject(of: holder.entity, isAfter: true), meaning: meaning,
       mayRead: { try self.mayRead($0, isAfter: true) })
   }
@@ -113,7 +115,25 @@ final class HolderComparison {
         before: StringSet(combination.sources.flatMap(\.policies) + requested),
         after: StringSet(own + inherited + requested), isPossible: combination.uncertain != nil)
     }
-    return Set(logins.filter { !$0.before.contains(Policy.rootName) })
+    return Set(logins.filter { !$0.before.contains(Policy.rootName) }.flatMap { admitted($0, holder) })
+  }
+
+  /// Somebody who cannot log in has no access. `default` is on both sides, because it would bury the rest.
+  private func admitted(_ login: Login, _ holder: PolicyHolder) -> [Login] {
+    func bare(_ names: StringSet) -> StringSet { names.contains("default") ? ["default"] : [] }
+    let joins = Login(before: bare(login.after), after: login.after, isPossible: login.isPossible)
+    let leaves = Login(before: login.before, after: bare(login.before), isPossible: login.isPossible)
+    if let entity = holder.entity {
+      return entity.isDisabled
+        ? (change.isDisabled(entity) ? [] : [joins]) : [change.isDisabled(entity) ? leaves : login]
+    }
+    return switch change.admission(of: holder) {
+    case nil: [login]
+    case .new: [joins]
+    case .more: [login, joins]
+    case .fewer: [login, leaves]
+    case .others: [login, joins, leaves]
+    }
   }
 
   private func differences(of login: Login, _ holder: PolicyHolder) throws -> [AccessDifference] {

@@ -4,14 +4,26 @@ internal import Identity
 internal import JSONText
 internal import Kernel
 internal import Primitives
+internal import Tokens
 
 /// Writes to policies, groups, entities, users and roles that somebody considers.
 struct ProposedChange {
+  /// How the set of those who can log in with a role or user changes.
+  enum Admission: String {
+    case new, more, fewer
+    /// Some can no longer, and others now can.
+    case others
+  }
+
   private static let maxWrites: Int = 2000
-  /// These fields change access in ways that no comparison follows.
-  private static let uncomparedFields: [String] = [
-    "groups", "allowed_policies", "allowed_policies_glob", "disallowed_policies", "disallowed_policies_glob",
-    "requester_groups", "approver_groups", "approvals",
+  private static let groupFields: StringSet = [
+    "id", "policies", "member_entity_ids", "member_entity_names", "added_entity_names", "member_group_ids",
+    "member_group_names",
+  ]
+  /// The folders of auth methods whose objects give policies.
+  private static let holderFolders: [(ending: String, kind: PolicyHolder.Kind)] = [
+    ("auth/token/roles", .tokenRole), ("sys/access/roles", .accessRole), ("/role", .role), ("/certs", .role),
+    ("/users", .user), ("/groups", .groupMapping), ("/map/teams", .groupMapping),
   ]
 
   /// A deleted policy is an empty one.
@@ -20,7 +32,14 @@ struct ProposedChange {
   private(set) var groups: StringMap<Group> = [:]
   /// Those that do not exist yet.
   private(set) var newEntities: [Entity] = []
+  private(set) var newLogins: [PolicyHolder] = []
   private(set) var gaps: [String] = []
+  /// By the paths of roles and users, in lower case.
+  private var admissions: StringMap<Admission> = [:]
+  /// By the IDs of entities.
+  private var disabled: StringMap<Bool> = [:]
+  /// The objects whose metadata changes. That matters only if a template uses metadata.
+  private var changedMetadata: [String] = []
   /// The new policies of entities, users and roles, by their paths in lower case.
   private var attachments: StringMap<[String]> = [:]
   private let identity: IdentityStore
@@ -44,18 +63,27 @@ struct ProposedChange {
     for (path, data) in parsed {
       if let name = path.after(prefix: "sys/policies/acl/") {
         try replace(policy: name.trimmingWhitespace().lowercased(), data)
-      } else if path.hasPrefix("identity/group/") {
+        note(data?.names.filter { $0 != "policy" && $0 != "name" } ?? [], of: path)
+      } else if Self.namesObject(path, of: "group") {
         try change(group: path, data)
-      } else if path.hasPrefix("identity/entity/") {
-        guard let entity = entity(at: path) else { throw EngineError.invalid("there is no such entity") }
-        attach(to: PolicyHolder(entity), data)
+      } else if Self.namesObject(path, of: "entity") {
+        try change(entity: path, data)
       } else if path.hasPrefix("auth/") || path.hasPrefix("sys/access/roles/") {
-        try change(login: path, holders[path.lowercased()], data, call)
+        try change(login: path, holders[path.lowercased()], data, directory, call)
       } else {
-        throw EngineError.invalid("a preview covers only policies, groups, entities, users and roles")
+        gaps.append("The change of \(path) was not compared.")
       }
     }
+    if !changedMetadata.isEmpty, try templatesUseMetadata(call.namespace) {
+      for path in changedMetadata { note(["metadata"], of: path) }
+    }
   }
+
+  func admission(of holder: PolicyHolder) -> Admission? {
+    holder.kind == .token ? nil : admissions[holder.path.lowercased()]
+  }
+
+  func isDisabled(_ entity: Entity) -> Bool { disabled[entity.id] ?? entity.isDisabled }
 
   /// The holder's own policies afterwards.
   func policies(of holder: PolicyHolder) -> [String] {
@@ -69,6 +97,51 @@ struct ProposedChange {
   mutating func add(_ policy: Policy, to holder: PolicyHolder) {
     policies[policy.name] = policy
     attachments[holder.path.lowercased()] = policies(of: holder) + [policy.name]
+  }
+
+  private static func namesObject(_ path: String, of kind: String) -> Bool {
+    ["id", "name"].contains { path.hasPrefix("identity/\(kind)/\($0)/") }
+  }
+
+  private mutating func note(_ uncompared: [String], of path: String) {
+    if uncompared.isEmpty { return }
+    gaps.append("The change of \(path) was not compared completely: \(uncompared.sorted().joined(separator: ", ")).")
+  }
+
+  /// Notes the other fields of an entity or group. Templates and approvals can depend on its name.
+  private mutating func note(
+    _ data: JSONObject, except compared: StringSet, stored: JSONObject, metadata: StringMap<String>?, of path: String
+  ) {
+    note(data.names.filter { !compared.contains($0) && $0 != "metadata" && data.changes($0, of: stored) }, of: path)
+    guard let new = data["metadata"], !new.isNull else { return }
+    let old = metadata ?? [:]
+    let members = new.objectValue?.members
+    if members?.count != old.count || members?.contains(where: { $0.value.stringValue != old[$0.name] }) == true {
+      changedMetadata.append(path)
+    }
+  }
+
+  private func templatesUseMetadata(_ namespace: Namespace) throws -> Bool {
+    let stored = try namespace.policies.names().compactMap { try namespace.policies.policy($0) }
+    return (stored + policies.values).flatMap(\.outlines).flatMap(\.selectors).contains {
+      $0.contains(".metadata.") && !$0.hasPrefix("identity.entity.aliases.")
+    }
+  }
+
+  private mutating func change(entity path: String, _ data: JSONObject?) throws(EngineError) {
+    guard let entity = entity(at: path) else { throw EngineError.invalid("there is no such entity") }
+    attach(to: PolicyHolder(entity), data)
+    guard let data else {
+      disabled[entity.id] = true
+      gaps.append("After the deletion of \(path), a login creates a new entity, which was not compared.")
+      return
+    }
+    var compared: StringSet = ["id", "policies"]
+    if let isDisabled = data["disabled"].flatMap(FieldKind.bool.converted)?.boolValue {
+      disabled[entity.id] = isDisabled
+      compared.insert("disabled")
+    }
+    note(data, except: compared, stored: ["name": .string(entity.name)], metadata: entity.metadata, of: path)
   }
 
   private mutating func create(_ path: String) {
@@ -127,6 +200,10 @@ struct ProposedChange {
       gaps.append("Members that are not of this namespace were not compared.")
     }
     if fields["alias"] != nil { gaps.append("Only the next logins show who belongs to a group with another alias.") }
+    var compared = Self.groupFields.union(["alias"])
+    if identity.group(id: group.id) == nil { compared.insert("type") }
+    let stored: JSONObject = ["name": .string(group.name), "type": .string(group.kind.rawValue)]
+    note(fields, except: compared, stored: stored, metadata: group.metadata, of: path)
   }
 
   private func isOfNamespace(_ id: String) -> Bool {
@@ -134,14 +211,51 @@ struct ProposedChange {
       || newEntities.contains { $0.id == id }
   }
 
-  private mutating func change(login path: String, _ holder: PolicyHolder?, _ data: JSONObject?, _ call: Call) throws {
-    let type = try call.namespace.mounts.resolve(path)?.mount.type.name
-    // A new mapping applies to people who already log in. Nobody has a new user or role yet.
-    let isNewMapping = holder == nil && data != nil && ["ldap", "github"].contains(type)
-    if isNewMapping || holder != nil && data?.names.contains(where: Self.uncomparedFields.contains) == true {
+  private mutating func change(
+    login path: String, _ holder: PolicyHolder?, _ data: JSONObject?, _ directory: HolderDirectory, _ call: Call
+  ) throws {
+    let mount = try call.namespace.mounts.resolve(path).flatMap { $0.mount.entry.mountClass == .auth ? $0.mount : nil }
+    guard let holder else { return try add(login: path, in: mount, data, directory, call) }
+    attach(to: holder, data)
+    guard let data else { return }
+    // Whether a field differs tells its value, so the caller has to be allowed to read it.
+    let mayRead = try call.session.wouldAllow(.read, path: holder.path)
+    let fields = LoginFields(
+      data, stored: try (mayRead ? call.namespace.ask(.read, holder.path, for: call) : nil) ?? [:])
+    note(fields.uncompared, of: path)
+    if fields.admitsMore || fields.admitsFewer {
+      admissions[path.lowercased()] = fields.admitsMore ? (fields.admitsFewer ? .others : .more) : .fewer
+    }
+  }
+
+  /// - Parameter mount: nil if the same plan has yet to create it.
+  private mutating func add(
+    login path: String, in mount: Mount?, _ data: JSONObject?, _ directory: HolderDirectory, _ call: Call
+  ) throws {
+    let segments = path.split(separator: "/").map(String.init)
+    let folder = segments.dropLast().joined(separator: "/")
+    guard let name = segments.last, let kind = Self.holderFolders.first(where: { folder.hasSuffix($0.ending) })?.kind
+    else {
+      // The settings of a method without roles concern nobody yet, unless they give policies themselves.
+      let isUsed = mount != nil && directory.all.contains { $0.mount === mount }
+      if isUsed || data?.texts("token_policies").isEmpty == false {
+        gaps.append("The change of \(path) was not compared.")
+      }
+      return
+    }
+    guard let data else { return }
+    // A new mapping applies to people who already log in.
+    if ["ldap", "github"].contains(mount?.type.name) {
       gaps.append("The change of \(path) was not compared completely.")
     }
-    if let holder { attach(to: holder, data) }
+    note(LoginFields(data, stored: nil).uncompared, of: path)
+    let listed = ["token_policies", "policies", "value"].lazy.compactMap { Self.list($0, in: data) }.first ?? []
+    let names =
+      kind == .tokenRole
+      ? TokenRole(name: name, data).grantablePolicies(among: try call.namespace.policies.names() + policies.keys)
+      : listed.map { $0.trimmingWhitespace() }
+    newLogins.append(PolicyHolder(kind, name: name, path: path, mount: mount, policies: names))
+    admissions[path.lowercased()] = .new
   }
 
   private mutating func attach(to holder: PolicyHolder, _ data: JSONObject?) {

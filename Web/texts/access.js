@@ -92,6 +92,7 @@ export const access = {
     nobody: 'Nobody here gains or loses anything.',
     yourself: 'You lose access yourself.',
     denied: 'no access',
+    afterApproval: ', after an approval',
     fullWithSudo: 'Full access, also to protected paths',
     everywhere: 'Everything',
     /** @param {string} path */

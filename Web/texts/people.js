@@ -86,7 +86,7 @@ export const people = {
     /** @param {string} name @param {string} access */
     already: (name, access) => `Checked: ${name} can already ${access}`,
     unchanged: 'Nothing was changed, because another rule would add nothing.',
-    repeated: 'The policy also repeats these rules, which it would hide otherwise. They stay if their source ends:',
+    repeated: 'The policy repeats these restrictions, which it would lift otherwise. They stay if their source ends:',
     newcomer: 'A person without other access',
     /** @param {string} name */
     assigned: (name) => `${name} has these groups and policies now, without a new login.`,
@@ -210,7 +210,7 @@ export const people = {
       `The offboarding is not finished${isDisabled ? ', but the person is locked out' : ''}. This remains:`,
     /** @param {string} name */
     done: (name) => `Checked: ${name} cannot log in, and their service tokens and share links are revoked.`,
-    limits: 'Orphan batch tokens and wrapped responses that they have created last until they expire.',
+    unexamined: 'These could not be examined, and may still work:',
     /** @param {string} name */
     undone: (name) =>
       `${name} stays disabled, but configuration as code restores the rest unless you change the files.`,

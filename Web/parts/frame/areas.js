@@ -61,7 +61,7 @@ export const AREAS = [
     key: 'a',
     pages: [
       { path: 'access/people', need: ['identity/entity/id/', 'list'] },
-      { path: 'access/map', need: ['sys/policies/holders/*', 'sudo'] },
+      { path: 'access/map', need: ['sys/policies/map', 'sudo'] },
       { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },
       { path: 'access/logins', need: ['sys/auth', 'read'] },
       ...tabsOf('access/logins', [{ path: 'access/mfa', need: ['identity/mfa/method/', 'list'] }]),

@@ -126,7 +126,7 @@ function toSecrets(suggested, engines) {
 }
 
 /**
- * The server writes the policy, so that it keeps what the person has. Asked again afterwards, it has nothing to add.
+ * The server writes the policy, so that it keeps denials and approvals. Asked again afterwards, it finds nothing to gain.
  * @param {Entity} someone
  * @param {import('./secret-policy.js').Target} target
  * @param {string} level
@@ -158,7 +158,8 @@ async function giveSecrets(someone, target, level) {
 function verdict(answer, who, success) {
   if (!answer || answer.gaps.length) return [message('warning', t.unchecked), answer && gapsOf(answer)];
   const exceptions = Object.entries(answer.exceptions ?? {}).filter(([, rules]) => rules.length);
-  if (exceptions.length === 0) return answer.policy ? message('warning', t.ineffective(who)) : message('good', success);
+  const isLacking = answer.holders.some(({ gains }) => gains.length);
+  if (exceptions.length === 0) return isLacking ? message('warning', t.ineffective(who)) : message('good', success);
   return exceptions.map(([reason, rules]) => message('warning', h('b', null, t.except[reason](who)), ruleList(rules)));
 }
 

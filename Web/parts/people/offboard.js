@@ -27,7 +27,7 @@ async function planFor(id) {
   const path = `identity/entity/id/${id}`;
   /** @type {import('../identity/identity.js').WholeEntity} */
   const { disabled, aliases } = (await read(path)).data;
-  const { sources, gaps } = await sourcesOf(id, {});
+  const { sources, gaps, unexamined } = await sourcesOf(id, {});
   /** @type {Alias[]} */
   const users = [];
   for (const alias of aliases.filter(({ mount_type: type }) => type === 'userpass'))
@@ -45,7 +45,7 @@ async function planFor(id) {
     ...sources.filter(({ end, edit, isRefused }) => (end || isRefused) && !deleted.includes(edit?.path ?? '')),
     ...deletions,
   ];
-  return { steps, gaps, disabled, deleted, aliases };
+  return { steps, gaps, unexamined, disabled, deleted, aliases };
 }
 
 /** Somebody who has used two auth methods has two entities. @param {string} id @param {Alias[]} own */
@@ -98,7 +98,7 @@ export async function offboard(someone) {
               bullets([...(failures.length ? failures : left.steps.map(({ text }) => text)), ...left.gaps]),
             )
           : message('good', t.done(name)),
-        h('p', { class: 'muted' }, t.limits),
+        message('warning', h('b', null, t.unexamined), bullets(left.unexamined)),
         unmarked.length > 0 && message('warning', t.unmarked, bullets(unmarked)),
         isUndone && message('warning', t.undone(name)),
         reminders(),

@@ -1,6 +1,7 @@
 // Every way in which a person has some access, and what ends it.
 
 import { list, read, remove, write } from '../../lib/api.js';
+import { namespace as present } from '../../lib/paths.js';
 import { may } from '../../lib/rights.js';
 import { isExpired } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
@@ -38,7 +39,7 @@ const whoCan = async (path) => (await read('sys/policies/who-can', { query: { pa
  * In the order in which to end them: a new login would replace a token that was revoked first.
  * @param {string} id of the entity
  * @param {Scope} scope
- * @returns {Promise<{ sources: Source[], gaps: string[] }>}
+ * @returns {Promise<{ sources: Source[], gaps: string[], unexamined: string[] }>}
  */
 export async function sourcesOf(id, { path, policies }) {
   const [effective, { data: entity }, answers] = await Promise.all([
@@ -72,7 +73,11 @@ export async function sourcesOf(id, { path, policies }) {
     ...(shares ? [] : [t.unknownShares]),
     ...(effective.orphans_of_unknown_creators ? [t.unknownOrphans(effective.orphans_of_unknown_creators)] : []),
   ];
-  return { sources: await Promise.all(sources.map(ifAllowed)), gaps: [...new Set(gaps)] };
+  return {
+    sources: await Promise.all(sources.map(ifAllowed)),
+    gaps: [...new Set(gaps)],
+    unexamined: effective.unexamined,
+  };
 }
 
 /** Who reads a copy of a secret knows its value, too. @param {string} path */
@@ -185,8 +190,8 @@ function ofTokens(id, effective, counts, shares) {
     const count = concerned(effective).length;
     const end = async () => {
       // A child is gone with its parent. The check afterwards finds a token that has stayed.
-      for (const token of concerned(await effectiveOf(id)))
-        await write(REVOKE, { accessor: token.id }, { accept: [400], showsWarnings: true });
+      for (const { id: accessor, namespace = present } of concerned(await effectiveOf(id)))
+        await write(namespace.slice(present.length) + REVOKE, { accessor }, { accept: [400], showsWarnings: true });
     };
     return count ? { ...wording(count), needs: /** @type {[string, string]} */ ([REVOKE, 'update']), end } : [];
   });

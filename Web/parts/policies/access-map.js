@@ -1,14 +1,16 @@
 // Draws paths of access as a map, and as a table with the same facts.
 
 import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
 import { choiceInAddress, go } from '../../lib/router.js';
 import { effect, signal } from '../../lib/signals.js';
 import { svg } from '../../lib/svg.js';
 import { map as t } from '../../texts/access-map.js';
 import { check } from '../fields.js';
-import { empty } from '../states.js';
+import { bullets } from '../page.js';
+import { empty, message } from '../states.js';
 import { filteredTable } from './holders.js';
-import { gapsOf } from './review.js';
+import { caveatsOf, gapsOf } from './review.js';
 
 /** @typedef {import('./access-paths.js').Stop} Stop */
 /** @typedef {import('./access-paths.js').AccessPath} AccessPath */
@@ -17,12 +19,15 @@ import { gapsOf } from './review.js';
 const MOST_STOPS = 40;
 /** The height of a stop and its gap, in the units of the drawing. */
 const ROW = 10;
+/** @type {Partial<Record<Stop['kind'], import('../../lib/icons.js').IconName>>} */
+const ICONS = { person: 'person', group: 'people', workload: 'cube', login: 'leave', token: 'key', policy: 'shield' };
 
 /** @param {Stop} stop */
 const keyOf = ({ name, about, address }) => JSON.stringify([name, about, address]);
 
 /** @param {import('./access-paths.js').AccessMap} found */
-export function accessMap({ paths: all, gaps }) {
+export function accessMap(found) {
+  const { paths: all, gaps, remark } = found;
   const paths = [...new Map(all.map((path) => [path.map(keyOf).join(), path])).values()];
   const columns = t.columns.map((_, index) => [
     ...new Map(paths.map((path) => [keyOf(path[index]), path[index]])).values(),
@@ -42,9 +47,11 @@ export function accessMap({ paths: all, gaps }) {
   return h(
     'div',
     { class: 'stack tight' },
-    gapsOf({ gaps, caveats: [] }),
+    gapsOf(found),
+    remark && message('info', remark),
+    mistakesIn(paths),
     paths.length === 0
-      ? empty({ icon: 'shield', title: t.none })
+      ? empty({ icon: 'shield', title: gaps.length ? t.noneFound : t.none })
       : [
           () => !isTable() && drawing(paths, columns),
           h('div', { class: () => !isTable() && 'instead-of-map' }, tableOf(paths)),
@@ -55,7 +62,22 @@ export function accessMap({ paths: all, gaps }) {
             isDrawn && h('span', { class: 'only-wide' }, check(t.asTable, { checked: isTable(), onchange: toggle })),
           ),
         ],
+    caveatsOf(found),
   );
+}
+
+/** The stops have no room for the reason. @param {AccessPath[]} paths */
+function mistakesIn(paths) {
+  const texts = paths.flatMap(([, , policy, { name, note }]) => (note ? t.mistake(policy.name, name, note) : []));
+  return texts.length > 0 && message('warning', h('b', null, t.mistakes), bullets([...new Set(texts)]));
+}
+
+/** @param {Stop} stop */
+function iconOf({ kind, look, name }) {
+  if (kind === 'secret')
+    return icon(look === 'mistake' ? 'warning' : look ? 'lock' : name.endsWith('/') ? 'folder' : 'file');
+  const found = ICONS[kind];
+  return found && icon(found);
 }
 
 /** @param {AccessPath[]} paths @param {Stop[][]} columns */
@@ -78,7 +100,8 @@ function drawing(paths, columns) {
     follow(
       h(
         stop.address ? 'a' : 'div',
-        { class: `stop ${stop.look ?? ''}`, href: stop.address, title: stop.name },
+        { class: `stop of-${stop.kind} ${stop.look ?? ''}`, href: stop.address, title: `${stop.name} ${stop.about}` },
+        iconOf(stop),
         h('b', null, stop.name),
         stop.about && [h('span', { class: 'hidden-text' }, ': '), h('span', { class: 'small' }, stop.about)],
       ),

@@ -13,7 +13,7 @@ import { review } from './review.js';
 /**
  * @typedef {import('./review.js').Review & { disabled: boolean, policies: Policy[], possible_policies: Policy[],
  *   inherited_group_ids: string[], tokens: Token[], created_tokens: Token[], orphans_of_unknown_creators: number,
- *   policies_below?: import('./holders.js').QualifiedPolicy[] }} Answer
+ *   unexamined: string[], policies_below?: import('./holders.js').QualifiedPolicy[] }} Answer
  */
 
 const t = access.review;

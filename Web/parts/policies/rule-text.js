@@ -92,10 +92,11 @@ export const withSuggestion = (policy, { line, path, suggested_path: suggested }
 
 /** What each level of access to a folder of KV version 2 needs, by the segment after the mount. */
 export const FOLDER_LEVELS = /** @type {Record<string, Record<string, string[]>>} */ ({
-  read: { data: ['read'], metadata: ['read', 'list'] },
+  read: { data: ['read'], metadata: ['read', 'list'], subkeys: ['read'] },
   write: {
     data: ['read', 'create', 'update', 'patch', 'delete'],
     metadata: ['read', 'list', 'create', 'update', 'patch'],
+    subkeys: ['read'],
     delete: ['update'],
     undelete: ['update'],
   },

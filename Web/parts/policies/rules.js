@@ -20,9 +20,9 @@ function inWords(capabilities) {
 /** @param {Rule[]} rules */
 export const ruleList = (rules) =>
   bullets(
-    rules.map(({ path, capabilities, hidden }) => [
+    rules.map(({ path, capabilities, hidden, needs_approval: needsApproval }) => [
       hidden ? t.hidden : path === '*' ? t.everywhere : h('code', null, path),
-      `: ${inWords(capabilities)}`,
+      `: ${inWords(capabilities)}${needsApproval ? t.afterApproval : ''}`,
     ]),
   );
 

@@ -28,7 +28,7 @@ export async function bulkActions(paths) {
   // As in `mayCreate`, a name that nobody uses stands for the secrets of a folder.
   const sample = await Promise.all(paths.slice(0, SAMPLE).map((path) => secretAt(path.replace(/\/$/, '/new'))));
   const [{ map }, ...answers] = await Promise.all([
-    rights({ map: ['sys/policies/holders/*', 'sudo'] }),
+    rights({ map: ['sys/policies/map', 'sudo'] }),
     ...sample.map((secret) => rights(secretNeeds(secret))),
   ]);
   const can = Object.fromEntries(Object.keys(answers[0]).map((name) => [name, answers.some((one) => one[name])]));

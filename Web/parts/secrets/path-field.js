@@ -9,6 +9,23 @@ import { secretTree } from './secret-tree.js';
 
 const MOST_SUGGESTIONS = 50;
 
+/** The names that continue a text. `load` asks for those of its folder. @param {{ value: string }} typed a signal */
+export function suggestPaths(typed) {
+  const tree = secretTree();
+  const folder = () => typed.value.slice(0, typed.value.lastIndexOf('/') + 1);
+  return {
+    all() {
+      void tree.changes.value;
+      const [parent, start] = [folder(), typed.value];
+      const paths = tree.folders.get(parent)?.names.map((name) => parent + name) ?? tree.mounts.map(({ path }) => path);
+      return paths.filter((path) => path.startsWith(start)).slice(0, MOST_SUGGESTIONS);
+    },
+    load() {
+      if (isPlainPath(folder()) && !tree.folders.has(folder())) void tree.load(folder());
+    },
+  };
+}
+
 /**
  * The tree must have been started.
  * @param {string} label
@@ -18,13 +35,7 @@ export function pathField(label, options) {
   const tree = secretTree();
   const typed = signal(options.value);
   const error = signal('');
-  const folder = () => typed.value.slice(0, typed.value.lastIndexOf('/') + 1);
-  const suggestions = () => {
-    void tree.changes.value;
-    const [parent, start] = [folder(), typed.value];
-    const paths = tree.folders.get(parent)?.names.map((name) => parent + name) ?? tree.mounts.map(({ path }) => path);
-    return paths.filter((path) => path.startsWith(start)).slice(0, MOST_SUGGESTIONS);
-  };
+  const suggestions = suggestPaths(typed);
   const list = `paths-${options.name}`;
   const element = field(label, {
     ...options,
@@ -33,10 +44,10 @@ export function pathField(label, options) {
     oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       typed.value = target.value.trim();
       error.value = '';
-      if (isPlainPath(folder()) && !tree.folders.has(folder())) void tree.load(folder());
+      suggestions.load();
     },
   });
-  element.append(h('datalist', { id: list }, () => suggestions().map((value) => h('option', { value }))));
+  element.append(h('datalist', { id: list }, () => suggestions.all().map((value) => h('option', { value }))));
   /** The path. It is empty if it is wrong, and then the field says why. */
   const read = () => {
     const path = tree.mounts.find((mount) => mount.path === `${typed.peek()}/`)?.path ?? typed.peek();

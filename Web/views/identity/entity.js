@@ -20,7 +20,7 @@ import { facts, page, section } from '../../parts/page.js';
 import { actionsFor } from '../../parts/people/actions.js';
 import { knownSecrets } from '../../parts/people/known-secrets.js';
 import { accessMap } from '../../parts/policies/access-map.js';
-import { mapOfPerson } from '../../parts/policies/access-paths.js';
+import { MAP, mapOf } from '../../parts/policies/access-paths.js';
 import { entityAccess } from '../../parts/policies/entity-access.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { message } from '../../parts/states.js';
@@ -45,6 +45,7 @@ export const needs = ({ params: { id } }) => ({
   addAlias: ['identity/entity-alias', 'update'],
   audit: ['sys/audit-entries', 'sudo'],
   review: [`sys/policies/effective/${id}`, 'sudo'],
+  map: [MAP, 'sudo'],
   ...ENROLMENT_NEEDS,
 });
 
@@ -73,10 +74,10 @@ export function render({ data, can }) {
       'div',
       { class: 'stack wide' },
       aliasSection({ kind: 'entity', id, aliases }, directory, can.addAlias),
-      can.review &&
+      can.map &&
         section(
           map.ofPerson,
-          loaded(() => mapOfPerson(id), accessMap),
+          loaded(() => mapOf({ holder: `identity/entity/id/${id}` }), accessMap),
         ),
       entityAccess(id),
       methods.length > 0 &&

@@ -1,68 +1,91 @@
-// The map of access for a person, a group, a workload, or a folder.
+// The map of access: for all secrets, or for one person, group, workload or folder.
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { go } from '../../lib/router.js';
-import { field, form, select } from '../../parts/fields.js';
-import { listIfAllowed, loadDirectory } from '../../parts/identity/directory.js';
-import { choicesOf } from '../../parts/identity/identity.js';
-import { COLLECTIONS } from '../../parts/mounts/auth-methods.js';
+import { signal } from '../../lib/signals.js';
+import { field, form } from '../../parts/fields.js';
 import { page } from '../../parts/page.js';
 import { accessMap } from '../../parts/policies/access-map.js';
-import { mapOfGroup, mapOfPerson, mapOfSecrets, mapOfWorkload } from '../../parts/policies/access-paths.js';
-import { pathField } from '../../parts/secrets/path-field.js';
+import { mapOf } from '../../parts/policies/access-paths.js';
+import { pathProblem, suggestPaths } from '../../parts/secrets/path-field.js';
 import { secretTree } from '../../parts/secrets/secret-tree.js';
-import { empty } from '../../parts/states.js';
 import { map as t } from '../../texts/access-map.js';
+
+/** @typedef {import('../../parts/policies/holders.js').Holder} Holder */
 
 export const path = 'access/map';
 export const title = () => t.title;
 
-/** By the field of the address that names the subject. @type {Record<string, (subject: string) => Promise<import('../../parts/policies/access-paths.js').AccessMap>>} */
-const MAPS = {
-  person: mapOfPerson,
-  group: mapOfGroup,
-  workload: (role) => mapOfWorkload(role.replace(/[^/]*$/, ''), role.replace(/.*\//, '')),
-  path: mapOfSecrets,
+const MOST_SUGGESTIONS = 50;
+/** The API path of a holder, by the field of the address that names it. @type {Record<string, (name: string) => string>} */
+const HOLDERS = {
+  person: (id) => `identity/entity/id/${id}`,
+  group: (id) => `identity/group/id/${id}`,
+  workload: (role) => `auth/${role.replace(/[^/]*$/, 'role/$&')}`,
+  holder: (holder) => holder,
 };
 
-/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
-export async function load({ query }, signal) {
-  const kind = Object.keys(MAPS).find((name) => query.get(name));
-  const [directory, found] = await Promise.all([
-    loadDirectory(signal),
-    kind ? MAPS[kind](query.get(kind) ?? '') : null,
-    secretTree().start(),
-  ]);
-  const methods = (directory.mounts ?? []).filter(({ type }) => COLLECTIONS[type]?.includes('role'));
-  const rolesOf = async (/** @type {{ name: string }} */ { name: mount }) =>
-    ((await listIfAllowed(`auth/${mount}/role`, signal)) ?? []).map(({ name }) => `${mount}/${name}`);
-  return { directory, found, roles: (await Promise.all(methods.map(rolesOf))).flat() };
+/** @param {URLSearchParams} query */
+function holderIn(query) {
+  const kind = Object.keys(HOLDERS).find((name) => query.get(name));
+  return kind ? HOLDERS[kind](query.get(kind) ?? '') : '';
+}
+
+/** @param {import('../../lib/paths.js').Place} place */
+export async function load({ query }) {
+  const holder = holderIn(query);
+  const question = holder ? { holder } : { path: query.get('path') ?? '' };
+  const [found] = await Promise.all([mapOf({ ...question, subjects: 'true' }), secretTree().start()]);
+  return found;
+}
+
+/** @param {Holder} holder */
+const labelOf = ({ kind, person, name, mount }) => person ?? (kind === 'group' ? t.group(name) : t.role(name, mount));
+
+/** @param {Holder} holder */
+const addressOf = ({ kind, id = '', path: holder = '' }) =>
+  href(path, kind === 'entity' ? { person: id } : kind === 'group' ? { group: id } : { holder });
+
+/** @param {Holder[]} subjects @param {string} value */
+function searchForm(subjects, value) {
+  const [typed, error] = [signal(value), signal('')];
+  const paths = suggestPaths(typed);
+  const fitting = () => subjects.filter((one) => labelOf(one).toLowerCase().includes(typed.value.toLowerCase()));
+  const submit = () => {
+    const text = typed.peek();
+    if (text === '') return go(href(path));
+    const named = subjects.filter(({ name }) => name === text);
+    const candidates = named.length ? named : fitting();
+    const chosen = subjects.find((one) => labelOf(one) === text) ?? (candidates.length === 1 && candidates[0]);
+    const isPath = secretTree().mountOf(`${text}/`) && !pathProblem(text.replace(/\/?$/, '/'));
+    if (chosen && (!isPath || labelOf(chosen) === text)) return go(addressOf(chosen));
+    if (isPath || (text.includes('/') && candidates.length === 0)) return go(href(path, { path: text }));
+    error.value = candidates.length ? t.several : t.unknown;
+  };
+  const input = field(t.search, {
+    name: 'subject',
+    value,
+    list: 'map-subjects',
+    error: () => error.value,
+    oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+      typed.value = target.value.trim();
+      error.value = '';
+      paths.load();
+    },
+  });
+  const suggestions = () => [...paths.all(), ...fitting().slice(0, MOST_SUGGESTIONS).map(labelOf)];
+  input.append(h('datalist', { id: 'map-subjects' }, () => suggestions().map((one) => h('option', { value: one }))));
+  return form({ label: t.show, kind: '', class: 'row fixed', submit }, input);
 }
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place: { query }, data: { directory, found, roles } }) {
-  const choice = (/** @type {'person' | 'group' | 'workload'} */ kind, /** @type {[string, string][]} */ options) => {
-    const onchange = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
-      go(href(path, { [kind]: target.value }));
-    const control = select([['', '–'], ...options], { value: query.get(kind) ?? '', onchange });
-    return options.length > 0 && field(t.subjects[kind], { control });
-  };
-  const folder = pathField(t.subjects.path, { name: 'path', value: query.get('path') ?? '' });
-  const submit = () => folder.read() && go(href(path, { path: folder.read() }));
+export function render({ place: { query }, data }) {
+  const { subjects = [] } = data;
+  const shown = subjects.find((one) => one.path === holderIn(query));
   return page(
     { title: t.title, about: t.about },
-    h(
-      'div',
-      { class: 'subjects' },
-      choice('person', choicesOf(directory.entities ?? [])),
-      choice('group', choicesOf(directory.groups ?? [])),
-      choice(
-        'workload',
-        roles.map((role) => [role, role]),
-      ),
-      form({ label: t.show, kind: '', class: 'row fixed', submit }, folder.element),
-    ),
-    found ? accessMap(found) : empty({ icon: 'shield', title: t.choose }),
+    h('div', { class: 'subjects' }, searchForm(subjects, shown ? labelOf(shown) : (query.get('path') ?? ''))),
+    accessMap(data),
   );
 }

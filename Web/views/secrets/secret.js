@@ -42,7 +42,7 @@ export const needs = async ({ rest }) => ({
   ...secretNeeds(await secretAt(rest)),
   explain: ['sys/policies/explain-self', 'update'],
   holders: ['sys/policies/who-can', 'sudo'],
-  map: ['sys/policies/holders/*', 'sudo'],
+  map: ['sys/policies/map', 'sudo'],
   workloads: ['sys/kubernetes/workloads', 'read'],
   audit: ['sys/audit-entries', 'sudo'],
 });

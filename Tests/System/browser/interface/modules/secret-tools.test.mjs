@@ -4,7 +4,6 @@ import { test } from 'node:test';
 const part = (name) => import(`../../../../../Web/parts/${name}.js`);
 const { isLong, partsOf } = await part('pager');
 const { differs, environmentsAmong, rowsOf } = await part('secrets/environments');
-const { concerns } = await part('policies/access-paths');
 const { isMoreThanName, pastedFields } = await part('secrets/env-paste');
 const { isPlainPath } = await part('secrets/kv');
 const { equalEnds, merge, patchFor } = await part('secrets/merge');
@@ -84,15 +83,6 @@ test('two pairs of equal values differ', () => {
 test('environments are ordered from development to production', () => {
   const names = ['eu/', 'prod/', 'readme', 'staging/', 'dev/'];
   assert.deepEqual(environmentsAmong(names), ['dev/', 'staging/', 'eu/', 'prod/']);
-});
-
-test('the map of a folder has the rules that can match in it', () => {
-  const rules = ['*', 'kv/*', 'kv/sh*', 'kv/+/key', 'kv/shop/a/b', 'kv/{{identity.entity.name}}/*'];
-  const others = ['kv/shop', 'kv/shopping/*', 'kv/+', 'other/*'];
-  assert.deepEqual(
-    [...rules, ...others].filter((rule) => concerns(rule, 'kv/shop/')),
-    rules,
-  );
 });
 
 test('the larger number of versions and the shorter time apply', () => {

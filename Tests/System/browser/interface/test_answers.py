@@ -8,6 +8,7 @@ from .test_environments import api_calls
 from .test_keyboard import ENTER, reach
 
 PRODUCTION = "/ui/secrets/secret/shop/prod"
+SEARCH = "Person, group, workload, secret or folder"
 PATHS = """return [...document.querySelectorAll('.instead-of-map tbody tr')]
   .map(row => [...row.cells].map(cell => cell.firstChild.firstChild.textContent).join(' > ')
     + ': ' + row.querySelector('td:last-child .about').textContent)"""
@@ -76,12 +77,20 @@ def test_the_map_has_each_way_to_a_folder(site, people, person):
 
 def test_the_map_begins_at_a_person_a_group_or_a_workload(site, people, person):
     person.log_in(to="/ui/access/map")
-    for kind, name, path in (
-        ("Workload", "cluster/shop", "shop > shop > shop-app > secret/shop/prod: read"),
-        ("Group", "operations", "operations > Directly > shop-production > secret/shop/: read, write"),
-        ("Person", "dana", "dana > developers > shop-developer > secret/shop/prod: Denied"),
+    assert "olga > operations > shop-production > secret/shop/: read, write" in paths(person)
+    looks = person.run("return [...document.querySelectorAll('.stop')].map(stop => stop.classList[1])")
+    assert {"of-person", "of-group", "of-workload", "of-policy"} <= set(looks)
+    person.fill(SEARCH, "nobody" + ENTER)
+    person.await_text("No person, group or workload has this name")
+    for name, path in (
+        ("shop", "shop > Directly > shop-app > secret/shop/prod: read"),
+        ("operations", "operations > Directly > shop-production > secret/shop/: read, write"),
+        ("secret/shop", "sami > support > shop-support > secret/shop/prod: read, after an approval"),
+        ("dana", "dana > developers > shop-developer > secret/shop/prod: Denied"),
     ):
-        person.choose(kind, name)
+        address = person.url
+        person.fill(SEARCH, name + ENTER)
+        person.wait(f"no map of {name}", lambda address=address: person.url != address)
         person.wait(f"no {path}", lambda path=path: path in paths(person))
     person.press("As a table")
     person.await_path(f"/ui/access/map?person={people['dana'].entity}&as=table")
@@ -92,14 +101,14 @@ def test_the_map_begins_at_a_person_a_group_or_a_workload(site, people, person):
 
 
 def test_a_map_without_all_policies_says_so(site, people, person):
-    rules = {"sys/policies/holders/*": "read", "sys/policies/acl/": "list", "sys/policies/acl/shop-app": "read"}
+    rules = {"sys/policies/map": "read", "sys/policies/acl/shop-app": "read"}
     policy = "".join(f'path "{path}" {{ capabilities = ["{one}", "sudo"] }}\n' for path, one in rules.items())
     site.root.write("sys/policies/acl/reviewer", policy=policy)
     person.log_in(
         site.root.login("auth/token/create", policies=["reviewer"]).token, to="/ui/access/map?path=secret/shop/"
     )
-    assert paths(person) == {"shop > Directly > shop-app > secret/data/shop/prod: read"}
-    assert "Not all policies and their holders could be read" in person.text
+    assert paths(person) == {"shop > Directly > shop-app > secret/shop/prod: read"}
+    assert "Holders of policies that you may not read are left out" in person.text
 
 
 def test_activity_is_told_in_sentences(site, people, person):

@@ -222,26 +222,62 @@ def test_exceptions_in_a_folder_are_no_success_and_orphan_tokens_end(root, perso
     ("policy", "verdict"),
     [
         ('path "secret/data/+/master-key" { capabilities = ["deny"] }', "because a policy denies it"),
-        (controlled_rule("secret/data/*"), "ann still needs an approval here"),
-        ('path "secret/*" { capabilities = ["create", "read", "update", "delete", "list"] }', "can already read"),
-        ('path "secret/*" { capabilities = ["create", "update"] }', "Checked: ann can now read"),
+        (controlled_rule("secret/data/*", '"read"'), "ann still needs an approval here"),
+        ('path "secret/*" { capabilities = ["read", "list"] }', "Checked: ann can now read"),
     ],
-    ids=["denial", "approval", "all rights", "write access"],
+    ids=["denial", "approval", "same rights"],
 )
-def test_giving_keeps_denials_approvals_and_rights(root, person, policy, verdict):
+def test_giving_keeps_denials_and_approvals(root, person, policy, verdict):
     ann, bob = contents.add_on_call(root)
     root.write("identity/group/name/approvers", member_entity_ids=[entity_of(bob)])
     root.write("sys/policies/acl/before", policy=policy)
     root.write("identity/group/name/on-call", policies=["before"])
     key = "secret/data/wiki/master-key"
     root.write(key, data={"key": "s3cret"})
-    may_write = ann.answer("POST", key, {"data": {"key": "s3cret"}}).status == 200
     person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
     person.press("Give access")
     person.fill("Secret or folder", "secret/wiki/" + ENTER)
     person.await_text(verdict)
     assert ("s3cret" in ann.answer("GET", key).body.decode()) == ("Checked" in person.text)
-    assert (ann.answer("POST", key, {"data": {"key": "s3cret"}}).status == 200) == may_write
+
+
+@pytest.mark.parametrize(
+    ("rules", "effect"),
+    [('capabilities = ["read", "delete"]', "Loses"), ('capabilities = ["read"]\n min_wrapping_ttl = 60', "conditions")],
+    ids=["right", "limit"],
+)
+def test_giving_asks_before_it_hides_something_and_copies_nothing(root, person, rules, effect):
+    ann, _ = contents.add_on_call(root)
+    root.write("sys/policies/acl/before", policy=f'path "secret/*" {{\n {rules}\n}}')
+    root.write("identity/group/name/on-call", policies=["before"])
+    person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/db" + ENTER)
+    person.await_text("This change does more than you asked for")
+    person.await_text(effect)
+    person.confirm("Change it anyway")
+    person.await_text("Checked: ann can now read")
+    root.write("identity/group/name/on-call", member_entity_ids=[])
+    assert ann.read(SECRET) and ann.read("secret/subkeys/db")
+    ann.is_refused("DELETE", "secret/metadata/db")
+    person.confirm("Close")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/db" + ENTER)
+    person.await_text("can already read")
+
+
+def test_offboarding_ends_tokens_in_the_namespaces_below(root, person):
+    ann, _ = contents.add_on_call(root)
+    root.write("sys/namespaces/shop")
+    root.write("sys/policies/acl/db-admin", policy='path "shop/*" { capabilities = ["update", "sudo"] }')
+    root.write("identity/group/name/on-call", policies=["db-admin"])
+    orphan = ann.login("shop/auth/token/create-orphan", policies=["default"])
+    person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
+    person.press("Offboard")
+    person.confirm("Offboard")
+    for text in ("Checked: ann cannot log in", "could not be examined", "Batch tokens", "Wrapped responses"):
+        person.await_text(text)
+    orphan.is_refused("GET", "shop/auth/token/lookup-self")
 
 
 def test_a_group_that_lifts_a_denial_needs_a_confirmation(root, person):

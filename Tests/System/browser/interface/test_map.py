@@ -1,0 +1,78 @@
+"""The map draws what requests get, also where the text of a rule suggests something else."""
+
+import pytest
+
+from harness import people
+
+from .test_answers import paths
+from .test_environments import api_calls
+
+RULE = 'path "secret/%s" { capabilities = ["%s"] }\n'
+NO_EFFECT = "The rule has no effect"
+
+
+@pytest.fixture
+def root(site):
+    site.root.write("sys/auth/userpass", type="userpass")
+    for key in ("infrastructure/db", "blog/prod", "wiki/db", "people/ann/db", "people/bob/db"):
+        site.root.write("secret/data/" + key, data={"a": "1"})
+    return site.root
+
+
+def ann_with(root, *rules):
+    root.write("sys/policies/acl/team", policy="".join(RULE % one for one in rules))
+    return people.person(root, "ann", "team")
+
+
+def ends(person, query):
+    """Who is drawn with what, without the stops between."""
+    person.log_in(to="/ui/access/map?" + query)
+    return {(stops[0], stops[-1]) for stops in (path.split(" > ") for path in paths(person))}
+
+
+def test_a_deny_without_data_is_a_mistake(root, person):
+    ann = ann_with(root, ("*", "read"), ("infrastructure/*", "deny"))
+    assert ann.read("secret/data/infrastructure/db")
+    expected = {("ann", "secret/: read"), ("ann", f"secret/infrastructure/: {NO_EFFECT}")}
+    assert ends(person, f"person={ann.entity}") == expected
+    assert "secret/data/infrastructure/*" in person.text and "Denied" not in person.text
+    person.follow(f"/ui/access/people/{ann.entity}")
+    person.await_text("These rules have no effect")
+    assert "Denied" not in person.text
+
+
+def test_a_deny_that_loses_is_no_denial(root, person):
+    ann = ann_with(root, ("data/blog/*", "read"), ("data/+/prod", "deny"))
+    assert ann.read("secret/data/blog/prod")
+    expected = {("ann", "secret/blog/prod: read"), ("ann", f"secret/blog/prod: {NO_EFFECT}")}
+    assert ends(person, "path=secret/blog/prod") == expected
+
+
+def test_a_grant_without_data_is_no_access(root, person):
+    ann_with(root, ("wiki/*", "read")).is_refused("GET", "secret/data/wiki/db")
+    assert ends(person, "path=secret/wiki/") == {("ann", f"secret/wiki/: {NO_EFFECT}")}
+
+
+def test_a_template_leads_each_person_to_their_own_folder(root, person):
+    ann = ann_with(root, ("data/people/{{identity.entity.name}}/*", "read"))
+    people.person(root, "bob", "team").is_refused("GET", "secret/data/people/ann/db")
+    assert ann.read("secret/data/people/ann/db")
+    assert ends(person, "path=secret/people/ann") == {("ann", "secret/people/ann/: read")}
+
+
+def test_deleting_metadata_is_drawn(root, person):
+    ann_with(root, ("metadata/wiki/*", "delete")).request("DELETE", "secret/metadata/wiki/db")
+    assert ends(person, "path=secret/wiki/") == {("ann", "secret/wiki/: delete for good")}
+
+
+def test_an_orphan_token_is_drawn_with_few_requests(root, person):
+    for number in range(12):
+        root.write(f"sys/policies/acl/p{number}", policy=RULE % ("data/wiki/*", "read"))
+    orphan = root.login("auth/token/create-orphan", policies=["p0"], display_name="backup")
+    assert orphan.read("secret/data/wiki/db")
+    person.log_in(to="/ui/access/policies")
+    person.await_text("p11")
+    before = len(api_calls(person))
+    person.follow("/ui/access/map?path=secret/wiki/db")
+    assert paths(person) == {"token-backup > Directly > p0 > secret/wiki/db: read"}
+    assert len(api_calls(person)) - before <= 5, api_calls(person)[before:]

@@ -223,7 +223,7 @@ def test_exceptions_in_a_folder_are_no_success_and_orphan_tokens_end(root, perso
     [
         ('path "secret/data/+/master-key" { capabilities = ["deny"] }', "because a policy denies it"),
         (controlled_rule("secret/data/*", '"read"'), "ann still needs an approval here"),
-        ('path "secret/*" { capabilities = ["read", "list"] }', "Checked: ann can now read"),
+        ('path "secret/data/*" { capabilities = ["read"] }', "Checked: ann can now read"),
     ],
     ids=["denial", "approval", "same rights"],
 )

@@ -12,6 +12,9 @@ struct ApprovalNeeded: Error {
   let ttl: TimeSpan?
   var access: ApprovalRequest.Access?
   var reason: String = ""
+
+  static let withoutEntity: EngineError = .denied(
+    "permission denied: this needs approval, which only tokens with an entity can get")
 }
 
 extension Exchange {
@@ -42,7 +45,7 @@ extension Exchange {
     guard let token, let route,
       let entity = try state.namespace(of: token).identity.entity(ofTokens: token.entityID)
     else {
-      throw EngineError.denied("permission denied: this needs approval, which only tokens with an entity can get")
+      throw ApprovalNeeded.withoutEntity
     }
     try state.refuseUnverifiedEntity(of: token)
     guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {

@@ -47,6 +47,7 @@ extension Exchange {
     // Ignore errors other than denials. They concern the objects that the request names, not the token's rights, and
     // could reveal something about those objects.
     do { try authorise() } catch is EngineError where denial == nil {}
+    if control != nil, token.entry.entityID.isEmpty { throw ApprovalNeeded.withoutEntity }
     if operation != .help, try route?.permits?(call) == false {
       throw EngineError.denied("a deny, or a condition of the route itself, refuses the token")
     }

@@ -156,6 +156,7 @@ extension SystemEngine {
 
   private static func deny(_ data: inout JSONObject, _ reason: String) {
     data["allowed"] = false
+    data["needs_approval"] = false
     data["reason"] = .string(reason)
     data["smallest_rule"] = ""
     data["note"] = "no policy can change this"

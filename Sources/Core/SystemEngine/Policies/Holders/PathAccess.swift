@@ -72,6 +72,7 @@ struct PathAccess {
     /// Nil if no template concerns the mount.
     let subject: ByteKey?
     var approvalID: ByteKey?
+    var lacksEntity: Bool = false
   }
 
   /// With templates, each entity has a verdict of its own.
@@ -156,7 +157,7 @@ struct PathAccess {
     let key = CacheKey(
       policies: names.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
       subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil,
-      approvalID: token.map { ByteKey($0.approvalID) })
+      approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token?.entityID.isEmpty == true)
     if let known = verdicts[key] { return known }
     let result = isTemplated ? try evaluate(granted, for: holder) : try evaluate(granted, subject: nil)
     if verdicts.count >= Self.maxVerdicts { verdicts = [:] }
@@ -212,6 +213,8 @@ struct PathAccess {
       case .open, .routeDecides, .denied: continue
       case .allowed(let policies): for policy in policies { result.add(policy, home: home) }
       case .needsApproval(_, let policies):
+        // Only a token with an entity can ask for one.
+        if granted.token?.entityID.isEmpty == true { continue }
         for policy in policies { result.add(policy, home: home) }
         result.conditions.insert(.approval)
       }

@@ -60,10 +60,10 @@ final class HolderWays {
     for (index, login) in logins.enumerated() where login.combination.uncertain == nil {
       for policy in login.levels.first?.policies ?? [] where policy.name != "default" {
         let name = PolicyName(policy.name, in: home.path.description)
-        for finding in try mistakes(in: policy) {
+        for finding in try problems(in: policy) {
           let note = (finding.rule.denies ? "The deny " : "The rule ") + finding.text
-          placed.removeAll { !$0.isSecret && $0.effect.kind != .mistake && $0.path == finding.path }
-          let effect = RuleEffects.Effect(kind: .mistake, login: index, policy: name, note: note)
+          placed.removeAll { !$0.isSecret && $0.effect.kind != .ineffective && $0.path == finding.path }
+          let effect = RuleEffects.Effect(kind: .ineffective, login: index, policy: name, note: note)
           placed.append(RuleEffects.Placed(path: finding.path, isSecret: false, effect: effect))
         }
       }
@@ -152,14 +152,16 @@ final class HolderWays {
   private func placedEffects(of logins: [Login], _ holder: PolicyHolder) throws -> [RuleEffects.Placed] {
     // Holders with the same policies share their effects, unless templates tell them apart.
     let isTemplated = logins.contains { !templates(in: $0.levels).isEmpty }
+    let canGetApproval = holder.token?.entityID.isEmpty != true
     let key = logins.map { login in
       let names = login.levels.flatMap { [$0.namespace, String($0.policies.count)] + $0.policies.map(\.name) }
-      return (names + [String(login.combination.uncertain == nil), String(holder.kind == .token)]).map(ByteKey.init)
+      return (names + [String(login.combination.uncertain == nil), String(canGetApproval)]).map(ByteKey.init)
     }
     if !isTemplated, let found = known[key] { return found }
     let compiled = logins.map {
       RuleEffects.Login(
-        acl: CompiledACL($0.levels, target: target.path.description), isOnRequest: $0.combination.uncertain != nil)
+        acl: CompiledACL($0.levels, target: target.path.description), isOnRequest: $0.combination.uncertain != nil,
+        canGetApproval: canGetApproval)
     }
     // `default` gives everybody the same paths of the server itself.
     let found = try effects.effects(of: compiled).filter {
@@ -169,7 +171,7 @@ final class HolderWays {
     return found
   }
 
-  private func mistakes(in policy: Policy) throws -> [RuleCheck.Finding] {
+  private func problems(in policy: Policy) throws -> [RuleCheck.Finding] {
     if let found = findings[policy.name] { return found }
     let way = target.path.relative(to: home.path)?.description ?? ""
     let found: [RuleCheck.Finding]

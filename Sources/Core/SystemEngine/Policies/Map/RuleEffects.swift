@@ -12,13 +12,15 @@ final class RuleEffects {
     /// A more specific rule leaves out what is allowed around the place.
     case noAccess = "no_access"
     /// A rule without effect.
-    case mistake
+    case ineffective = "mistake"
   }
 
   /// The compiled policies of one way to log in.
   struct Login {
     let acl: CompiledACL
     let isOnRequest: Bool
+    /// False for a token without an entity.
+    let canGetApproval: Bool
   }
 
   struct Effect: Equatable {
@@ -94,10 +96,10 @@ final class RuleEffects {
         return (request: request, verdict: login.acl.verdict(onAny: request))
       }
       // What one login denies or lacks does not matter if the holder has another.
-      let isHeld = zip(logins, asked).contains { login, asked in
+      let isGranted = zip(logins, asked).contains { login, asked in
         if case .denied = asked.verdict { false } else { !login.isOnRequest }
       }
-      for (index, login) in logins.enumerated() where !(login.isOnRequest && isHeld) {
+      for (index, login) in logins.enumerated() where !(login.isOnRequest && isGranted) {
         let request = asked[index].request
         func add(_ kind: Kind, _ policies: [PolicyName], isConditional: Bool = false, note: String = "") {
           for policy in policies {
@@ -110,12 +112,15 @@ final class RuleEffects {
         case .open: continue
         case .allowed(let policies): add(granted, policies, isConditional: login.acl.limits(request))
         case .routeDecides(let policies): add(granted, policies, isConditional: true)
+        case .needsApproval where !login.canGetApproval: continue
         case .needsApproval(_, let policies): add(.approval, policies, isConditional: login.acl.limits(request))
         case .denied(let reason):
-          if reason == .denied, !isHeld, !login.isOnRequest { add(.denied, login.acl.decidingPolicies(for: request)) }
+          if reason == .denied, !isGranted, !login.isOnRequest {
+            add(.denied, login.acl.decidingPolicies(for: request))
+          }
           continue
         }
-        if !login.isOnRequest { add(.mistake, login.acl.overriddenDenials(for: request), note: Self.overridden) }
+        if !login.isOnRequest { add(.ineffective, login.acl.overriddenDenials(for: request), note: Self.overridden) }
       }
     }
     return found

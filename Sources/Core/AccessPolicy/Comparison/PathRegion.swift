@@ -52,6 +52,7 @@ struct PathRegion: Hashable, Sendable {
   }
 
   var depth: Int { segments.count }
+  var isOnePath: Bool { segments.allSatisfy { if case .literal = $0 { true } else { false } } }
 
   func intersection(_ other: PathRegion) -> PathRegion? {
     if depth > other.depth { return other.intersection(self) }
@@ -63,6 +64,8 @@ struct PathRegion: Hashable, Sendable {
     }
     return PathRegion(segments: common + other.segments.dropFirst(depth), isOpen: isOpen && other.isOpen)
   }
+
+  func contains(_ other: PathRegion) -> Bool { intersection(other) == other }
 
   /// One path of each depth up to `maxDepth`. Of the patterns of that depth, only those match it that contain all such
   /// paths of the region.

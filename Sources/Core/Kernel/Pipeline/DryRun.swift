@@ -29,10 +29,7 @@ package struct DryRun {
     let exchange = Exchange(node: session.node, state: state, request: request)
     defer { exchange.leave() }
     do { try exchange.decide(for: CachedToken(inQuestion: token)) } catch let error as EngineError {
-      switch exchange.denial {
-      case .policies, .missingSudo: isByRules = exchange.route?.traits.contains(.noPolicy) != true
-      default: break
-      }
+      if case .policies = exchange.denial { isByRules = exchange.route?.traits.contains(.noPolicy) != true }
       refusal = exchange.denial?.description ?? error.messages.joined(separator: "; ")
     }
     namespace = exchange.namespace
@@ -50,6 +47,7 @@ extension Exchange {
     // Ignore errors other than denials. They concern the objects that the request names, not the token's rights, and
     // could reveal something about those objects.
     do { try authorise() } catch is EngineError where denial == nil {}
+    if control != nil, token.entry.entityID.isEmpty { throw ApprovalNeeded.withoutEntity }
     if operation != .help, try route?.permits?(call) == false {
       throw EngineError.denied("a deny, or a condition of the route itself, refuses the token")
     }

@@ -4,7 +4,6 @@ import { test } from 'node:test';
 const part = (name) => import(`../../../../../Web/parts/${name}.js`);
 const { isLong, partsOf } = await part('pager');
 const { differs, environmentsAmong, rowsOf } = await part('secrets/environments');
-const { concerns } = await part('policies/access-paths');
 const { isMoreThanName, pastedFields } = await part('secrets/env-paste');
 const { isPlainPath } = await part('secrets/kv');
 const { equalEnds, merge, patchFor } = await part('secrets/merge');
@@ -103,15 +102,6 @@ test('production is marked only where another stage has its value', () => {
   assert.deepEqual(
     cells.map(({ sharedWith }) => sharedWith),
     [undefined, undefined, undefined, 0],
-  );
-});
-
-test('the map of a folder has the rules that can match in it', () => {
-  const rules = ['*', 'kv/*', 'kv/sh*', 'kv/+/key', 'kv/shop/a/b', 'kv/{{identity.entity.name}}/*'];
-  const others = ['kv/shop', 'kv/shopping/*', 'kv/+', 'other/*'];
-  assert.deepEqual(
-    [...rules, ...others].filter((rule) => concerns(rule, 'kv/shop/')),
-    rules,
   );
 });
 

@@ -1,4 +1,4 @@
-# Coffer under Flux (docs/start/gitops.md). Put this file into the folder `coffer` of your repository.
+# Coffer under Flux (docs/start/gitops.md). Change the image, and put this file into the folder `coffer`.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -30,6 +30,8 @@ spec:
     remediation: {retries: 1}
   values:
     preset: {enabled: true, tls: true}
+    server:
+      image: {repository: registry.example.com/coffer}
     configuration:
       files:
         shop.hcl: |

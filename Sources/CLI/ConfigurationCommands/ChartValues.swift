@@ -29,6 +29,10 @@ struct ChartValues {
     for path in paths {
       for values in try Self.values(in: try ConfigurationFolder.file(environment.expanded(path), environment)) {
         hasPreset = values["preset"]?["enabled"]?.boolValue ?? hasPreset
+        if values["configuration"]?["extraArgs"]?.arrayValue?.contains(where: { $0.cell.contains("-var") }) == true {
+          throw .local(
+            "Error reading \(path): move the variables of configuration.extraArgs to configuration.variables")
+        }
         for file in values["configuration"]?["files"]?.objectValue?.members ?? [] {
           guard file.value.isNull || file.value.stringValue != nil else {
             throw .local("Error reading \(path): configuration.files.\(file.name) must be a text")
@@ -49,6 +53,7 @@ struct ChartValues {
   /// The documents of a file. Of a resource of Flux, k3s or Argo CD, only the values in it.
   private static func values(in file: SourceFile) throws(CommandFailure) -> [JSONValue] {
     var found: [JSONValue] = []
+    var parameters: [String] = []
     do throws(YAMLError) {
       for document in YAMLDocument.all(in: Array(file.text.utf8)) {
         let root = try YAMLReader.read(Array(document.text))
@@ -57,6 +62,8 @@ struct ChartValues {
           continue
         }
         let helm = ([spec["source"]] + (spec["sources"]?.arrayValue ?? [])).compactMap { $0?["helm"] }
+        parameters += helm.flatMap { $0["parameters"]?.arrayValue ?? [] }.compactMap { $0["name"]?.stringValue }
+        parameters += spec["set"]?.objectValue?.names ?? []
         for values in [spec["values"], spec["valuesContent"]] + helm.map({ $0["valuesObject"] ?? $0["values"] }) {
           guard let values else { continue }
           if let text = values.stringValue {
@@ -67,6 +74,9 @@ struct ChartValues {
         }
       }
     } catch { throw .local("Error reading \(file.path): \(error)") }
+    if let name = parameters.first(where: { $0.hasPrefix("configuration.") || $0 == "preset.enabled" }) {
+      throw .local("Error reading \(file.path): move the parameter \(name) into the values")
+    }
     return found
   }
 }

@@ -16,6 +16,12 @@ struct ChartDiagnosis {
   ]
   /// The webhooks of the clouds add these to a pod.
   private static let injected: [String] = ["AWS_ROLE_ARN", "AZURE_CLIENT_ID", "AZURE_TENANT_ID"]
+  /// No other setting depends on these variables.
+  private static let independent: StringSet = ["VAULT_LOG_LEVEL", "VAULT_LOG_FORMAT", "VAULT_UI"]
+  /// Each type of audit device needs one of these options. Only a server can ask the device, because that opens it.
+  private static let auditTargets: StringMap<[String]> = [
+    "file": ["file_path", "path"], "socket": ["address"], "http": ["uri"],
+  ]
 
   let settings: ChartSettings
   let http: any HTTPClient
@@ -34,10 +40,16 @@ struct ChartDiagnosis {
     guard settings.hasAllServerFiles else {
       return [finding(.skipped, "only the syntax was checked, because the server has settings that only its pod sees")]
     }
-    let unknown = settings.unknownVariables.sorted() + Self.injected.filter { settings.environment[$0] == nil }
+    let unknown =
+      settings.unknownVariables.subtracting(Self.independent).sorted()
+      + Self.injected.filter { settings.environment[$0] == nil }
     switch read(assuming: unknown.filter(Self.credentials.contains)) {
     case .success(let configuration):
-      return [finding(.ok, "the settings are valid")] + configuration.warnings.map { finding(.warning, $0) }
+      if let problem = configuration.auditDevices.lazy.compactMap(Self.missingTarget).first {
+        return [finding(.failure, problem)]
+      }
+      return [finding(.ok, "the settings are valid; the files and variables that they name were not checked")]
+        + configuration.warnings.map { finding(.warning, $0) }
     case .failure(let error):
       // An error that is the same with and without the unknown variables does not depend on them.
       guard case .failure(error) = read(assuming: unknown) else {
@@ -70,6 +82,14 @@ struct ChartDiagnosis {
       let message = (error as? CommandFailure)?.message ?? "\(error)"
       return .failure(error as? ConfigurationError ?? ConfigurationError(message: message))
     }
+  }
+
+  /// Such a device would keep the server sealed.
+  private static func missingTarget(of device: AuditDeviceConfiguration) -> String? {
+    guard let names = auditTargets[device.type], let first = names.first,
+      names.allSatisfy({ device.options[$0]?.isEmpty != false })
+    else { return nil }
+    return "audit \"\(device.type)\" \"\(device.path)\": the option \"\(first)\" is required"
   }
 
   /// Whether the seal can be made without a file, a variable or another system.

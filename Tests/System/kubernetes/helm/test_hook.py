@@ -94,6 +94,11 @@ def install(chart):
         ({"server": {"extraEnvironmentVars": {"VAULT_UI": "maybe"}}}, "server.extraEnvironmentVars: VAULT_UI"),
         ({"server": {"extraConfig": 'seal "static" {\ncurrent_key_id = "1"\ncurrent_key = "/key"\n}'}}, "file://PATH"),
         ({"server": {"extraConfig": TRANSIT}}, '"token" is required'),
+        ({"server": {"extraConfig": 'audit "file" "a" { options { path_file = "/a" } }'}}, '"file_path" is required'),
+        (
+            {"server": {"extraConfig": 'seal "a" {}', "extraSecretEnvironmentVars": from_secret("VAULT_LOG_LEVEL")}},
+            "server.extraConfig:1: ",
+        ),
         (
             {
                 "server": {

@@ -69,6 +69,16 @@ import Testing
     #expect(fixture.errors.contains("broken.hcl:1"))
   }
 
+  @Test(arguments: [
+    "configuration: {extraArgs: [-var=stage=live]}",
+    "spec: {source: {helm: {parameters: [{name: configuration.variables.stage, value: live}]}}}",
+  ])
+  func refusesOverridesOutsideTheVariables(text: String) {
+    fixture.files["values.yaml"] = Array(text.utf8)
+    #expect(fixture.run("app", "manifests", "shop", "values.yaml") == 1)
+    #expect(fixture.errors.contains("values.yaml: move the"))
+  }
+
   @Test func warnsOfADefaultMountThatNoFileDeclares() {
     fixture.files["shop.hcl"] = Array(#"app "shop" { generate "key" {} }"#.utf8)
     #expect(fixture.run("app", "manifests", "shop", "shop.hcl") == 0)

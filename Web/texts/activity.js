@@ -1,12 +1,15 @@
 // The verbs of the sentences about audit entries: what was done, and what was only tried.
 
 /** @typedef {[past: string, attempt: string]} Verbs */
+/** @typedef {[operation: string, path: RegExp, verbs: Verbs]} Sentence The group of the pattern follows the verb. */
 
 export const activity = {
   /** @param {string} attempt */
   tried: (attempt) => `tried to ${attempt}`,
   /** @param {string} attempt */
   asked: (attempt) => `asked to ${attempt}`,
+  /** @param {string} attempt */
+  began: (attempt) => `began to ${attempt}`,
   created: 'created',
   in: ' in',
   plain: /** @type {Record<string, Verbs>} */ ({
@@ -30,10 +33,13 @@ export const activity = {
     'update undelete': ['undeleted a version of', 'undelete a version of'],
     'update destroy': ['destroyed a version of', 'destroy a version of'],
   }),
-  /** The group of a pattern follows the verb. @type {[operation: string, path: RegExp, verbs: Verbs][]} */
-  others: [
+  /** @type {Sentence[]} */
+  logins: [
     ['update', /^auth\/(.+?\/)login(\/|$)/, ['logged in at', 'log in at']],
     ['read', /^auth\/(.+?\/)oidc\/callback$/, ['logged in at', 'log in at']],
+  ],
+  /** @type {Sentence[]} */
+  others: [
     ['update', /^auth\/token\/revoke-self$/, ['logged out', 'log out']],
     ['update', /^auth\/token\/create/, ['created a token', 'create a token']],
     ['update', /^auth\/token\/revoke/, ['revoked a token', 'revoke a token']],
@@ -67,6 +73,7 @@ export const activity = {
     ['update', /^sys\/storage\/raft\/snapshot(?:-force)?$/, ['restored a snapshot', 'restore a snapshot']],
     ['update', /^sys\/access\/request\/(.+)/, ['requested the access', 'request the access']],
     ['update', /^sys\/control-group\/authorize$/, ['approved a request', 'approve a request']],
+    ['update', /^sys\/seal$/, ['sealed the server', 'seal the server']],
     ['read', /^sys\/storage\/raft\/snapshot$/, ['downloaded a snapshot', 'download a snapshot']],
     ['read', /^(.+\/(?:static-)?creds\/.+)/, ['got credentials from', 'get credentials from']],
     ['update', /^(.+\/issue\/.+)/, ['got a certificate from', 'get a certificate from']],

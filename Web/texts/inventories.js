@@ -28,6 +28,7 @@ export const inventories = {
     failed: 'Failed',
     absent: 'Not found',
     pending: 'Waiting for approval',
+    begun: 'Result not logged',
     allowed: 'Allowed',
     valid: 'Valid',
     active: 'Active',

@@ -4,6 +4,10 @@ package import Primitives
 /// An entry of an audit log of Coffer or Vault.
 package struct AuditEntry {
   static let writeOperations: [String] = ["update", "create", "patch", "delete"]
+  /// A successful write to these paths ends the server's active state, so the log gets no entry of its response.
+  static let finalPaths: [String] = [
+    "sys/seal", "sys/step-down", "sys/storage/raft/snapshot", "sys/storage/raft/snapshot-force",
+  ]
   /// The first segments of the paths of a KV version 2 engine that name a secret.
   private static let kvAreas: [String] = ["data", "metadata", "delete", "undelete", "destroy", "subkeys"]
 
@@ -29,6 +33,7 @@ package struct AuditEntry {
   package var path: String { namespace + relativePath }
   package var mountType: String { request("mount_type") }
   var writes: Bool { Self.writeOperations.contains(operation) }
+  var mayLackResponse: Bool { writes && Self.finalPaths.contains(path) }
 
   /// Nil if the entry names no mount.
   var pathInMount: String? {

@@ -36,6 +36,8 @@ package struct RecentEntries {
   private let search: Search
   private let deadline: Deadline
   private var hasAdvanced: Bool = false
+  /// The IDs of the requests that `AuditEntry.mayLackResponse`, but have one. The search meets that first.
+  private var responded: StringSet = []
 
   /// Each search advances, however slow the machine is.
   private var isDone: Bool { summaries.count >= search.limit || (hasAdvanced && deadline.hasPassed) }
@@ -62,7 +64,7 @@ package struct RecentEntries {
         }
         if end != 0 { next = try history.cursor(in: file, at: index, offset: end) }
       } catch { isIntact = false }
-      if !isIntact { unreadableFiles.append(String(history.paths[index].split(separator: "/").last ?? "")) }
+      if !isIntact { unreadableFiles.append(history.name(at: index)) }
     }
   }
 
@@ -78,13 +80,25 @@ package struct RecentEntries {
     return stretch.start
   }
 
+  /// A seal or a restore has only the entry of its request. The default filter keeps to responses.
+  private mutating func matches(_ entry: AuditEntry) -> Bool {
+    guard entry.mayLackResponse, search.show != .all else { return search.query.matches(entry) }
+    var query = search.query
+    if entry.type == "response" {
+      _ = responded.insert(entry.requestID)
+    } else if !responded.contains(entry.requestID) {
+      query.type = entry.type
+    }
+    return query.matches(entry)
+  }
+
   private mutating func examine(_ line: [UInt8]) {
     guard let entry = AuditEntry(line: line[...]) else {
       skipped += 1
       return
     }
     since = entry.time ?? since
-    guard search.query.matches(entry) else { return }
+    guard matches(entry) else { return }
     let purpose = search.purpose(entry)
     let kind = RequestKind(of: entry, route: purpose)
     let outcome = RequestOutcome(of: entry, isLogin: purpose == .login)

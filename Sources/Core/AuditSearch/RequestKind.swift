@@ -32,7 +32,9 @@ package enum RequestKind: String {
     } else if route == .login || (entry.writes && isAmong(Self.sessionUpkeep)) {
       self = .session
     } else {
-      self = !entry.writes || route == .computation || isLoginCheck || isAmong(Self.questions) ? .read : .change
+      // An encryption creates its key if that is missing.
+      let isComputation = route == .computation && entry.operation != "create"
+      self = !entry.writes || isComputation || isLoginCheck || isAmong(Self.questions) ? .read : .change
     }
   }
 }

@@ -7,6 +7,8 @@ package enum RequestOutcome: String {
   case notFound = "not_found"
   /// The request was stored until somebody approves it. If it is performed later, that has an entry of its own.
   case waiting
+  /// The request was allowed, and the log does not say how it has ended.
+  case begun
 
   /// The server's fixed messages for a path that no engine has.
   private static let unknownPathErrors: [String] = [
@@ -22,6 +24,8 @@ package enum RequestOutcome: String {
       self = .notFound
     } else if !entry.error.isEmpty {
       self = isLogin && !entry.error.contains("internal error") ? .refused : .failed
+    } else if entry.type == "request" {
+      self = .begun
     } else if response?["wrap_info"] != nil {
       let beginsApproval = !entry.requestID.isEmpty && entry.approvalIDs.first == entry.requestID
       self = beginsApproval ? .waiting : .done

@@ -31,13 +31,15 @@ export function sentences(engines) {
     });
     return can.data && can.metadata ? readChanges(secret) : {};
   };
-  return ({ operation, path, outcome, version, object_name: objectName }) => {
+  return ({ operation, path, kind, outcome, version, object_name: objectName }) => {
     const action = ['create', 'patch'].includes(operation) ? 'update' : operation;
-    const say = (/** @type {string[]} */ [past, attempt]) =>
-      outcome === 'done' ? past : outcome === 'waiting' ? t.asked(attempt) : t.tried(attempt);
+    const unfinished = outcome === 'waiting' ? t.asked : outcome === 'begun' ? t.began : t.tried;
+    const say = (/** @type {string[]} */ [past, attempt]) => (outcome === 'done' ? past : unfinished(attempt));
     const found = locate(engines, path);
     if (!found || !isKeyValue(found.mount)) {
-      const [, pattern, verbs] = t.others.find(([wanted, known]) => wanted === action && known.test(path)) ?? [];
+      // A user or role can be named `login`, so the server says what is one.
+      const known = kind === 'change' ? t.others : [...t.logins, ...t.others];
+      const [, pattern, verbs] = known.find(([wanted, shape]) => wanted === action && shape.test(path)) ?? [];
       const name = pattern ? objectName || pattern.exec(path)?.[1] : path;
       return [say(verbs ?? t.plain[action] ?? t.plain.read), name && [' ', h('code', null, name)]];
     }

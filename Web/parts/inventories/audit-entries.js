@@ -34,7 +34,13 @@ const PATH = 'sys/audit-entries';
 const PAGE_ENTRIES = 50;
 /** The server searches for about a second each time. After so many requests, the person decides whether to go on. */
 const MOST_REQUESTS = 30;
-const STATES = /** @type {const} */ ({ refused: 'refused', failed: 'failed', not_found: 'absent', waiting: 'pending' });
+const STATES = /** @type {const} */ ({
+  refused: 'refused',
+  failed: 'failed',
+  not_found: 'absent',
+  waiting: 'pending',
+  begun: 'begun',
+});
 
 /** @param {Subject} [subject] */
 export function auditEntries(subject = {}) {

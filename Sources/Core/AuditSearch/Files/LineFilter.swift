@@ -12,7 +12,7 @@ struct LineFilter {
   init(_ query: AuditQuery, paths: [String], show: ActivityFilter) {
     // The namespace is in another member than the rest of a path.
     let names = paths.map { Self.literals(in: String($0.split(separator: "/").last ?? "")).first ?? [] }
-    let types = query.type.isEmpty ? [] : ["\"\(query.type)\""]
+    let types = query.type.isEmpty ? [] : ([query.type] + AuditEntry.finalPaths).map { "\"\($0)\"" }
     let denials = query.isDenied ? ActivityFilter.refusals.markers : []
     groups = [names, Array(Self.literals(in: query.entityID).prefix(1))]
     for texts in [types, denials, show.markers] { groups.append(texts.map { Array($0.utf8) }) }

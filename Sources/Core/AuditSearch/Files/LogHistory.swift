@@ -59,6 +59,12 @@ package struct LogHistory {
     return nil
   }
 
+  /// The name in the folder, with the suffix of a compression.
+  func name(at index: Int) -> String {
+    let suffix = ([""] + Self.suffixes).first { File.exists(paths[index] + $0) } ?? ""
+    return String(paths[index].split(separator: "/").last ?? "") + suffix
+  }
+
   func cursor(in file: LogFile, at index: Int, offset: Int?) throws(FileFailure) -> LogCursor {
     LogCursor(fingerprint: try file.fingerprint(), name: LogCursor.hash(paths[index].utf8), offset: offset)
   }

@@ -44,7 +44,8 @@ extension SystemEngine {
         `unreadable_files` what it does not. `devices` is empty if no device writes JSON to a regular file.
 
         An entry has the time, caller, operation and path, but no bodies or headers. Its `outcome` is `done`, \
-        `refused`, `not_found`, `failed` or `waiting` for approval. Its `kind` is `change`, `read` (also for \
+        `refused`, `not_found`, `failed` or `waiting` for approval. A seal or a restore has no entry of \
+        its response, and is listed as `begun` unless `show` is `all`. The `kind` is `change`, `read` (also for \
         lookups and encryption) or `session` (logins, logouts and renewals). `object_name` names the entity or \
         group whose ID is in the path. The caller sees everybody's requests, whatever its other policies say. Paths \
         are complete: `kv/app` finds only requests in the root namespace.
@@ -122,7 +123,9 @@ extension SystemEngine {
     let paths = try call[Fields.paths] ?? []
     let except = try call[Fields.except] ?? []
     var query = AuditQuery(namespace: try call[Fields.namespace] ?? "")
-    query.words = (try call[Fields.search] ?? "").lowercased().split(separator: " ").map { String($0) }
+    query.words = (try call[Fields.search] ?? "").lowercased().split(separator: " ").map { word in
+      word.hasPrefix("/") && word != "/" ? String(word.dropFirst()) : String(word)
+    }
     guard paths.count + except.count + query.words.count <= 100 else {
       throw EngineError.invalid("at most 100 paths and words at a time")
     }

@@ -4,8 +4,8 @@ package import Primitives
 /// Keeps a stream of changes open for some paths, and asks its holder to poll while there is none.
 ///
 /// The operator, the agent, `exec` and `config apply -watch` all use it. `WatchRetry` decides when a stream is opened
-/// again, and `WatchFallback` when to poll. A holder with a loop of its own calls `performDue`, and others call `start`.
-/// Streams and questions to the server have their own threads, because each can hang.
+/// again, and `WatchFallback` when to poll. A holder with a loop of its own calls `performDue`, and others call
+/// `start`. Streams and questions to the server have their own threads, because each can hang.
 package final class WatchLoop: Sendable {
   package enum Event: Sendable, Equatable {
     case notice(OpenWatch.Notice)

@@ -2,12 +2,14 @@
 
 import datetime
 import gzip
+import subprocess
 import time
 
 import pytest
 
 from harness.client import Client
 from harness.used_server import DAYS, NESTED_MOUNT, UsedServer
+from harness.waiting import HANG_LIMIT, eventually
 
 
 @pytest.fixture(scope="module")
@@ -70,6 +72,7 @@ def test_says_what_has_become_of_a_request(used):
         ("POST", "secret/data/wrapped", {"data": {}}, [("X-Vault-Wrap-TTL", "1m")], "change done"),
         ("POST", "auth/office/login/ann", {"password": "wrong"}, [], "session refused"),
         ("POST", "transit/encrypt/a", {"plaintext": "YQ=="}, [], "read done"),
+        ("POST", "transit/encrypt/new", {"plaintext": "YQ=="}, [], "change done"),
         ("POST", "sys/capabilities-self", {"paths": ["a"]}, [], "read done"),
         ("POST", "secret/data/config/check", {"data": {}}, [], "change done"),
     ]:
@@ -89,6 +92,19 @@ def test_leaves_out_only_the_checks_of_the_server_itself(used):
     assert (checks("all"), checks("requests")) == (1, 0)
     used.root.answer("POST", "auth/sso/config/check", {"probe": True})
     assert (checks("all"), checks("requests"), checks("changes")) == (2, 1, 0)
+
+
+def test_a_restore_is_listed_although_it_has_no_response(servers, tmp_path):
+    root = Client(server := servers.start(), server.root)
+    root.write("sys/audit/file", type="file", options={"file_path": str(tmp_path / "audit.log")})
+    environment = {"VAULT_ADDR": server.url, "VAULT_TOKEN": server.root}
+    root.answer("POST", "sys/storage/raft/snapshot", {"not": "a snapshot"})
+    for step in ("save", "restore"):
+        command = [server.binary, "operator", "raft", "snapshot", step, tmp_path / "saved.snap"]
+        subprocess.run(command, env=environment, check=True, capture_output=True, timeout=HANG_LIMIT)
+    eventually(lambda: root.answer("GET", "sys/mounts").status == 200, "the server is back")
+    found = entries(root, search="/sys/storage/raft/snapshot", show="changes")
+    assert [entry["outcome"] for entry in found] == ["begun", "failed"]
 
 
 def test_a_long_request_does_not_hide(used):
@@ -114,8 +130,8 @@ def test_continues_after_a_rotation_and_names_what_it_cannot_read(servers, tmp_p
     assert [entry["path"][-1] for page in (first, *rest) for entry in page["entries"]] == ["c", "b", "a"]
     assert [name for page in rest for name in page["unreadable_files"]] == [
         "audit.log.3",
-        "audit.log.4",
-        "audit.log.10",
+        "audit.log.4.zst",
+        "audit.log.10.gz",
     ]
 
 

@@ -39,6 +39,11 @@ struct HolderDirectory {
     if entity == nil { all += try Self.emergencyAccesses(call) + accessRoles }
   }
 
+  /// Whether the members of a group with this name can request temporary access.
+  func isRequesterGroup(_ name: String) -> Bool {
+    accessRoles.contains { $0.details.texts("requester_groups").contains { $0.lowercased() == name.lowercased() } }
+  }
+
   /// The sets of policies with which the holder can send requests.
   func combinations(of holder: PolicyHolder) -> [PolicyCombination] {
     switch holder.kind {

@@ -12,6 +12,8 @@ final class HolderWays {
   private struct Login {
     let combination: PolicyCombination
     let levels: [PolicyLevel]
+
+    var needsApproval: Bool { combination.uncertain.map { $0.details["approvals"] != 0 } ?? false }
   }
 
   private static let maxWays: Int = 5000
@@ -155,12 +157,15 @@ final class HolderWays {
     let canGetApproval = holder.token?.entityID.isEmpty != true
     let key = logins.map { login in
       let names = login.levels.flatMap { [$0.namespace, String($0.policies.count)] + $0.policies.map(\.name) }
-      return (names + [String(login.combination.uncertain == nil), String(canGetApproval)]).map(ByteKey.init)
+      return
+        (names + [String(login.combination.uncertain == nil), String(login.needsApproval), String(canGetApproval)]).map(
+          ByteKey.init)
     }
     if !isTemplated, let found = known[key] { return found }
     let compiled = logins.map {
       RuleEffects.Login(
         acl: CompiledACL($0.levels, target: target.path.description), isOnRequest: $0.combination.uncertain != nil,
+        needsApproval: $0.needsApproval,
         canGetApproval: canGetApproval)
     }
     // `default` gives everybody the same paths of the server itself.

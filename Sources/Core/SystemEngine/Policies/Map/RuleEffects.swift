@@ -7,7 +7,7 @@ internal import Primitives
 final class RuleEffects {
   enum Kind: String {
     case allowed, denied
-    /// After an approval, or with temporary access that the holder can request.
+    /// After an approval of the request, or of temporary access.
     case approval
     /// A more specific rule leaves out what is allowed around the place.
     case noAccess = "no_access"
@@ -18,7 +18,9 @@ final class RuleEffects {
   /// The compiled policies of one way to log in.
   struct Login {
     let acl: CompiledACL
+    /// Whether this is temporary access that the holder can request, and whether somebody must approve that.
     let isOnRequest: Bool
+    let needsApproval: Bool
     /// False for a token without an entity.
     let canGetApproval: Bool
   }
@@ -107,10 +109,12 @@ final class RuleEffects {
             Self.add(action.name, as: effect, to: &found)
           }
         }
-        let granted: Kind = login.isOnRequest ? .approval : .allowed
+        let granted: Kind = login.needsApproval ? .approval : .allowed
         switch asked[index].verdict {
         case .open: continue
-        case .allowed(let policies): add(granted, policies, isConditional: login.acl.limits(request))
+        case .allowed(let policies):
+          let mustAsk = login.isOnRequest && !login.needsApproval
+          add(granted, policies, isConditional: mustAsk || login.acl.limits(request))
         case .routeDecides(let policies): add(granted, policies, isConditional: true)
         case .needsApproval where !login.canGetApproval: continue
         case .needsApproval(_, let policies): add(.approval, policies, isConditional: login.acl.limits(request))

@@ -65,7 +65,7 @@ struct ProposedChange {
         try replace(policy: name.trimmingWhitespace().lowercased(), data)
         note(data?.names.filter { $0 != "policy" && $0 != "name" } ?? [], of: path)
       } else if Self.namesObject(path, of: "group") {
-        try change(group: path, data)
+        try change(group: path, data, directory)
       } else if Self.namesObject(path, of: "entity") {
         try change(entity: path, data)
       } else if path.hasPrefix("auth/") || path.hasPrefix("sys/access/roles/") {
@@ -174,7 +174,9 @@ struct ProposedChange {
     } catch { throw EngineError.invalid(error.description).concerning("policy") }
   }
 
-  private mutating func change(group path: String, _ data: JSONObject?) throws(EngineError) {
+  private mutating func change(group path: String, _ data: JSONObject?, _ directory: HolderDirectory)
+    throws(EngineError)
+  {
     guard var group = group(at: path) else {
       throw EngineError.invalid("there is no such group").concerning("group_id")
     }
@@ -198,6 +200,10 @@ struct ProposedChange {
     let concerned = old.union(new).filter { group.policies != before.policies || old.contains($0) != new.contains($0) }
     if !concerned.allSatisfy(isOfNamespace) {
       gaps.append("Members that are not of this namespace were not compared.")
+    }
+    let lineage = [group] + identity.groups(containing: [], orGroups: [group.id])
+    if old != new, lineage.contains(where: { directory.isRequesterGroup($0.name) }) {
+      gaps.append("The members of \(path) can request temporary access, which was not compared.")
     }
     if fields["alias"] != nil { gaps.append("Only the next logins show who belongs to a group with another alias.") }
     var compared = Self.groupFields.union(["alias"])

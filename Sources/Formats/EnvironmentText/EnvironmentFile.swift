@@ -125,7 +125,9 @@ package struct EnvironmentFile {
     private var lastUnquoted: (nextLine: Int, value: [UInt8]) = (-1, [])
 
     init(_ text: String) {
-      let bytes = Array(InputText.withLineFeeds(InputText.withoutByteOrderMark(text)).utf8)
+      // Beside line feeds, a bare CR is refused, or is part of a quoted value.
+      let text = InputText.withoutByteOrderMark(text)
+      let bytes = Array((text.utf8.contains(10) ? text : InputText.withLineFeeds(text)).utf8)
       self.bytes = Array(bytes.split(separator: [13, 10], omittingEmptySubsequences: false).joined(separator: [10]))
     }
 

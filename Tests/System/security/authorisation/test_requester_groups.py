@@ -27,3 +27,8 @@ def test_a_new_requester_makes_the_preview_incomplete(root, group, is_complete):
 def test_the_map_promises_no_approval_that_a_role_does_not_need(root):
     (holder,) = root.read("sys/policies/map?holder=identity/entity/name/max")["holders"]
     assert {(way["effect"], way["conditional"]) for way in holder["ways"]} == {("allowed", True)}
+
+
+def test_a_requester_who_leaves_gains_nothing(root):
+    change = {"path": "identity/group/name/team", "data": {"member_entity_ids": []}}
+    assert root.write("sys/policies/preview", changes=[change])["complete"]

@@ -54,6 +54,7 @@ enum AccessPreview {
   private static let maxPaths: Int = 100
   private static let caveats: [String] = [
     "Members from the namespaces above, and memberships in those below, are not compared.",
+    "Somebody who leaves a group can also lose the right to request temporary access.",
     "A token keeps the policies that its user or role had at the login, until it ends.",
     "A rule can also restrict other paths of the same object, such as an entity by its ID and by its name.",
   ]

@@ -202,8 +202,8 @@ struct ProposedChange {
       gaps.append("Members that are not of this namespace were not compared.")
     }
     let lineage = [group] + identity.groups(containing: [], orGroups: [group.id])
-    if old != new, lineage.contains(where: { directory.isRequesterGroup($0.name) }) {
-      gaps.append("The members of \(path) can request temporary access, which was not compared.")
+    if !old.isSuperset(of: new), lineage.contains(where: { directory.isRequesterGroup($0.name) }) {
+      gaps.append("New members of \(path) can request temporary access, which was not compared.")
     }
     if fields["alias"] != nil { gaps.append("Only the next logins show who belongs to a group with another alias.") }
     var compared = Self.groupFields.union(["alias"])

@@ -7,7 +7,7 @@ import re
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -33,7 +33,9 @@ disable_mlock = true
 
 
 class Node:
-    def __init__(self, program: Path, folder: Path) -> None:
+    def __init__(self, program: Path, folder: Path, launcher: Sequence[str] = ()) -> None:
+        """`launcher` is a command that runs the program, such as a profiler."""
+        self.launcher: Sequence[str] = launcher
         self.program, self.folder, self.port = program, folder, free_port()
         self.url, self.token, self.key = f"http://127.0.0.1:{self.port}", "", ""
         (folder / "data").mkdir(0o700, parents=True)
@@ -43,7 +45,7 @@ class Node:
         self.start()
 
     def start(self) -> None:
-        command = [self.program, "server", "-config=server.hcl", "-log-level=error"]
+        command = [*self.launcher, self.program, "server", "-config=server.hcl", "-log-level=error"]
         # Vault logs an error for each request that is open when wrk stops.
         self.process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.STDOUT)
 
@@ -94,12 +96,12 @@ class Node:
 
 
 @contextlib.contextmanager
-def cluster(program: Path, count: int) -> Iterator[Node]:
+def cluster(program: Path, count: int, launcher: Sequence[str] = ()) -> Iterator[Node]:
     """Yields the leader when all nodes vote, so that a write waits for a second node."""
     # /tmp can be in memory, where a durable write costs nothing.
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder, contextlib.ExitStack() as stack:
         leader, *others = (
-            stack.enter_context(contextlib.closing(Node(program, Path(folder, f"node{number}"))))
+            stack.enter_context(contextlib.closing(Node(program, Path(folder, f"node{number}"), launcher)))
             for number in range(count)
         )
         leader.await_answer("sys/seal-status")

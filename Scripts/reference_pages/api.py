@@ -11,7 +11,7 @@ from .program import Program
 Object = dict[str, Any]
 
 INTRODUCTION: str = """\
-All paths begin with `/v1/`. Send the token in the header `X-Vault-Token`, and fields as a JSON object. `GET` and `LIST`
+All paths begin with `/v1/`. Send the token in the `X-Vault-Token` header, and fields as a JSON object. `GET` and `LIST`
 take their fields in the query. `PUT` is the same as `POST`, and `GET` with `?list=true` the same as `LIST`. A duration
 is a number of seconds, or a string such as `90s` or `24h`.
 
@@ -67,9 +67,9 @@ def route(page: Blocks, pages: Pages, path: str, item: Object, seen: dict[str, s
     if item.get("x-vault-unauthenticated") and not path.endswith(("ui/search", "ui/secret-summaries")):
         facts.append("Needs no `X-Vault-Token`.")
     if item.get("x-vault-sudo"):
-        facts.append("Needs the capability `sudo`.")
+        facts.append("Needs the `sudo` capability.")
     elif sudo := [method for method, operation in operations.items() if operation.get("x-coffer-sudo")]:
-        facts.append(f"Needs the capability `sudo` for {code(sudo)}.")
+        facts.append(f"Needs the `sudo` capability for {code(sudo)}.")
     page.add(f"### `{path}`", " ".join(facts), prose(next(iter(operations.values()), {}).get("description", "")))
 
     # A part of the path, such as {name}, needs no description if the route's own says what it names.

@@ -83,7 +83,7 @@ export const operations = {
     add: 'Add a node',
     addSteps: [
       'Start Coffer on the new machine with empty Raft storage, a node_id of its own, and the same seal.',
-      'Open its web interface, choose “Join a cluster”, and enter the address below.',
+      'Open its web UI, choose “Join a cluster”, and enter the address below.',
       'Unseal it with the keys of this cluster, unless it unseals itself.',
     ],
     clusterAddress: 'the address',

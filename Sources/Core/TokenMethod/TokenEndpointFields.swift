@@ -21,7 +21,7 @@ enum TokenEndpointFields {
   static let metadata = Field.keyValues("meta", "Key-value pairs that lookups and the audit log show.")
   static let noParent = Field.bool(
     "no_parent", "Create an orphan, which is not revoked together with the caller's token. Needs sudo.")
-  static let noDefaultPolicy = Field.bool("no_default_policy", "Leave the policy `default` out.")
+  static let noDefaultPolicy = Field.bool("no_default_policy", "Leave the `default` policy out.")
   static let renewable = Field.bool("renewable", "Whether the token can be renewed. True by default.")
   static let ttl = time("ttl", "The token's initial TTL.")
   static let lease = time("lease", "The old name of `ttl`.", deprecated: true).olderName(of: "ttl")

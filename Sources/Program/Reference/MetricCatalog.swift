@@ -85,7 +85,7 @@ enum MetricCatalog {
     "vault.expire.num_retrying_leases": "Gauge: leases whose revocation has failed and is repeated within minutes.",
     "vault.expire.num_irrevocable_leases":
       "Gauge: leases whose revocation was refused six times and is repeated once an hour.",
-    "vault.expire.leases.by_expiration": "Gauge: leases that end in the hour that begins at the label `expiring`.",
+    "vault.expire.leases.by_expiration": "Gauge: leases that end in the hour that begins at the `expiring` label.",
     "vault.expire.lease_expiration": "Counter: leases that were revoked.",
     "vault.expire.lease_expiration.error": "Counter: failed revocations of leases.",
     "vault.expire.lease_expiration.time_in_queue": "Summary: how long after their end leases were revoked.",

@@ -78,6 +78,6 @@ enum PodStanzas {
     used: [
       "folder": "Where the server writes `tls.crt`, `tls.key` and `ca.crt` for its listeners. Required.",
       "authority_secret": "The Secret that gets `ca.crt` for clients. The key is in `NAME-key`. Required.",
-      "names": "Host names in the certificate, beside `localhost`, `127.0.0.1` and the variable `POD_IP`.",
+      "names": "Host names in the certificate, beside `localhost`, `127.0.0.1` and the `POD_IP` variable.",
     ])
 }

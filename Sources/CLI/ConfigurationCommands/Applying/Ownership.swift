@@ -10,7 +10,7 @@ struct Ownership {
   static let flag: Flag<String> = Flag(
     "owner",
     """
-    Name of these files. The web interface then warns before changes that the next run would undo. -watch always \
+    Name of these files. The web UI then warns before changes that the next run would undo. -watch always \
     has one. It needs update on sys/config/owners/*. To retire the files, delete sys/config/owners/NAME.
     """
   )
@@ -47,7 +47,7 @@ struct Ownership {
       "objects": .object(objects), "applications": .object(applications), "pruned": .strings(pruned.sorted()),
     ]
     do throws(APIError) { try client.accepted(APIRequest("POST", path, body: body)) } catch {
-      warn("Cannot write \(path), so the web interface does not warn before changes by hand: \(error.summary)")
+      warn("Cannot write \(path), so the web UI does not warn before changes by hand: \(error.summary)")
     }
   }
 }

@@ -29,8 +29,8 @@ struct BrowserHandover {
         return BrowserPage(status: 502, "The login failed. The terminal says why.")
       }
     }
-    if let failure { throw .remote("Error opening the web interface: \(failure)") }
-    if case .failure(let error) = listened { throw .remote("Error opening the web interface: \(error)") }
+    if let failure { throw .remote("Error opening the web UI: \(failure)") }
+    if case .failure(let error) = listened { throw .remote("Error opening the web UI: \(error)") }
   }
 
   private func open(_ port: UInt16, _ path: String) -> Bool {

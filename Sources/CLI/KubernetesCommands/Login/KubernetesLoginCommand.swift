@@ -35,7 +35,7 @@ struct KubernetesLoginCommand: Command, ForwardsFlags {
   private let release = Flag<String>("release", "The release, as NAME or NAMESPACE/NAME, if the cluster has several.")
   private let namespace = Flag<String>(
     "login-namespace", "The namespace of the administrators' ServiceAccount, if you may not list namespaces.")
-  private let opensInterface = Flag<Bool>("ui", "Also open the web interface, logged in.")
+  private let opensInterface = Flag<Bool>("ui", "Also open the web UI, logged in.")
   private let port = Flag<Int64>("port", default: 0, "The local port of the connection. By default, any free one.")
   private let address = Flag<String>("address", "Use this address of the server instead of kubectl port-forward.")
   private let authority = Flag<String>(

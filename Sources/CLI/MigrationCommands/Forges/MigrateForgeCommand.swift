@@ -40,7 +40,7 @@ struct MigrateForgeCommand: Command {
     }
     let names = Array(call.arguments.dropFirst())
     if let name = names.first(where: { !Self.isName($0) }) {
-      throw .local("\(name) cannot be the name of a secret: it has letters, digits and _, and no digit at its begin")
+      throw .local("\(name) cannot be the name of a secret: use letters, digits and _, and do not start with a digit")
     }
     if StringSet(names).count != names.count { throw .local("A name is there twice") }
     let client = try call.client()

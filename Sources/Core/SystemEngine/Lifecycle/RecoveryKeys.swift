@@ -17,8 +17,8 @@ extension SystemEngine {
       fields: [Fields.shares.description, Fields.threshold.description, Fields.pgpKeys.description],
       summary: "Create the recovery keys of a node that has none",
       help: """
-        It raises the event `recovery-keys/create`. Until recovery keys exist, `coffer status`, `coffer doctor` \
-        and the web interface warn.
+        It raises the `recovery-keys/create` event. Until recovery keys exist, `coffer status`, `coffer doctor` \
+        and the web UI warn.
         """, [.update: { try createRecoveryKeys($1) }])
   ]
 

@@ -31,7 +31,7 @@ extension ListenerReader {
     "max_json_object_entry_count": "The members of an object in a JSON body. Default: 10000.",
     "max_json_array_element_count": "The elements of an array in a JSON body. Default: 10000.",
     "max_json_token": "All values and names in a JSON body together. Default: 500000.",
-    "require_request_header": "Refuses requests without the header `X-Vault-Request: true`. Default: `false`.",
+    "require_request_header": "Refuses requests without the `X-Vault-Request: true` header. Default: `false`.",
     "x_forwarded_for_authorized_addrs":
       "Addresses and CIDR blocks of trusted reverse proxies. Without it, `X-Forwarded-For` is ignored.",
     "x_forwarded_for_hop_skips": "How many addresses to skip, from the end of `X-Forwarded-For`. Default: 0.",

@@ -52,10 +52,10 @@ extension TopLevel {
         "Probes the systems of mounts hourly, and tries the passwords of static roles daily. Default: `true`.",
       "introspection_endpoint": "Enables `sys/internal/inspect`. Default: `false`.",
       "disable_printable_check": "Accepts paths with unprintable characters. Default: `false`.",
-      "allow_audit_log_prefixing": "Allows the option `prefix` of audit devices. Default: `false`.",
+      "allow_audit_log_prefixing": "Allows the `prefix` option of audit devices. Default: `false`.",
       "unsafe_allow_api_audit_creation": "With `false`, only `audit` stanzas enable audit devices. Default: `true`.",
-      "enable_response_header_hostname": "Sends the header `X-Vault-Hostname`. Default: `false`.",
-      "enable_response_header_raft_node_id": "Sends the header `X-Vault-Raft-Node-ID`. Default: `false`.",
+      "enable_response_header_hostname": "Sends the `X-Vault-Hostname` header. Default: `false`.",
+      "enable_response_header_raft_node_id": "Sends the `X-Vault-Raft-Node-ID` header. Default: `false`.",
       "enable_unauthenticated_access": "A list with `generate-root`, `rekey` or both: these operations need no token.",
       "max_namespaces": "How many namespaces the server can have. Default: 20000.",
       "max_namespace_depth": "How deeply namespaces can be nested. Default: 16.",
@@ -64,7 +64,7 @@ extension TopLevel {
         "The CIDR blocks that mounts outside the root namespace may call; by default all. Loopback, link-local and "
         + "metadata addresses count only with a block of their own, such as `127.0.0.0/8`.",
       "ui": """
-      `false` turns the web interface off, and with it the login page of the OIDC provider. Default: `true`. \
+      `false` turns the web UI off, and with it the login page of the OIDC provider. Default: `true`. \
       Variable: `VAULT_UI`.
       """,
     ],

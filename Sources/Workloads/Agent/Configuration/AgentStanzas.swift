@@ -181,7 +181,7 @@ package enum AgentStanzas {
       `"MIN:MAX"`, or a stanza with `min` and `max`: writes the file when its secrets have not changed for `min`, \
       and after `max` at the latest. `max` is four times `min` by default.
       """,
-      "sandbox_path": "The folder to which the function `file` is limited. Deny `writeToFile` and `plugin`, too.",
+      "sandbox_path": "The folder to which the `file` function is limited. Deny `writeToFile` and `plugin`, too.",
     ])
 
   static let templateCommand = keySupport(

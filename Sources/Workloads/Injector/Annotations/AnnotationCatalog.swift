@@ -26,7 +26,7 @@ package enum AnnotationCatalog {
       "For files without a template: `map` for lines `key: value`, `json`, or `env` for a shell. Default: `map`.",
     "agent-inject-containers":
       "The containers that see the files, separated by commas. Init containers always see them. Default: all.",
-    "agent-inject-token": "Also writes the agent's token, as the file `token`. Default: `false`.",
+    "agent-inject-token": "Also writes the agent's token, as the `token` file. Default: `false`.",
     "restart-on-change":
       "With `\"true\"`, the operator restarts the workload when a KV secret or static role has changed.",
   ]
@@ -45,7 +45,7 @@ package enum AnnotationCatalog {
       "A projected volume with the token for the login. Default: the pod's usual token.",
     "service": "The URL of the server. Default: as installed.",
     "namespace": "The namespace of the login and the secrets, in the server.",
-    "tls-secret": "A Secret for the folder `/vault/tls` in the agent's container.",
+    "tls-secret": "A Secret for the `/vault/tls` folder in the agent's container.",
     "ca-cert": "A file with the CA of the server's certificate, in the agent's container.",
     "ca-key": "A folder of CA certificates, in the agent's container.",
     "client-cert": "A file with a client certificate, in the agent's container.",
@@ -81,7 +81,7 @@ package enum AnnotationCatalog {
     A ConfigMap with your own configuration of the agent: `config.hcl`, and `config-init.hcl` for the init \
     container.
     """,
-    "agent-extra-secret": "A Secret for the folder `/vault/custom` in the agent's container.",
+    "agent-extra-secret": "A Secret for the `/vault/custom` folder in the agent's container.",
     "agent-copy-volume-mounts": "A container whose volumes the agent gets, too.",
     "agent-json-patch": "Changes to the sidecar, as a JSON patch (RFC 6902).",
     "agent-init-json-patch": "Changes to the init container, as a JSON patch (RFC 6902).",
@@ -104,7 +104,7 @@ package enum AnnotationCatalog {
     "log-level": "`trace`, `debug`, `info`, `warn` or `error`. Default: `info`.",
     "log-format": "`standard` or `json`. Default: `standard`.",
     "go-max-procs": "Sets `GOMAXPROCS` in the agent's container, for an image with Vault's agent.",
-    "agent-telemetry-NAME": "A key of the stanza `telemetry`, which has no effect in Coffer's agent.",
+    "agent-telemetry-NAME": "A key of the `telemetry` stanza, which has no effect in Coffer's agent.",
     "agent-disable-idle-connections": "Sets `disable_idle_connections`, which has no effect in Coffer's agent.",
     "agent-disable-keep-alives": "Sets `disable_keep_alives`, which has no effect in Coffer's agent.",
   ]

@@ -121,7 +121,7 @@ extension VersionedSecrets {
 
         `SCAN secret/metadata/shop`, or `GET` with `scan=true`, returns the relative names of all secrets below a \
         folder, sorted by bytes, such as `["db", "mail/smtp"]`. Version 1 has no `metadata/` in the path. A scan \
-        needs the capability `scan`, and omits subfolders that the token may neither list nor scan.
+        needs the `scan` capability, and omits subfolders that the token may neither list nor scan.
 
         To paginate, pass the last name that you got: `?limit=100&after=db`. Only the last page is short, and an \
         empty one has status 404. A response can hold at most 32 MiB of names.

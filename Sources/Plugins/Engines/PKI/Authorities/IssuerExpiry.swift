@@ -13,7 +13,7 @@ extension PKIMount {
         deleted or revoked. After expiry, it stays only while the issuer is the default, a role names it, or the \
         mount has no default.
 
-        The warning appears in `coffer status`, the web interface, the log, the metric \
+        The warning appears in `coffer status`, the web UI, the log, the metric \
         `vault.secret.pki.expiring_issuers` and an alert.
         """,
       [

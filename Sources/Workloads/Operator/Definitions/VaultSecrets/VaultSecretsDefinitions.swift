@@ -73,7 +73,7 @@ enum VaultSecretsDefinitions {
     """
     Workloads in the same namespace that restart after a change of the Secret. They restart once for \
     simultaneous changes, and not for a new version with identical data. If one is paused or its restart is \
-    refused, the condition `RolloutRestart` is false, and the operator retries every ten seconds.
+    refused, the `RolloutRestart` condition is false, and the operator retries every ten seconds.
     """)
 
   static let destination = Schema.object(

@@ -9,12 +9,15 @@ struct Measurement {
   /// Seconds from sending to the answer's last byte, ascending.
   var latencies: [Float] = []
   var serverSeconds = 0.0
+  /// The part of `serverSeconds` outside the kernel. Only `Wrk` measures it.
+  var userSeconds: Double = 0
   /// The server's anonymous memory afterwards.
   var megabytes = 0.0
 
   var throughput: Double { seconds > 0 ? Double(requests) / seconds : 0 }
   /// CPU microseconds of the server for one request.
   var cost: Double { requests > 0 ? serverSeconds * 1e6 / Double(requests) : 0 }
+  var userCost: Double { requests > 0 ? userSeconds * 1e6 / Double(requests) : 0 }
 
   func percentile(_ share: Double) -> Double {
     guard !latencies.isEmpty else { return 0 }

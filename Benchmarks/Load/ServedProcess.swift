@@ -80,18 +80,24 @@ final class ServedProcess {
   }
 
   /// CPU seconds so far of all threads and of the processes it has started.
-  var processorSeconds: Double {
+  var processorSeconds: Double { times.reduce(0) { $0 + $1.user + $1.system } }
+
+  /// The part of `processorSeconds` outside the kernel.
+  var userSeconds: Double { times.reduce(0) { $0 + $1.user } }
+
+  private var times: [(user: Double, system: Double)] {
     let children = readFile("/proc/\(pid)/task/\(pid)/children").split(separator: " ")
-    return ([String(pid)] + children.map(String.init)).reduce(0) { $0 + Self.processorSeconds(of: $1) }
+    return ([String(pid)] + children.map(String.init)).compactMap(Self.times)
   }
 
   /// From /proc/PID/stat (proc_pid_stat(5)).
-  private static func processorSeconds(of pid: String) -> Double {
+  private static func times(of pid: String) -> (user: Double, system: Double)? {
     let text = readFile("/proc/\(pid)/stat")
-    guard let parenthesis = text.lastIndex(of: ")") else { return 0 }
+    guard let parenthesis = text.lastIndex(of: ")") else { return nil }
     let fields = text[parenthesis...].split(separator: " ")
-    guard fields.count > 13, let user = Double(fields[12]), let system = Double(fields[13]) else { return 0 }
-    return (user + system) / Double(sysconf(Int32(_SC_CLK_TCK)))
+    guard fields.count > 13, let user = Double(fields[12]), let system = Double(fields[13]) else { return nil }
+    let ticks = Double(sysconf(Int32(_SC_CLK_TCK)))
+    return (user / ticks, system / ticks)
   }
 
   /// Resident memory in megabytes.

@@ -22,10 +22,11 @@ extension Bench {
         shares[place].append(result.throughput / whole)
       }
     }
-    print(Self.line(Self.columns + ["share"]))
-    print(Self.line(["nginx"] + cells(references) + ["100.0 %"]))
+    print(Self.line(Self.columns + ["user us", "worst p99", "share"]))
+    print(Self.line(["nginx"] + cells(references) + details(references) + ["100.0 %"]))
     for (place, work) in works.enumerated() {
-      print(Self.line([work.name] + cells(results[place]) + [text(median(shares[place]) * 100, 1) + " %"]))
+      let share = text(median(shares[place]) * 100, 1) + " %"
+      print(Self.line([work.name] + cells(results[place]) + details(results[place]) + [share]))
     }
     compareLogins(works, results)
     compareCertificates(works, results)
@@ -57,6 +58,11 @@ extension Bench {
       text(middle(\.throughput), 0), text(middle { $0.percentile(0.5) } * 1000, 2),
       text(middle { $0.percentile(0.99) } * 1000, 2), text(middle(\.cost), 1), text(middle(\.megabytes), 1),
     ]
+  }
+
+  /// The time outside the kernel, and the 99th percentile of the worst round, because a median hides rare stalls.
+  private func details(_ measured: [Measurement]) -> [String] {
+    [text(median(measured.map(\.userCost)), 1), text((measured.map { $0.percentile(0.99) }.max() ?? 0) * 1000, 2)]
   }
 
   /// A line of a table: the name, and numbers to the right.

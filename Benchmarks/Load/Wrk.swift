@@ -10,6 +10,7 @@ struct Wrk {
     let script = folder + "/wrk.lua"
     try writeFile(Self.script(requests), to: script, mode: 0o600)
     let before = server.processorSeconds
+    let userBefore = server.userSeconds
     // It takes whole seconds only.
     let said = try output(
       of: [
@@ -18,6 +19,7 @@ struct Wrk {
       ], log: folder + "/wrk.out")
     var result = Measurement()
     result.serverSeconds = server.processorSeconds - before
+    result.userSeconds = server.userSeconds - userBefore
     result.megabytes = server.ownMegabytes
     guard let line = said.split(separator: "\n").first(where: { $0.hasPrefix("measured ") }) else {
       throw Problem("wrk said: \(said)")

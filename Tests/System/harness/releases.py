@@ -8,12 +8,15 @@ import pytest
 from harness.paths import ROOT
 
 BEFORE_NAMESPACES = "4075a59"
-LATEST = "a1c33878"
+# Coffer 0.3.0, the last with the first format of rotation journals.
+BEFORE_MARKER = "a1c33878"
 # Coffer 0.4.0, whose leaders renew a marker in their bucket.
 WITH_MARKER = "42dc0df2"
-# The protocol version of the latest release, which docs/operate/upgrading.md lists.
-LATEST_PROTOCOL = 5
-RELEASES = [LATEST, "e5b7f8f2", BEFORE_NAMESPACES]
+LATEST = WITH_MARKER
+# The protocol versions of the recent releases, which docs/operate/upgrading.md lists.
+PROTOCOLS = {LATEST: 6, BEFORE_MARKER: 5}
+RECENT = list(PROTOCOLS)
+RELEASES = [*RECENT, "e5b7f8f2", BEFORE_NAMESPACES]
 # The first test of a release waits for the compiler.
 MARKS = [pytest.mark.long, pytest.mark.timeout(3600)]
 

@@ -7,7 +7,7 @@ import pytest
 
 from harness.bucket import Bucket
 from harness.client import Client
-from harness.releases import LATEST, MARKS, WITH_MARKER, program_of, replace_program
+from harness.releases import MARKS, RECENT, WITH_MARKER, program_of, replace_program
 from harness.waiting import HANG_LIMIT, eventually
 
 from ..snapshots.nodes import value
@@ -34,7 +34,7 @@ def newest(backup, binary):
     return backup.opened("read", "-field=v", "kv/a").stdout
 
 
-@pytest.mark.parametrize("commit", [LATEST, WITH_MARKER])
+@pytest.mark.parametrize("commit", RECENT)
 def test_the_folder_of_an_earlier_release_restores(servers, bucket, commit):
     backup = backup_of(commit, servers, bucket)
     backup.node.kill()

@@ -8,7 +8,7 @@ import time
 import pytest
 
 from harness.program import Silence
-from harness.releases import LATEST, LATEST_PROTOCOL, MARKS, RELEASES, program_of, replace_program
+from harness.releases import MARKS, PROTOCOLS, RECENT, RELEASES, program_of, replace_program
 
 from ..raft.test_members import call, until
 
@@ -71,13 +71,14 @@ def test_an_upgrade_loses_no_confirmed_write(servers, binary, release):
         until(lambda node=node: call(node, "GET", "sys/storage/raft/snapshot").status == 200, "it serves snapshots")
 
 
+@pytest.mark.parametrize("release", RECENT)
 @pytest.mark.parametrize("keeps_protocol", [False, True], ids=["one node is old", "protocol_version"])
-def test_the_way_back_loses_no_confirmed_write(servers, binary, keeps_protocol):
-    servers.binary = earlier = program_of(LATEST)
+def test_the_way_back_loses_no_confirmed_write(servers, binary, release, keeps_protocol):
+    servers.binary = earlier = program_of(release)
     nodes = servers.start_three()
     upgraded = nodes if keeps_protocol else nodes[:2]
     if keeps_protocol:
-        nodes[2].storage_settings = f"protocol_version = {LATEST_PROTOCOL}"
+        nodes[2].storage_settings = f"protocol_version = {PROTOCOLS[release]}"
         nodes[2].configure()
     with Load(nodes) as load:
         for program in (binary, earlier):

@@ -1,4 +1,4 @@
-"""Work that the latest release has begun goes on after the upgrade.
+"""Work that a recent release has begun goes on after the upgrade.
 
 Such work has deadlines, so that release writes it in each run, in place of an archive in `data/stored`.
 """
@@ -11,10 +11,10 @@ import pytest
 from engines.rotation.owner import Owner, example
 from engines.rotation.vendor import Vendor
 from harness.client import Client
-from harness.releases import LATEST, MARKS, files_of, program_of, replace_program
+from harness.releases import BEFORE_MARKER, MARKS, RECENT, files_of, program_of, replace_program
 from harness.waiting import eventually
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.parametrize("release", RECENT)]
 
 SCHEDULES = "sys/storage/raft/snapshot-auto"
 COPY = """
@@ -27,9 +27,9 @@ app "alerts" {
 
 
 @pytest.fixture
-def owner(servers, tmp_path):
-    """Of a server of the latest release. Commands always use the program of the server."""
-    servers.binary = program_of(LATEST)
+def owner(servers, release, tmp_path):
+    """Of a server of the earlier release. Commands always use the program of the server."""
+    servers.binary = program_of(release)
     made = Owner(servers.start(), tmp_path)
     made.write("sys/mounts/secret", type="kv-v2")
     return made
@@ -57,8 +57,8 @@ def test_a_rotation_with_programs_revokes_the_key_that_waited(owner, binary):
     assert owner.problems() == []
 
 
-def test_a_declared_rotation_revokes_the_key_that_waited(owner, binary, tmp_path_factory):
-    deploy = files_of(LATEST, tmp_path_factory.mktemp("release")) / "Deploy"
+def test_a_declared_rotation_revokes_the_key_that_waited(owner, binary, release, tmp_path_factory):
+    deploy = files_of(release, tmp_path_factory.mktemp("release")) / "Deploy"
     owner.write("secret/data/rotators/openai", data={"token": "admin-token"})
     owner.write("secret/data/shop/openai", data={"id": "first", "key": "sk-first"})
     with Vendor(owner.folder) as vendor:
@@ -89,7 +89,7 @@ def test_a_copy_follows_its_source(owner, binary):
     assert (owner.value("alerts/config"), owner.version("alerts/config")) == ({"KEY": "second"}, 2)
 
 
-def test_an_acceptance_covers_its_warning_and_no_later_one(owner, binary):
+def test_an_acceptance_covers_its_warning_and_no_later_one(owner, binary, release):
     def make_overdue(name):
         owner.write(f"secret/data/{name}", data={"key": "old"})
         owner.write(f"secret/metadata/{name}", custom_metadata={"rotation_due_version": "1"})
@@ -103,8 +103,10 @@ def test_an_acceptance_covers_its_warning_and_no_later_one(owner, binary):
         eventually(lambda: problem in overdue(), f"{problem} is listed", within=180, every=1)
 
     make_overdue("known")
-    await_problem("secrets_overdue")
-    owner.write("sys/problems/accept", id="secrets_overdue", ttl="30d", reason="It is replaced in March")
+    # 0.3.0 has one problem for all overdue secrets.
+    problem = "secrets_overdue" if release == BEFORE_MARKER else "secrets_overdue:secret/known"
+    await_problem(problem)
+    owner.write("sys/problems/accept", id=problem, ttl="30d", reason="It is replaced in March")
     # 0.3.0 stores a problem only once it has lasted a minute, even an accepted one.
     time.sleep(75)
 

@@ -40,7 +40,9 @@ preset:
     # As for cron, in UTC.
     schedule: "0 3 * * *"
     retain: 14
-    # Also saves a snapshot soon after each change, and keeps two days of them.
+    # Also saves a snapshot after each change, and keeps these snapshots for up to two days. A new secret is normally
+    # saved within seconds. Once the upload budget (follow_max_bytes_per_day in `limits`, by default 1 GB) is spent,
+    # changes can wait for minutes, or over an hour in a large store: see docs/operate/snapshots.md.
     followChanges: true
     # Do that even if the bucket has Object Lock, which keeps each of these files until its lock ends.
     followChangesIfLocked: false

@@ -4,12 +4,12 @@
 (function () {
   const WEIGHTS = [
     [/^docs\/reference\/(subjects|commands|resources)\b/, 0.75],
-    [/^(docs\/reference\/compatibility|docs\/operate\/upgrading.html#from-|CHANGELOG)/, 0.4],
+    [/^(docs\/reference\/compatibility|CHANGELOG)/, 0.4],
     [/^(docs\/internals|Tests|CONTRIBUTING)/, 0.4],
   ];
   // What people type, and the manual's words for it.
   const SYNONYMS = new Map([
-    ["ui", "interface"],
+    ["interface", "ui"],
     ["validate", "check inspect"],
     ["verify", "check"],
     ["reload", "load"],

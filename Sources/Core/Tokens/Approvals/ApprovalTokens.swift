@@ -73,9 +73,8 @@ extension TokenStore {
     key: String, reference: String, now: Timestamp, remoteAddress: String
   ) throws -> Identification {
     guard let earlier = TokenRecord.decode(Array(reference.utf8), key: key),
-      var entry = try revalidated(earlier, now: now), entry.entityID == earlier.entityID
+      let entry = try revalidated(earlier, now: now), entry.entityID == earlier.entityID
     else { return .unknown }
-    entry.clientID = clientID(entry)
     // The cached object keeps audit data with the hash of the token's text, which is not known here.
     return entry.allows(remoteAddress: remoteAddress) ? .valid(CachedToken(entry: entry, index: 0)) : .wrongAddress
   }

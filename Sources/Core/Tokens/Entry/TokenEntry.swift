@@ -84,8 +84,6 @@ package struct TokenEntry: Sendable, Equatable {
   package var methodMaxTTL: TimeSpan
   /// Data that the auth method gets back when the token is renewed.
   package var methodData: JSONObject
-  /// The identity by which client usage is counted.
-  package var clientID: String
   /// True if the token has or had leases, which must be revoked with it.
   package var hasLeases: Bool
 
@@ -110,7 +108,6 @@ package struct TokenEntry: Sendable, Equatable {
     cubbyholeID = ""
     methodMaxTTL = .zero
     methodData = [:]
-    clientID = ""
     hasLeases = false
   }
 
@@ -120,12 +117,17 @@ package struct TokenEntry: Sendable, Equatable {
     recordedCreatorID ?? (isMadeByToken && (entityID.isEmpty || keepsEntity && orphan) ? nil : entityID)
   }
 
+  /// The identity by which client usage is counted. Requests find it in `CachedToken.principal`, without a new digest.
+  package var clientID: String {
+    entityID.isEmpty ? TokenSecrets.clientID(policies: policies, in: namespaceID) : entityID
+  }
+
   package var orphan: Bool { parent == nil }
   package var isRoot: Bool { namespaceID.isRoot && policies.contains("root") }
   /// A renewal does not issue the token again.
   package var issueTime: Timestamp { leaseTime ?? creationTime }
   /// True for a response-wrapping token, which can only be unwrapped.
-  package var isWrapping: Bool { policies == [TokenEntry.wrappingPolicy] }
+  package var isWrapping: Bool { policies.count == 1 && policies.contains(TokenEntry.wrappingPolicy) }
 
   package static let wrappingPolicy = "response-wrapping"
   /// The path of root tokens that were not created by a request. They have no lease.

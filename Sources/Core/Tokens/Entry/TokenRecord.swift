@@ -78,57 +78,64 @@ enum TokenRecord {
   /// Nil if the bytes are not a valid record.
   static func decode(_ bytes: [UInt8], key: String) -> TokenEntry? {
     guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue else { return nil }
-    var members = StringMap<JSONValue>(minimumCapacity: object.members.count)
-    for member in object.members { members[member.name] = member.value }
-    func text(_ name: String) -> String { members[name]?.stringValue ?? "" }
-    func number(_ name: String) -> Int64 { members[name]?.int64Value ?? 0 }
-    func span(_ name: String) -> TimeSpan { TimeSpan(nanoseconds: number(name)) }
-    func time(_ name: String) -> Timestamp? { members[name]?.int64Value.map { Timestamp(nanoseconds: $0) } }
-    func list(_ name: String) -> [String] { (members[name]?.arrayValue ?? []).compactMap(\.stringValue) }
-
-    guard let created = time("c") ?? time("c2") else { return nil }
-    var entry = TokenEntry(
-      type: number("b") == 1 ? .batch : .service, path: text("p"), policies: list("po"), creationTime: created)
-    if members["ns"] != nil {
-      guard let namespaceID = NamespaceID(text("ns")) else { return nil }
-      entry.namespaceID = namespaceID
-    }
-    if members["pu"] != nil {
-      guard let purpose = TokenEntry.Purpose(rawValue: text("pu")) else { return nil }
-      entry.purpose = purpose
-    }
+    guard let created = object["c"]?.time ?? object["c2"]?.time else { return nil }
+    var entry = TokenEntry(type: .service, path: "", policies: [], creationTime: created)
     entry.key = key
-    entry.accessor = text("a")
-    entry.displayName = text("dn")
-    if let metadata = members["m"]?.objectValue {
-      entry.metadata = StringMap(
-        metadata.members.map { ($0.name, $0.value.stringValue ?? "") }, uniquingKeysWith: { _, last in last })
+    // A record has only a few of the possible members, and reports decode every record.
+    for member in object.members {
+      let value = member.value
+      switch member.name {
+      case "a": entry.accessor = value.text
+      case "dn": entry.displayName = value.text
+      case "po": entry.policies = value.list
+      case "m":
+        entry.metadata = value.objectValue.map { metadata in
+          StringMap(metadata.members.map { ($0.name, $0.value.text) }, uniquingKeysWith: { _, last in last })
+        }
+      case "e": entry.entityID = value.text
+      case "ke": entry.keepsEntity = value.integer == 1
+      case "ep": entry.isEntityVerified = value.integer == 1
+      case "re": entry.removedEntityID = value.text
+      case "cr": entry.recordedCreatorID = value.stringValue
+      case "li": entry.inheritedLoginTime = value.time
+      case "b": entry.type = value.integer == 1 ? .batch : .service
+      case "t": entry.ttl = value.span
+      case "ct": entry.creationTTL = value.span
+      case "xm": entry.explicitMaxTTL = value.span
+      case "pd": entry.period = value.span
+      case "ns":
+        guard let namespaceID = NamespaceID(value.text) else { return nil }
+        entry.namespaceID = namespaceID
+      case "pu":
+        guard let purpose = TokenEntry.Purpose(rawValue: value.text) else { return nil }
+        entry.purpose = purpose
+      case "lt": entry.leaseTime = value.time
+      case "lr": entry.lastRenewal = value.time
+      case "x": entry.expireTime = value.time
+      case "n": entry.numberOfUses = value.integer
+      case "gn": entry.grantedUses = value.integer
+      case "pk": entry.parent = TokenEntry.Parent(key: value.text, accessor: object["pa"]?.text ?? "")
+      case "p": entry.path = value.text
+      case "r": entry.renewable = value.integer == 1
+      case "bc": entry.boundCIDRs = value.list
+      case "ro": entry.role = value.text
+      case "lo": entry.loginRole = value.text
+      case "cu": entry.cubbyholeID = value.text
+      case "cm": entry.cubbyholeMounts = value.list
+      case "mm": entry.methodMaxTTL = value.span
+      case "md": entry.methodData = value.objectValue ?? [:]
+      case "hl": entry.hasLeases = value.integer == 1
+      default: break
+      }
     }
-    entry.entityID = text("e")
-    entry.keepsEntity = number("ke") == 1
-    entry.isEntityVerified = number("ep") == 1
-    entry.removedEntityID = text("re")
-    entry.recordedCreatorID = members["cr"]?.stringValue
-    entry.inheritedLoginTime = time("li")
-    entry.ttl = span("t")
-    entry.creationTTL = span("ct")
-    entry.explicitMaxTTL = span("xm")
-    entry.period = span("pd")
-    entry.leaseTime = time("lt")
-    entry.lastRenewal = time("lr")
-    entry.expireTime = time("x")
-    entry.numberOfUses = number("n")
-    entry.grantedUses = number("gn")
-    if members["pk"] != nil { entry.parent = TokenEntry.Parent(key: text("pk"), accessor: text("pa")) }
-    entry.renewable = number("r") == 1
-    entry.boundCIDRs = list("bc")
-    entry.role = text("ro")
-    entry.loginRole = text("lo")
-    entry.cubbyholeID = text("cu")
-    entry.cubbyholeMounts = list("cm")
-    entry.methodMaxTTL = span("mm")
-    entry.methodData = members["md"]?.objectValue ?? [:]
-    entry.hasLeases = number("hl") == 1
     return entry
   }
+}
+
+extension JSONValue {
+  fileprivate var text: String { stringValue ?? "" }
+  fileprivate var integer: Int64 { int64Value ?? 0 }
+  fileprivate var span: TimeSpan { TimeSpan(nanoseconds: integer) }
+  fileprivate var time: Timestamp? { int64Value.map { Timestamp(nanoseconds: $0) } }
+  fileprivate var list: [String] { (arrayValue ?? []).compactMap(\.stringValue) }
 }

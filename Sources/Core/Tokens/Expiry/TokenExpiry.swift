@@ -96,7 +96,7 @@ extension TokenStore {
   /// Revokes the tokens that were issued while the clock was ahead.
   package func revokeIssuedAhead(of now: Timestamp) throws {
     try TokenPaths.expiry.forEachEntry(in: store, after: HourlyIndex.hour(of: now)) { _, key, _ in
-      if try read(key)?.entry.isIssuedAhead(of: now) == true { try revoke(key: key) }
+      if try storedEntry(key)?.isIssuedAhead(of: now) == true { try revoke(key: key) }
     }
   }
 

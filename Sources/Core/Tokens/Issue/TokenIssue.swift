@@ -188,7 +188,6 @@ extension TokenStore {
     entry.parent = parent.map { TokenEntry.Parent(key: $0.key, accessor: $0.accessor) }
     let text: String
     if entry.type == .batch {
-      entry.clientID = clientID(entry)
       text = try secrets().seal(entry, random: random)
     } else {
       (entry, text) = try store(entry, id: id, now: now)
@@ -226,7 +225,6 @@ extension TokenStore {
         unchanged.append(token)
         entry.dropEntity(removedFrom: token.entry)
       }
-      entry.clientID = clientID(entry)
       if mayExist, try read(entry.key) != nil {
         if try live(entry.key, now: now) != nil || id == nil {
           throw EngineError.invalid("cannot create a token with a duplicate ID")

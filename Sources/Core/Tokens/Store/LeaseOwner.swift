@@ -51,7 +51,7 @@ extension TokenStore {
   /// The token with this `LeaseOwner.id`; nil if it no longer exists.
   package func entry(ownerID id: String) throws -> TokenEntry? {
     guard !id.isEmpty, let stored = try store.get(TokenPaths.accessor(id)) else { return nil }
-    return try AccessorRecord(stored.bytes).flatMap { try read($0.key)?.entry }
+    return try AccessorRecord(stored.bytes).flatMap { try storedEntry($0.key) }
   }
 
   package func ownerID(accessor: String) throws -> String { try secrets().key(accessor: accessor) }

@@ -57,8 +57,8 @@ package struct NamespaceTokens: Sendable {
 
   /// Includes invalid tokens that are not deleted yet.
   package func forEachStored(_ body: (TokenEntry) throws -> Void) throws {
-    if namespace.isRoot { return try tokens.forEachStored { try own($0).map(body) } }
-    try tokens.forEachAccessor(in: namespace) { try own(tokens.read($0.key)?.entry).map(body) }
+    if namespace.isRoot { return try tokens.forEachStored { if $0.namespaceID.isRoot { try body($0) } } }
+    try tokens.forEachAccessor(in: namespace) { try own(tokens.storedEntry($0.key)).map(body) }
   }
 
   /// The unexpired ones of one page of the stored tokens, read past the cache, and the `after` of the next page.

@@ -118,7 +118,6 @@ package final class TokenStore: Sendable {
       guard current.entry.accessor == entry.parent?.accessor else { return nil }
       entry.dropEntity(removedFrom: current.entry)
     }
-    entry.clientID = clientID(entry)
     // Batch tokens are not stored, so there is no commit index. No commit ever checks it.
     return CachedToken(entry: entry, index: 0)
   }
@@ -154,7 +153,7 @@ package final class TokenStore: Sendable {
 
   /// Calls `body` for all stored tokens, including invalid ones that are not deleted yet.
   package func forEachStored(_ body: (TokenEntry) throws -> Void) throws {
-    try store.forEachName(below: TokenPaths.tokens) { key in if let token = try read(key) { try body(token.entry) } }
+    try store.forEachName(below: TokenPaths.tokens) { key in if let entry = try storedEntry(key) { try body(entry) } }
   }
 
   /// One page of the stored tokens of a namespace, read past the cache, and the `after` of the next page.
@@ -164,7 +163,7 @@ package final class TokenStore: Sendable {
     // The root saves the second read for each token.
     let folder = namespace.isRoot ? TokenPaths.tokens : TokenPaths.accessors(in: namespace)
     let names = try store.list(folder, after: after, limit: limit)
-    let found = try names.compactMap { try namespace.isRoot ? read($0)?.entry : entry(ownerID: $0) }
+    let found = try names.compactMap { try namespace.isRoot ? storedEntry($0) : entry(ownerID: $0) }
     return (found.filter { $0.namespaceID == namespace }, names.count == limit ? names.last : nil)
   }
 
@@ -228,11 +227,20 @@ package final class TokenStore: Sendable {
   /// The same as `load`, without the cache.
   func read(_ key: String) throws -> CachedToken? {
     guard let stored = try store.get(TokenPaths.token(key)) else { return nil }
-    guard var entry = TokenRecord.decode(stored.bytes, key: key) else {
+    return CachedToken(entry: try Self.decode(stored, key: key), index: stored.index)
+  }
+
+  /// The same as `read`, without the values that only requests need.
+  func storedEntry(_ key: String) throws -> TokenEntry? {
+    guard let stored = try store.get(TokenPaths.token(key)) else { return nil }
+    return try Self.decode(stored, key: key)
+  }
+
+  private static func decode(_ stored: StoredValue, key: String) throws -> TokenEntry {
+    guard let entry = TokenRecord.decode(stored.bytes, key: key) else {
       throw StoreError.damaged("a token's record cannot be read")
     }
-    entry.clientID = clientID(entry)
-    return CachedToken(entry: entry, index: stored.index)
+    return entry
   }
 
   /// The token with this key if it and all tokens that it depends on are valid.
@@ -259,10 +267,6 @@ package final class TokenStore: Sendable {
     if accessor.isEmpty { return nil }
     guard let stored = try store.get(TokenPaths.accessor(try secrets().key(accessor: accessor))) else { return nil }
     return AccessorRecord(stored.bytes)?.key
-  }
-
-  func clientID(_ entry: TokenEntry) -> String {
-    entry.entityID.isEmpty ? TokenSecrets.clientID(policies: entry.policies, in: entry.namespaceID) : entry.entityID
   }
 
   /// Returns the memory of the cached tokens that were not used since the last call.

@@ -1,5 +1,6 @@
 import Cryptography
 import EngineAPI
+import JSONText
 import Primitives
 import SecretMemory
 import Testing
@@ -84,4 +85,25 @@ private let entries = [
     // They refuse a record without this member.
     #expect(String(decoding: record, as: UTF8.self).contains("\"c\":") == (entry == ordinary))
   }
+}
+
+@Test(arguments: entries) func storedRecordsContainTheirEntry(_ sparse: TokenEntry) {
+  var full = sparse
+  full.type = .service
+  full.key = "key"
+  full.accessor = "accessor"
+  full.keepsEntity = true
+  full.isEntityVerified = true
+  full.removedEntityID = "removed"
+  full.recordedCreatorID = ""
+  full.inheritedLoginTime = now + .seconds(1)
+  full.leaseTime = now + .seconds(2)
+  full.lastRenewal = now + .seconds(3)
+  full.numberOfUses = -1
+  full.renewable = true
+  full.cubbyholeID = "cubbyhole"
+  full.methodMaxTTL = .minutes(5)
+  full.methodData = ["role": "r"]
+  full.hasLeases = true
+  for entry in [sparse, full] { #expect(TokenRecord.decode(TokenRecord.encode(entry), key: entry.key) == entry) }
 }

@@ -22,6 +22,7 @@ struct LiveTokens {
 
   private let call: Call
   private let identity: IdentityStore
+  private let ownTokens: NamespaceTokens
   private let maxCount: Int
   private let deadline: Deadline = Deadline(after: timeLimit)
 
@@ -30,20 +31,21 @@ struct LiveTokens {
     self.call = call
     self.maxCount = maxCount
     identity = try call.namespace.identity
+    ownTokens = try call.tokens
   }
 
   /// - Returns: what could not be read.
   func forEach(_ body: (PolicyHolder) throws -> Void) throws -> [String] {
-    try forEachUnexpired(call.tokens) { token, entity in
-      if try call.tokens.hasValidAncestors(token, now: call.now) { try body(PolicyHolder(token, entity: entity)) }
+    try forEachUnexpired(ownTokens) { token, entity in
+      if try ownTokens.hasValidAncestors(token, now: call.now) { try body(PolicyHolder(token, entity: entity)) }
     }
   }
 
   /// - Returns: what could not be read.
   func forEach(of wanted: Entity, _ body: (PolicyHolder, Relation) throws -> Void) throws -> [String] {
-    try forEachUnexpired(call.tokens) { token, entity in
+    try forEachUnexpired(ownTokens) { token, entity in
       if let relation = entity?.id == wanted.id ? .own : relation(of: token, to: wanted),
-        try call.tokens.hasValidAncestors(token, now: call.now)
+        try ownTokens.hasValidAncestors(token, now: call.now)
       {
         try body(PolicyHolder(token, entity: entity), relation)
       }
@@ -78,8 +80,8 @@ struct LiveTokens {
     -> [String]
   {
     try forEachAlive(tokens) { token in
-      let entity = identity.entity(ofTokens: token.entityID)
-      if token.entityID.isEmpty || entity != nil { try body(token, entity) }
+      if token.entityID.isEmpty { return try body(token, nil) }
+      if let entity = identity.entity(ofTokens: token.entityID) { try body(token, entity) }
     }
   }
 

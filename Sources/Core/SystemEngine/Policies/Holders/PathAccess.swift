@@ -70,9 +70,9 @@ struct PathAccess {
     let policies: [ByteKey]
     let groupsBelow: [ByteKey]
     /// Nil if no template concerns the mount.
-    let subject: ByteKey?
-    var approvalID: ByteKey?
-    var lacksEntity: Bool = false
+    var subject: ByteKey?
+    let approvalID: ByteKey?
+    let lacksEntity: Bool
   }
 
   /// With templates, each entity has a verdict of its own.
@@ -105,8 +105,13 @@ struct PathAccess {
   }
 
   mutating func verdict(of holder: PolicyHolder, _ combinations: [PolicyCombination]) throws -> Verdict {
+    if holder.entity?.isDisabled == true { return Verdict() }
+    // Tokens and most entities have only one combination, so there is nothing to merge.
+    if combinations.count == 1, let only = combinations.first, only.uncertain == nil {
+      let found = try verdict(of: holder, sources: only.sources)
+      if found.possible.isEmpty { return found }
+    }
     var result = Verdict()
-    if holder.entity?.isDisabled == true { return result }
     for combination in combinations where combination.uncertain == nil {
       result.add(try verdict(of: holder, sources: combination.sources))
     }
@@ -125,21 +130,22 @@ struct PathAccess {
   }
 
   private mutating func verdict(of holder: PolicyHolder, sources: [PolicyHolder]) throws -> Verdict {
-    let token = sources.compactMap(\.token).first
+    let token = sources.first { $0.kind == .token }
     if needsTokens {
-      guard let token else { return Verdict() }
+      guard let token = token?.token else { return Verdict() }
       let allowed = try actions.filter { try $0.passes(with: token, call) }.map(\.name)
       return Verdict(allowed: StringSet(allowed), sources: allowed.isEmpty ? [] : sources.filter { $0.kind == .token })
     }
-    let fixed = sources.filter { $0.kind != .tokenRole }.flatMap(\.policies)
-    let choices = sources.filter { $0.kind == .tokenRole }.flatMap(\.policies)
-    let below = target.memberships(below: home.id, entity: holder.entity, groupIDs: sources.groupIDs)
+    let fixed = sources.flatMap { $0.kind == .tokenRole ? [] : $0.policies }
+    let choices = sources.flatMap { $0.kind == .tokenRole ? $0.policies : [] }
+    let below =
+      target === home ? [] : target.memberships(below: home.id, entity: holder.entity, groupIDs: sources.groupIDs)
     var result = try verdict(of: holder, policies: fixed + choices, below: below, token: token)
     // A request to a token role can leave out the policies that deny.
     for choice in choices { result.add(try verdict(of: holder, policies: fixed + [choice], below: below)) }
     let granting = result.policies
     result.sources = sources.filter { $0.policies.contains { granting.contains($0) } }
-    if token?.accessBelow != nil, !result.policiesBelow.isEmpty {
+    if !result.policiesBelow.isEmpty, token?.token?.accessBelow != nil {
       result.sources += sources.filter { $0.kind == .token }
     }
     if sources.contains(where: { $0.kind == .accessRole && $0.details["approvals"] != 0 }) {
@@ -149,15 +155,17 @@ struct PathAccess {
   }
 
   private mutating func verdict(
-    of holder: PolicyHolder, policies: [String], below: [Membership], token: TokenEntry? = nil
+    of holder: PolicyHolder, policies: [String], below: [Membership], token: PolicyHolder? = nil
   ) throws -> Verdict {
+    var key = CacheKey(
+      policies: policies.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
+      approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token.map { $0.entity == nil } ?? false)
+    // A verdict without a subject exists only if these policies have no templates, so they need no second look.
+    if let known = verdicts[key] { return known }
     let names = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
-    let granted = GrantedPolicies(names: names, below: below, token: token)
+    let granted = GrantedPolicies(names: names, below: below, token: token?.token)
     let isTemplated = try !templates(of: granted).isEmpty
-    let key = CacheKey(
-      policies: names.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
-      subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil,
-      approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token?.entityID.isEmpty == true)
+    if isTemplated { key.subject = ByteKey(holder.entity?.id ?? holder.path) }
     if let known = verdicts[key] { return known }
     let result = isTemplated ? try evaluate(granted, for: holder) : try evaluate(granted, subject: nil)
     if verdicts.count >= Self.maxVerdicts { verdicts = [:] }

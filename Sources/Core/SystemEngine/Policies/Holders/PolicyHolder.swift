@@ -32,6 +32,8 @@ final class PolicyHolder {
   let policies: [String]
   private let givenDetails: JSONObject
   private(set) var token: TokenEntry?
+  /// That of the token. Stored, because asking the entry copies it.
+  private(set) var approvalID: String = ""
   /// For an entity: those of its live tokens that matter to the report.
   private(set) var tokens: [PolicyHolder] = []
   /// For a token: how many others of its entity it stands for.
@@ -47,11 +49,17 @@ final class PolicyHolder {
     self.path = path
     self.mount = mount
     self.entity = entity
+    let names = Self.normalized(policies)
     // `root` has an effect only in a token.
-    self.policies = StringSet(policies.map { $0.lowercased() }).sorted().filter {
-      kind == .token || $0 != Policy.rootName
-    }
+    self.policies = kind == .token ? names : names.filter { $0 != Policy.rootName }
     givenDetails = details
+  }
+
+  /// In lower case, sorted and without duplicates. Nearly all lists are stored that way.
+  private static func normalized(_ names: [String]) -> [String] {
+    let mayHaveCapitals = names.contains { name in name.containsByte { $0 >= 0x80 || (0x41...0x5A).contains($0) } }
+    let isAscending = names.indices.dropFirst().allSatisfy { names[$0 - 1] < names[$0] }
+    return isAscending && !mayHaveCapitals ? names : StringSet(names.map { $0.lowercased() }).sorted()
   }
 
   convenience init(_ entity: Entity, tokens: [PolicyHolder] = []) {
@@ -72,6 +80,7 @@ final class PolicyHolder {
       .token, name: token.displayName, id: token.accessor, path: "auth/token/accessors/", entity: entity,
       policies: token.policies)
     self.token = token
+    approvalID = token.approvalID
   }
 
   /// What tells people who is behind it, such as the ServiceAccounts of a role. Most entities and tokens are never

@@ -38,6 +38,6 @@ struct TokenSamples {
 
 extension PolicyHolder {
   fileprivate func hasSameAccess(as other: PolicyHolder) -> Bool {
-    policies == other.policies && token?.approvalID == other.token?.approvalID
+    policies == other.policies && approvalID == other.approvalID
   }
 }

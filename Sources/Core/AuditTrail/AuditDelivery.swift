@@ -86,18 +86,21 @@ final class AuditDelivery: Sendable {
     }
   }
 
-  /// Waits for devices that have not finished yet.
+  /// Waits for devices that have not finished yet. For one that keeps timing out, only if no other has the entry.
   private func waitForDevices(_ attempts: inout [Attempt], spent: TimeSpan) {
     var isWaiting = false
     for attempt in attempts { if case .waiting = attempt.progress { isWaiting = true } }
     guard isWaiting else { return }
     let fullDeadline = waitLimit.deadline(after: waitLimit.bound)
     let remainingDeadline = fullDeadline &- UInt64(clamping: min(spent, waitLimit.bound).nanoseconds)
-    for deadline in [remainingDeadline, fullDeadline] {
+    for (deadline, isLastChance) in [(remainingDeadline, false), (fullDeadline, true)] {
       var waitingCount = 0
       for index in attempts.indices.reversed() {
         guard case .waiting(let batch) = attempts[index].progress else { continue }
-        attempts[index].progress = attempts[index].device.writer.wait(for: batch, until: deadline)
+        let writer = attempts[index].device.writer
+        if isLastChance || !writer.keepsTimingOut {
+          attempts[index].progress = writer.wait(for: batch, until: deadline)
+        }
         if case .waiting = attempts[index].progress { waitingCount += 1 }
       }
       if waitingCount == 0 || attempts.contains(where: \.hasEntry) { return }

@@ -34,6 +34,8 @@ final class DeviceWriter: Sendable {
     var collecting = Batch()
     /// When the current write began. Nil if there is none.
     var writeStart: UInt64?
+    /// How long the writes since the last successful one took to fail, in nanoseconds.
+    var failingTime: UInt64 = 0
     /// The number of threads to wake after a change.
     var waiters = 0
     var isClosed = false
@@ -66,6 +68,12 @@ final class DeviceWriter: Sendable {
 
   /// The number of entries that wait for the current write to end.
   var waitingCount: Int { queue.withLock { $0.collecting.entries } }
+
+  /// True if failed writes have taken the wait limit since the last success. A device with a timeout of its own hangs
+  /// in this way: none of its writes is overdue, but each would delay a request.
+  var keepsTimingOut: Bool {
+    hasThread && queue.withLock { $0.failingTime } >= UInt64(clamping: waitLimit.bound.nanoseconds)
+  }
 
   func reopen() throws(AuditDeviceError) { try device.reopen() }
 
@@ -224,6 +232,11 @@ final class DeviceWriter: Sendable {
         if let batch = done.batch {
           batch.outcome = done.outcome
           batch.isDone.store(true, ordering: .releasing)
+        }
+        if case .failure = done.outcome, let start = queue.writeStart {
+          queue.failingTime &+= max(waitLimit.now(), start) - start
+        } else {
+          queue.failingTime = 0
         }
         queue.writeStart = nil
         let isEmpty = queue.collecting.entries == 0

@@ -123,3 +123,28 @@ def test_a_receiver_that_never_reads_makes_no_request_hang(audited, deaf_socket)
     audited.reload()
     assert audited.answer("GET", "secret/0").status == 500
     assert audited.answer("GET", "sys/health").status == 200
+
+
+class HangingPosts(Posts):
+    def do_POST(self):
+        if self.server.is_back.is_set():
+            return super().do_POST()
+        self.server.unanswered.append(self.read_body())
+        self.server.is_back.wait(HANG_LIMIT)
+        self.close_connection = True
+
+
+def test_an_http_receiver_that_never_responds_delays_only_the_first_requests(audited):
+    with Receiver(HangingPosts) as web:
+        web.is_back, web.unanswered = threading.Event(), []
+        audited.start(
+            stanza("file", "file", file_path=audited.folder / "audit.log"),
+            stanza("http", "web", uri=f"http://{web.address}/", skip_test="true", timeout="2s"),
+        )
+        for _ in range(30):
+            audited.read("sys/mounts")
+        # A request that waits for the device lasts until a POST of its own has timed out.
+        assert len(web.unanswered) < 15
+        web.is_back.set()
+        eventually(lambda: "audit device works again: path=web/" in audited.log(), "the device recovers")
+        eventually(lambda: audited.read("sys/auth") and web.about("sys/auth"), "it gets entries again")

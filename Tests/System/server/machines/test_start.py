@@ -5,8 +5,11 @@ import subprocess
 import time
 from pathlib import Path
 
+import pytest
+
 from harness.client import Client
 from harness.server_certificate import ServerCertificate
+from harness.waiting import HANG_LIMIT
 
 
 def test_a_server_starts_with_the_forms_of_vault(servers, tmp_path):
@@ -32,6 +35,15 @@ def test_file_storage_without_clustering_stays_alone(servers):
     server.await_health(time.monotonic(), 60, {501})
     answer = Client(server).answer("POST", "sys/storage/raft/join", {"leader_api_addr": first.url})
     assert answer.status >= 400 and b"disable_clustering" in answer.body, answer
+
+
+@pytest.mark.optimised
+def test_a_second_server_names_the_process_that_uses_the_data_folder(servers, binary):
+    server = servers.start()
+    command = [binary, "server", f"-config={server.folder}/server.hcl"]
+    done = subprocess.run(command, cwd=server.folder, capture_output=True, text=True, timeout=HANG_LIMIT)
+    assert done.returncode != 0
+    assert f"in use by process {server.process.pid}:" in done.stderr
 
 
 def test_doctor_raises_no_false_alarm_and_leaves_the_sockets_alone(servers, binary):

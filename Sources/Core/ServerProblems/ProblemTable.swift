@@ -143,7 +143,7 @@ extension ProblemKind {
     case .snapshotFolder:
       ProblemDefinition(
         .warning, group: "snapshots", summary: "the folder of a snapshot schedule needs attention",
-        remedy: "`coffer doctor` says what is wrong with it", runbook: "a-missing-snapshot",
+        remedy: "correct the folder, and then let the schedule save a snapshot", runbook: "a-missing-snapshot",
         end: "the snapshot folder is in order")
     case .leasesIrrevocable:
       ProblemDefinition(

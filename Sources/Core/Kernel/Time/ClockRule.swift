@@ -81,7 +81,10 @@ struct ClockRule: Sendable {
 
   mutating func observe(_ reading: Reading) {
     let earliest = trusted(at: reading.uptime) - Self.tolerance
-    let counted = Self.agreed(([reading.system] + (reading.peers ?? [])).filter { $0 >= earliest })
+    let own = reading.system >= earliest ? reading.system : nil
+    // Each health check comes here, and a single node needs no list for it.
+    let counted =
+      if let peers = reading.peers { Self.agreed(([reading.system] + peers).filter { $0 >= earliest }) } else { own }
     if counted != nil { margin = .zero }
     let agreed = reading.peers?.isEmpty == true ? nil : counted
     if let agreed { follow(agreed, reading.uptime) } else { jump = nil }

@@ -78,29 +78,23 @@ extension SystemEngine {
       } else if countsAsActive {
         "activecode"
       } else if cluster?.leader?.isHealthy == false { "haunhealthycode" } else { "standbycode" }
-    var code = 0
-    for (name, defaultCode) in Fields.codes {
-      let requested = try Self.code(name, call) ?? defaultCode
-      if name == state { code = requested }
-    }
     let isSealed = status.isSealed
-    let replication = isSealed ? "unknown" : "disabled"
+    let replication: StaticString = isSealed ? "unknown" : "disabled"
     // Write the JSON directly, because health checks are more frequent than all other requests together.
     var body = JSONWriter(reserving: 512)
     body.beginObject()
-    for (name, value) in [
-      ("initialized", status.isInitialized), ("sealed", isSealed), ("standby", isSealed || isStandby),
-      ("performance_standby", false),
-    ] as [(StaticString, Bool)] {
-      body.name(name)
-      body.bool(value)
-    }
-    for (name, value) in [
-      ("replication_performance_mode", replication), ("replication_dr_mode", replication),
-    ] as [(StaticString, String)] {
-      body.name(name)
-      body.string(value)
-    }
+    body.name("initialized")
+    body.bool(status.isInitialized)
+    body.name("sealed")
+    body.bool(isSealed)
+    body.name("standby")
+    body.bool(isSealed || isStandby)
+    body.name("performance_standby")
+    body.bool(false)
+    body.name("replication_performance_mode")
+    body.text(replication)
+    body.name("replication_dr_mode")
+    body.text(replication)
     body.name("server_time_utc")
     body.int(call.now.seconds)
     body.name("version")
@@ -114,13 +108,12 @@ extension SystemEngine {
       body.string(cluster.id)
     }
     let leader = cluster?.leader
-    for (name, value) in [
-      ("echo_duration_ms", leader?.duration), ("clock_skew_ms", leader?.clockSkew),
-      ("replication_primary_canary_age_ms", nil),
-    ] as [(StaticString, TimeSpan?)] {
-      body.name(name)
-      body.int(value?.wholeMilliseconds ?? 0)
-    }
+    body.name("echo_duration_ms")
+    body.int(leader?.duration.wholeMilliseconds ?? 0)
+    body.name("clock_skew_ms")
+    body.int(leader?.clockSkew.wholeMilliseconds ?? 0)
+    body.name("replication_primary_canary_age_ms")
+    body.int(Int64(0))
     body.name("removed_from_cluster")
     body.bool(isRemoved)
     if isStandby {
@@ -136,7 +129,13 @@ extension SystemEngine {
       body.value(.strings(kinds.map(\.rawValue)))
     }
     body.endObject()
-    return Reply(.plain(JSONText(trusted: body.bytes)), status: code)
+    return Reply(.plain(JSONText(trusted: body.bytes)), status: try httpStatus(of: state, call))
+  }
+
+  /// - Throws: for any invalid code in the request, also for that of another state.
+  private static func httpStatus(of state: String, _ call: Call) throws(EngineError) -> Int {
+    if !call.fields.isEmpty { for (name, _) in Fields.codes { _ = try code(name, call) } }
+    return try code(state, call) ?? Fields.codes.first { $0.0 == state }?.1 ?? 0
   }
 
   /// Nil if the node can serve in spite of its problems.

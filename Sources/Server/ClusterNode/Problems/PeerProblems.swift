@@ -12,9 +12,11 @@ extension ClusterNode {
 
   /// What the contact to the other members shows about this node.
   var peerProblems: [ServerProblem] {
+    let members = otherMembers
+    if members.isEmpty { return [] }
     let contacts = heartbeats.peers.withLock { $0 }
     let now = WallClock.monotonicNanoseconds()
-    return otherMembers.compactMap { member in
+    return members.compactMap { member in
       guard let failure = contacts.failure(of: member.id, uptime: now) else { return nil }
       var problem = ServerProblem(.peerUnreachable, "cannot reach \(member.name): \(failure)", of: member.name)
       // `nodeUnhealthy` or `noLeader` tells the owner, and lasts over a change of the leader.
@@ -25,9 +27,10 @@ extension ClusterNode {
 
   package var peerClocks: [Timestamp]? {
     let voters = otherMembers.filter { $0.role == .voter }
+    if voters.isEmpty { return nil }
     let contacts = heartbeats.peers.withLock { $0 }
     let now = WallClock.monotonicNanoseconds()
-    return voters.isEmpty ? nil : voters.compactMap { contacts.clock(of: $0.id, uptime: now) }
+    return voters.compactMap { contacts.clock(of: $0.id, uptime: now) }
   }
 
   /// Logs why a member cannot be reached, once for each change of the cause.

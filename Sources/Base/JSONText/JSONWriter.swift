@@ -42,9 +42,15 @@ public struct JSONWriter: ~Copyable, Sendable {
   @inlinable
   public mutating func name(_ name: StaticString) {
     separate()
-    out.append(UInt8(ascii: "\""))
-    out.append(name)
-    out.append("\":" as StaticString)
+    // In one step, because a request writes dozens of names.
+    let count = name.utf8CodeUnitCount
+    out.append(upTo: count &+ 3) { space in
+      space[0] = UInt8(ascii: "\"")
+      (space + 1).update(from: name.utf8Start, count: count)
+      space[count &+ 1] = UInt8(ascii: "\"")
+      space[count &+ 2] = UInt8(ascii: ":")
+      return count &+ 3
+    }
     needsComma = false
   }
 

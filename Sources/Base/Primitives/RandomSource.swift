@@ -36,12 +36,9 @@ package struct RandomSource: Sendable {
   }
 
   package func bytes(_ count: Int) -> [UInt8] {
-    // This initialiser would write to the storage that all empty arrays share.
-    if count == 0 { return [] }
-    return [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
-      fill(UnsafeMutableRawBufferPointer(buffer))
-      filled = count
-    }
+    var bytes = [UInt8](repeating: 0, count: count)
+    bytes.withUnsafeMutableBytes { fill($0) }
+    return bytes
   }
 
   /// Letters and digits, all 62 with the same probability.

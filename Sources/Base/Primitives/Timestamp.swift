@@ -86,7 +86,8 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     self = time.timestamp
   }
 
-  /// Appends the last digits of a non-negative number.
+  /// Appends the last digits of a non-negative number. Inlined, so that a constant number of digits needs no loop.
+  @inline(__always)
   private static func append(_ value: Int64, digits: Int, to out: inout ByteBuffer) {
     out.append(upTo: digits) { space in
       var rest = UInt64(bitPattern: value)

@@ -10,18 +10,23 @@ package final class StatusCounters: Sendable {
 
   private let registry: MetricsRegistry
   private let slots: [Slot]
+  /// Nearly every response has this status, and reading a slot looks up a type at run time.
+  private let ok: Counter
 
   package init(_ registry: MetricsRegistry) {
     self.registry = registry
     slots = Self.statuses.map { _ in Slot() }
+    ok = Self.counter(of: 200, in: registry)
   }
 
   package func count(_ status: Int) {
+    if status == 200 { return ok.increment() }
     guard Self.statuses.contains(status) else { return }
     let slot = slots[status - Self.statuses.lowerBound]
-    if let counter = slot.counter.load() { return counter.increment() }
-    let counter = registry.counter(
-      "vault.core.response_status_code", [("code", String(status)), ("type", "\(status / 100)xx")])
-    slot.counter.storeIfNil(counter).increment()
+    (slot.counter.load() ?? slot.counter.storeIfNil(Self.counter(of: status, in: registry))).increment()
+  }
+
+  private static func counter(of status: Int, in registry: MetricsRegistry) -> Counter {
+    registry.counter("vault.core.response_status_code", [("code", String(status)), ("type", "\(status / 100)xx")])
   }
 }

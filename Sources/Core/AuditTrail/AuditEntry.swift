@@ -11,5 +11,7 @@ struct AuditEntry {
   var isList = false
 
   /// The approximate size as JSON.
-  var estimatedBytes: Int { 768 &+ part.auth.count &+ part.request.count &+ (response?.data?.bytes.count ?? 0) }
+  var estimatedBytes: Int {
+    128 &+ part.auth.count &+ part.request.count &+ (response.map { 640 &+ ($0.data?.bytes.count ?? 0) } ?? 0)
+  }
 }

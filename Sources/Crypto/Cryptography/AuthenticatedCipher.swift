@@ -80,12 +80,10 @@ package struct AuthenticatedCipher: Sendable {
     _ sealed: UnsafeRawBufferPointer, nonce: UnsafeRawBufferPointer, associatedData: [UInt8]
   ) -> Result<[UInt8], CryptographyError> {
     guard sealed.count >= Self.tagBytes else { return .failure(.notAuthentic) }
-    var failure: CryptographyError?
-    let count = sealed.count - Self.tagBytes
-    let plaintext = [UInt8](unsafeUninitializedCapacity: count) { out, filled in
-      let out = UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(out)[..<count])
-      failure = open(sealed, nonce: nonce, associatedData: associatedData, into: out)
-      filled = failure == nil ? count : 0
+    // `init(unsafeUninitializedCapacity:)` looks up a type at run time, which takes longer than zeroing a usual value.
+    var plaintext = [UInt8](repeating: 0, count: sealed.count - Self.tagBytes)
+    let failure = plaintext.withUnsafeMutableBytes {
+      open(sealed, nonce: nonce, associatedData: associatedData, into: $0)
     }
     return failure.map { .failure($0) } ?? .success(plaintext)
   }

@@ -25,10 +25,9 @@ package struct HMACKey: Sendable {
   package func authenticate(_ message: [UInt8]) -> [UInt8] { message.withUnsafeBytes { authenticate($0) } }
 
   package func authenticate(_ message: UnsafeRawBufferPointer) -> [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: hash.outputBytes) { out, filled in
-      authenticate(CollectionOfOne(message), into: UnsafeMutableRawBufferPointer(out))
-      filled = hash.outputBytes
-    }
+    var code = [UInt8](repeating: 0, count: hash.outputBytes)
+    code.withUnsafeMutableBytes { authenticate(message, into: $0) }
+    return code
   }
 
   /// Writes the HMAC to `out`, which must have at least `hash.outputBytes`.

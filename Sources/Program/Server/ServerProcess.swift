@@ -53,7 +53,8 @@ struct ServerProcess {
         ? DiscardingAuditDevice.types : Parts.auditDevices(http: http, files: plan.auditFiles), seals: plan.seals,
       store: opened.store, storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
       log: log, metrics: metrics, http: http, reload: { try control.reload($0) })
-    composition.uptime = { TimeSpan(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds())) }
+    // Every request reads the uptime, and a generic conversion would be slow in this unoptimised module.
+    composition.uptime = { TimeSpan(nanoseconds: Int64(bitPattern: WallClock.monotonicNanoseconds())) }
     composition.snapshotStorages = plan.snapshotStorages
     let tracer = plan.tracing.map {
       Tracer($0, version: Version.number, http: http, random: .system, log: log.logger("traces"), metrics: metrics)

@@ -134,13 +134,7 @@ package struct HTTPGateway: HTTPHandler {
     if let clean = RequestPath.cleaned(request.path), !endsWithData(request) {
       return Self.redirect(to: clean + (request.query.isEmpty ? "" : "?" + request.query))
     }
-    if request.path.hasPrefix("/ui/") { return behaviour.servesWebInterface ? webInterface(request) : .errors(404, []) }
-    // Guides for Vault register this address at providers. It names no mount, so it means the usual one.
-    if request.path == "/oidc/callback" { return Self.redirect(to: "/v1/auth/oidc/oidc/callback?" + request.query) }
-    guard request.path.hasPrefix(Self.apiPrefix) else {
-      if request.path == "/v1" { return Self.redirect(to: Self.apiPrefix) }
-      return behaviour.servesWebInterface ? Self.redirect(to: "/ui/") : .errors(404, [])
-    }
+    guard request.path.hasPrefix(Self.apiPrefix) else { return routeOutsideAPI(request, behaviour) }
     var response: WireResponse
     do { response = try api(request, behaviour) } catch let error as EngineError {
       response = .errors(error.status, error.messages, data: error.data)
@@ -148,10 +142,21 @@ package struct HTTPGateway: HTTPHandler {
     statuses.count(response.status)
     if Self.concernsLimits(request, status: response.status) { response.headers.append(behaviour.limitsHeader) }
     // Clients take a page without this header for that of a proxy.
-    if response.contentType.hasPrefix("text/html") || response.contentType.contains("xml") {
-      response.headers.append(("X-Coffer-Markup", "true"))
-    }
+    if Self.isMarkup(response.contentType) { response.headers.append(("X-Coffer-Markup", "true")) }
     return response
+  }
+
+  private func routeOutsideAPI(_ request: HTTPRequest, _ behaviour: ListenerBehaviour) -> WireResponse {
+    // Guides for Vault register this address at providers. It names no mount, so it means the usual one.
+    if request.path == "/oidc/callback" { return Self.redirect(to: "/v1/auth/oidc/oidc/callback?" + request.query) }
+    if request.path == "/v1" { return Self.redirect(to: Self.apiPrefix) }
+    guard behaviour.servesWebInterface else { return .errors(404, []) }
+    return request.path.hasPrefix("/ui/") ? webInterface(request) : Self.redirect(to: "/ui/")
+  }
+
+  /// Nearly every response is JSON, and comparing is much faster than searching.
+  private static func isMarkup(_ contentType: String) -> Bool {
+    contentType != "application/json" && (contentType.hasPrefix("text/html") || contentType.contains("xml"))
   }
 
   /// True for refusals that a size can have caused, and for the preflight that comes before an import.
@@ -300,8 +305,10 @@ package struct HTTPGateway: HTTPHandler {
   private static func refuseSnapshots(_ request: HTTPRequest, _ query: inout QueryFields) throws(EngineError) {
     let isRecover = request.method == "RECOVER"
     var id = query.take("read_snapshot_id") ?? query.take("recover_snapshot_id") ?? ""
-    if id.isEmpty && (isRecover || request.method == "POST" || request.method == "PUT") {
-      id = request.headers["x-vault-recover-snapshot-id"] ?? ""
+    if id.isEmpty, let header = request.headers["x-vault-recover-snapshot-id"],
+      isRecover || operation(request.method) == .update
+    {
+      id = header
     }
     if !id.isEmpty { throw .invalid("unable to lock snapshot: loaded snapshots not supported") }
     if isRecover { throw .invalid("missing required snapshot ID") }

@@ -16,11 +16,9 @@ extension Exchange {
   var isLarge: Bool { request.body.count > Self.largeBytes }
 
   func admit() throws(EngineError) {
-    guard needsAdmission, isLarge || route?.traits.isDisjoint(with: [.beforeUnseal, .alwaysAdmitted]) != false else {
-      return
-    }
+    guard needsAdmission, isLarge || traits.isDisjoint(with: [.beforeUnseal, .alwaysAdmitted]) else { return }
     needsAdmission = false
-    ticket = node.shares.admit(bodyBytes: request.body.count) { ShareOwner(namespace, mount, route?.traits) }
+    ticket = node.shares.admit(bodyBytes: request.body.count) { ShareOwner(namespace, mount, traits) }
     if ticket == nil { throw .busy(WorkerShares.refusal) }
   }
 

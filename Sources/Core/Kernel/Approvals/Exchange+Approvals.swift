@@ -78,7 +78,7 @@ extension Exchange {
   var approvalID: String {
     if let approved { return approved.request.id }
     if control != nil { return request.id }
-    guard let traits = route?.traits, cachedToken != nil else { return "" }
+    guard cachedToken != nil else { return "" }
     if traits.contains(.beginsApproval) { return request.id }
     guard traits.contains(.namesApproval) || traits.contains(.wrappingToken) else { return "" }
     let tokens = NamespaceTokens(state.tokens, in: namespace.id)

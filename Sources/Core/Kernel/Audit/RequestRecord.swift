@@ -46,7 +46,7 @@ final class RequestRecord {
       request.clientID = token.principal.clientID
     }
     request.data = exchange.fields
-    if refusal == nil, exchange.route?.traits.contains(.auditedInClear) == true {
+    if refusal == nil, exchange.traits.contains(.auditedInClear) {
       request.clearKeys = exchange.route?.fields.map(\.name)
     }
     request.headers = { inbound.headers.values($0) }
@@ -75,10 +75,10 @@ final class RequestRecord {
     case .none: return try broker.response(receipt, response.isNotFound ? response : nil)
     case .envelope(let envelope):
       response.data = envelope.data.flatMap { $0.isNull ? nil : $0 }
-      response.isSecret = exchange.route?.traits.contains(.freeFields) == true
+      response.isSecret = exchange.traits.contains(.freeFields)
       response.warnings = envelope.warnings
     case .bare(let reply):
-      if exchange.route?.traits.contains(.wrappingToken) == true { try? response.add(unwrapped: reply) }
+      if exchange.traits.contains(.wrappingToken) { try? response.add(unwrapped: reply) }
     }
     var login: AuditCaller?
     if let issued = outcome.issued {

@@ -46,14 +46,14 @@ extension Exchange {
   /// A token works in its own namespace and below it, also on routes that no policy guards.
   func isInReach(from home: NamespaceID) -> Bool {
     if namespace.isWithin(home) { return true }
-    guard let traits = route?.traits, operation != .help else { return false }
+    guard operation != .help else { return false }
     // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
     if traits.contains(.preflight) { return true }
     guard traits.contains(.tokensFromBelow) else { return false }
     return state.namespaces.path(of: home).map(namespace.path.contains) ?? false
   }
 
-  private var worksWhileLocked: Bool { route?.traits.contains(.whileLocked) == true }
+  private var worksWhileLocked: Bool { traits.contains(.whileLocked) }
 
   var ignoredHeaderWarnings: [String] {
     request.namespaceHeader == .root || state.namespaces.isInUse ? [] : [NamespaceHeader.ignoredWarning]

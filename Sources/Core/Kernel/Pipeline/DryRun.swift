@@ -29,7 +29,7 @@ package struct DryRun {
     let exchange = Exchange(node: session.node, state: state, request: request)
     defer { exchange.leave() }
     do { try exchange.decide(for: CachedToken(inQuestion: token)) } catch let error as EngineError {
-      if case .policies = exchange.denial { isByRules = exchange.route?.traits.contains(.noPolicy) != true }
+      if case .policies = exchange.denial { isByRules = !exchange.traits.contains(.noPolicy) }
       refusal = exchange.denial?.description ?? error.messages.joined(separator: "; ")
     }
     namespace = exchange.namespace
@@ -42,7 +42,7 @@ extension Exchange {
     try resolve()
     fields = try readFields()
     try checkNamespace()
-    if isOpen, route?.traits.isSuperset(of: .optionalToken) != true { return }
+    if isOpen, !traits.isSuperset(of: .optionalToken) { return }
     try checkUse(of: token)
     // Ignore errors other than denials. They concern the objects that the request names, not the token's rights, and
     // could reveal something about those objects.

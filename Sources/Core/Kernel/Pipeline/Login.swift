@@ -23,7 +23,7 @@ struct Login: PendingLogin {
 extension Exchange {
   /// Finds or creates the entity for a login.
   func login(_ grant: LoginGrant) throws -> Login {
-    guard let mount, route?.traits.isSuperset(of: .login) == true else { throw Failures.internalError }
+    guard let mount, traits.isSuperset(of: .login) else { throw Failures.internalError }
     let snapshot = mount.snapshot
     var login = Login(
       grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,

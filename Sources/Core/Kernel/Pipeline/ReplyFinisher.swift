@@ -134,7 +134,7 @@ extension Exchange {
     // Responses without authentication do not reveal the mount's type.
     if status == 200, !isOpen { envelope.mountType = mountSnapshot?.entry.type ?? "" }
     if status != 200 { envelope.endsWithLineFeed = false }
-    envelope.repeatsData = route?.traits.contains(.dataAtTop) == true
+    envelope.repeatsData = traits.contains(.dataAtTop)
 
     var outcome: Outcome
     if let ttl = wrapping.ttl {
@@ -179,7 +179,7 @@ extension Exchange {
   /// Help texts and unaudited responses, such as the node's status, are not secret. They are not wrapped, so that
   /// clients that request wrapping for everything can still read them.
   private func mayBeWrapped(_ reply: Reply) -> Bool {
-    !reply.isWrapped && operation != .help && route?.traits.contains(.unaudited) != true
+    !reply.isWrapped && operation != .help && !traits.contains(.unaudited)
   }
 
   /// A response without an envelope in the form that `unwrap` returns.

@@ -16,7 +16,8 @@ extension Exchange {
 
   /// Uses the counters of this node.
   func countRequest() -> Quotas.Finding? {
-    state.quotas.count(
+    guard state.quotas.hasRateLimits else { return nil }
+    return state.quotas.count(
       path: path, in: namespace, mount: mountPoint, rest: rest, client: request.remoteAddress, role: { self.role },
       now: WallClock.monotonicNanoseconds())
   }
@@ -42,7 +43,7 @@ extension Exchange {
 
   /// The role of a login; empty if there is none.
   private var role: String {
-    guard route?.traits.isSuperset(of: .login) == true, !exceedsUnauthenticatedLimit else { return "" }
+    guard traits.isSuperset(of: .login), !exceedsUnauthenticatedLimit else { return "" }
     if fields.isEmpty { fields = (try? readFields()) ?? [:] }
     guard let loginRole = route?.loginRole else { return namedRole }
     return (try? loginRole(call)) ?? ""
@@ -50,7 +51,7 @@ extension Exchange {
 
   /// The role that the login request names; empty for none.
   var namedRole: String {
-    guard route?.traits.isSuperset(of: .login) == true else { return "" }
+    guard traits.isSuperset(of: .login) else { return "" }
     if let name = captures["role"] ?? captures["username"] ?? captures["name"] { return name }
     return fields["role"].flatMap { try? Coercion.string($0) } ?? ""
   }

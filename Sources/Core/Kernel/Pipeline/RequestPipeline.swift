@@ -48,7 +48,11 @@ final class Exchange {
   var mountSnapshot: MountSnapshot?
   var mountPoint = ""
   var rest = ""
-  var route: MountedEngine.BoundRoute?
+  var route: MountedEngine.BoundRoute? {
+    didSet { traits = route?.traits ?? [] }
+  }
+  /// Those of the route; empty without one. Every stage reads them, and asking the route would copy it.
+  private(set) var traits: RouteTraits = []
   private var match: RouteMatch?
   var captures: StringMap<String> { match?.captures ?? [:] }
   var fields: JSONObject = [:]
@@ -59,8 +63,8 @@ final class Exchange {
   var identityPolicies: [String] { access?.identityPolicies ?? [] }
   /// The present name of the token's person.
   var person: String {
-    guard let token, namespace.isWithin(token.namespaceID) else { return "" }
-    return access?.person ?? namespace.personName(of: token)
+    guard let cachedToken, namespace.isWithin(cachedToken.entry.namespaceID) else { return "" }
+    return access?.person ?? namespace.personName(of: cachedToken.entry)
   }
   var grantingPolicies: [PolicyName] = []
   private var nameFilter: (any NameFilter)?
@@ -135,7 +139,7 @@ final class Exchange {
   }
 
   private func runAudited() -> WireResponse {
-    let isRecorded = route?.traits.contains(.unaudited) != true && state.audit.isEnabled
+    let isRecorded = !traits.contains(.unaudited) && state.audit.isEnabled
     var refusal: (any Error)?
     do {
       try checkNamespace()
@@ -169,14 +173,14 @@ final class Exchange {
     let milliseconds = Double(WallClock.monotonicNanoseconds() &- started) / 1_000_000
     let now = node.composition.clock.now()
     node.requests.observe(milliseconds: milliseconds, at: now)
-    if route?.traits.isSuperset(of: .login) == true { node.logins.observe(milliseconds: milliseconds, at: now) }
+    if traits.isSuperset(of: .login) { node.logins.observe(milliseconds: milliseconds, at: now) }
     mountSnapshot?.timings?.observe(operation, milliseconds: milliseconds, at: now, node.composition.metrics)
   }
 
   /// A leader that the others have replaced must not act on its old data. Writes need this check as much as reads: one
   /// that is refused, changes nothing, or only calls another system commits nothing that could reveal the new leader.
   private func confirmLeadership() throws {
-    if route?.traits.contains(.aboutNode) != true { try node.composition.cluster?.confirmReads() }
+    if !traits.contains(.aboutNode) { try node.composition.cluster?.confirmReads() }
   }
 
   // MARK: Resolve
@@ -270,11 +274,11 @@ final class Exchange {
     return route.isOpen(node.settings, state) || !route.traits.isDisjoint(with: request.unauthenticatedTraits)
   }
 
-  private var actsForToken: Bool { route?.traits.isSuperset(of: .optionalToken) == true && !request.token.isEmpty }
+  private var actsForToken: Bool { traits.isSuperset(of: .optionalToken) && !request.token.isEmpty }
 
   func identify() throws {
     let isOpen = isOpen && operation != .help && !actsForToken
-    if route?.traits.contains(.wrappingToken) == true, operation != .help {
+    if traits.contains(.wrappingToken), operation != .help {
       let wrapping = try state.wrapping.admit(
         field: fields["token"], callerToken: request.token, now: request.received)
       // The caller's token may have been a JWT that contains the wrapping token.
@@ -305,7 +309,7 @@ final class Exchange {
       throw Failures.invalidToken
     }
     try checkUse(of: cachedToken)
-    guard cachedToken.entry.numberOfUses > 0, approved == nil, route?.traits.contains(.preflight) != true else {
+    guard cachedToken.entry.numberOfUses > 0, approved == nil, !traits.contains(.preflight) else {
       return
     }
     guard let isLast = try state.tokens.spendUse(cachedToken.entry) else {
@@ -325,12 +329,12 @@ final class Exchange {
     }
     try checkEntity(of: cachedToken)
     // Its policy is all that limits a wrapping token to unwrapping.
-    if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.isWrapping {
+    if actsForToken || traits.contains(.noPolicy), cachedToken.isWrapping {
       denial = .policies(.noRule)
       throw Failures.denied
     }
     // The token of a pending request has no limit of uses, and no response in its cubbyhole.
-    if cachedToken.entry.purpose == .approval, route?.traits.contains(.wrappingToken) != true { throw Failures.denied }
+    if cachedToken.entry.purpose == .approval, !traits.contains(.wrappingToken) { throw Failures.denied }
   }
 
   /// Whether an open route takes notice of the token.
@@ -442,7 +446,7 @@ final class Exchange {
   var writes: Bool { operation.isWrite || operation == .patch || operation == .delete }
 
   private var mayChangeConfiguration: Bool {
-    guard writes, let traits = route?.traits else { return false }
+    guard writes, route != nil else { return false }
     return ![.login, .pureUpdates, .finishesLogin, .keepsConfiguration].contains(where: traits.isSuperset)
   }
 
@@ -469,7 +473,7 @@ final class Exchange {
 
   private static let root: [PolicyName] = [.root]
 
-  private var isRaw: Bool { route?.traits.contains(.rawBody) == true }
+  private var isRaw: Bool { traits.contains(.rawBody) }
 
   var call: Call {
     let caller = ignoresToken ? nil : cachedToken
@@ -495,7 +499,8 @@ final class Exchange {
 
   private var passedHeaders: StringMap<[String]> {
     var headers: StringMap<[String]> = [:]
-    if route?.traits.contains(.unauthenticated) == true {
+    // Probes are frequent, and their handlers read no headers.
+    if traits.contains(.unauthenticated), !traits.contains(.probe) {
       for name in ["authorization", "content-type"] {
         let values = request.headers.values(name)
         if !values.isEmpty { headers[name] = values }
@@ -534,7 +539,7 @@ final class Exchange {
   func performAndFinish() throws -> Outcome {
     guard writes else { return try performAndPublish() }
     let unsaved = state.snapshotScheduler.unsaved
-    let commits = mayChangeConfiguration || route?.traits.contains(.revokes) == true ? unsaved.commits : nil
+    let commits = mayChangeConfiguration || traits.contains(.revokes) ? unsaved.commits : nil
     var hasIssued = false
     // Also after a failure, which can have done a part.
     defer {

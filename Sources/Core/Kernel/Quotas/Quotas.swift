@@ -162,11 +162,13 @@ package final class Quotas: Sendable {
     var configuration: Configuration
   }
 
+  /// It takes no lock.
+  var hasRateLimits: Bool { hasRules.load(ordering: .acquiring) }
+
   /// Counts a request. Nil if no quota applies to it.
   func count(
     path: String, in namespace: Namespace, mount: String, rest: String, client: String, role: () -> String, now: UInt64
   ) -> Finding? {
-    guard hasRules.load(ordering: .acquiring) else { return nil }
     let current = published.withLock { $0 }
     if current.configuration.exempts(path, in: namespace.path) { return nil }
     for level in sequence(first: namespace, next: { $0.parent }) {

@@ -9,7 +9,7 @@ extension Exchange {
 
   /// Tidying deletes for good what only seems to have expired.
   func refuseTidyingAhead() throws(EngineError) {
-    guard route?.traits.contains(.deletesByAge) == true, node.time.isAhead else { return }
+    guard traits.contains(.deletesByAge), node.time.isAhead else { return }
     throw .busy("the clock has jumped ahead, so nothing is tidied until it is trusted", retryAfterSeconds: 60)
   }
 }

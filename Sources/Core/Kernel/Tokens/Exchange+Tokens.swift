@@ -7,7 +7,7 @@ extension Exchange {
   /// The namespace of the token or lease that the request is about; nil if there is none. The request then stays where
   /// it is, and its handler does not find the object.
   func namespaceOfObject() throws -> Namespace? {
-    guard let traits = route?.traits, operation != .help,
+    guard operation != .help,
       traits.contains(.followsCaller) || traits.contains(.followsToken) || traits.contains(.followsLease)
     else { return nil }
     let id: NamespaceID?
@@ -32,7 +32,7 @@ extension Exchange {
 
   /// Makes sure that what the request stores for its token is deleted with it.
   func registerCubbyhole() throws {
-    guard !namespace.id.isRoot, operation.isWrite, route?.traits.contains(.storesForToken) == true, let mount, let token
+    guard !namespace.id.isRoot, operation.isWrite, traits.contains(.storesForToken), let mount, let token
     else { return }
     try state.tokens.addCubbyhole(at: namespace.id.storagePrefix + mount.entry.storagePrefix, to: token)
   }

@@ -20,28 +20,31 @@ enum ResponseEncoder {
     _ response: HTTPResponse, framing: Framing, keepsAlive: Bool, minorVersion: Int, date: [UInt8],
     to out: inout [UInt8]
   ) {
-    appendStatusLine(response.status, to: &out)
+    // Each append to an array would check its reference count.
+    var head = ByteBuffer(reserving: 256)
+    appendStatusLine(response.status, to: &head)
     for header in response.headers where !isServerManaged(header.name) {
-      appendText(header.name, to: &out)
-      append(": ", to: &out)
-      appendText(header.value, to: &out)
-      append("\r\n", to: &out)
+      appendText(header.name, to: &head)
+      head.append(": " as StaticString)
+      appendText(header.value, to: &head)
+      head.append("\r\n" as StaticString)
     }
-    append("Date: ", to: &out)
-    out.append(contentsOf: date)
+    head.append("Date: " as StaticString)
+    head.append(date)
     switch framing {
     case .length(let length):
-      append("\r\nContent-Length: ", to: &out)
-      appendDecimal(length, to: &out)
-    case .chunked: append("\r\nTransfer-Encoding: chunked", to: &out)
+      head.append("\r\nContent-Length: " as StaticString)
+      head.append(decimal: Int64(length))
+    case .chunked: head.append("\r\nTransfer-Encoding: chunked" as StaticString)
     case .untilClose, .none: break
     }
     if !keepsAlive {
-      append("\r\nConnection: close", to: &out)
+      head.append("\r\nConnection: close" as StaticString)
     } else if minorVersion == 0 {
-      append("\r\nConnection: keep-alive", to: &out)
+      head.append("\r\nConnection: keep-alive" as StaticString)
     }
-    append("\r\n\r\n", to: &out)
+    head.append("\r\n\r\n" as StaticString)
+    head.withBytes { out.append(contentsOf: $0) }
   }
 
   static func appendChunk(_ bytes: [UInt8], to out: inout [UInt8]) {
@@ -71,26 +74,20 @@ enum ResponseEncoder {
   }
 
   /// Replaces line breaks and NUL, so that a value cannot inject other headers.
-  static func appendText(_ text: String, to out: inout [UInt8]) {
-    func isUnsafe(_ byte: UInt8) -> Bool { byte == 13 || byte == 10 || byte == 0 }
+  static func sanitized(_ byte: UInt8) -> UInt8 { byte == 13 || byte == 10 || byte == 0 ? 32 : byte }
+
+  private static func appendText(_ text: String, to out: inout ByteBuffer) {
     var text = text
     text.withUTF8 { bytes in
-      guard bytes.contains(where: isUnsafe) else { return out.append(contentsOf: bytes) }
-      out += bytes.map { isUnsafe($0) ? 32 : $0 }
+      out.append(upTo: bytes.count) { space in
+        for (at, byte) in bytes.enumerated() { space[at] = sanitized(byte) }
+        return bytes.count
+      }
     }
   }
 
   static func append(_ text: StaticString, to out: inout [UInt8]) {
     text.withUTF8Buffer { out.append(contentsOf: $0) }
-  }
-
-  static func appendDecimal(_ value: Int, to out: inout [UInt8]) {
-    var scale = 1
-    while value / scale >= 10 { scale *= 10 }
-    while scale > 0 {
-      out.append(48 &+ UInt8(truncatingIfNeeded: value / scale % 10))
-      scale /= 10
-    }
   }
 
   private static func appendHex(_ value: Int, to out: inout [UInt8]) {
@@ -102,16 +99,13 @@ enum ResponseEncoder {
     }
   }
 
-  private static func appendStatusLine(_ status: Int, to out: inout [UInt8]) {
-    if status == 200 {
-      append("HTTP/1.1 200 OK\r\n", to: &out)
-      return
-    }
-    append("HTTP/1.1 ", to: &out)
-    appendDecimal(min(max(status, 100), 999), to: &out)
-    out.append(32)
-    append(reason(status), to: &out)
-    append("\r\n", to: &out)
+  private static func appendStatusLine(_ status: Int, to out: inout ByteBuffer) {
+    if status == 200 { return out.append("HTTP/1.1 200 OK\r\n" as StaticString) }
+    out.append("HTTP/1.1 " as StaticString)
+    out.append(decimal: Int64(min(max(status, 100), 999)))
+    out.append(UInt8(ascii: " "))
+    out.append(reason(status))
+    out.append("\r\n" as StaticString)
   }
 
   /// The phrases of the IANA registry. Programs ignore them.

@@ -105,7 +105,7 @@ struct HeaderBlock {
   mutating func append(_ name: StaticString, decimal: Int) {
     ResponseEncoder.append(name, to: &bytes)
     let middle = bytes.count
-    ResponseEncoder.appendDecimal(decimal, to: &bytes)
+    bytes.append(contentsOf: String(decimal).utf8)
     ends.append((middle, bytes.count))
   }
 
@@ -120,12 +120,9 @@ struct HeaderBlock {
   mutating func append(_ name: String, text value: String) {
     for byte in name.utf8 where byte.isTokenCharacter { bytes.append(byte.asciiLowercased) }
     let middle = bytes.count
-    var text: [UInt8] = []
-    ResponseEncoder.appendText(value, to: &text)
-    var trimmed = text[...]
-    while let first = trimmed.first, first.isBlank { trimmed.removeFirst() }
-    while let last = trimmed.last, last.isBlank { trimmed.removeLast() }
-    bytes.append(contentsOf: trimmed)
+    var text = Array(value.utf8)
+    for at in text.indices { text[at] = ResponseEncoder.sanitized(text[at]) }
+    bytes.append(contentsOf: text.trimming(while: \.isBlank))
     ends.append((middle, bytes.count))
   }
 

@@ -15,7 +15,7 @@ protocol EngineHandlers: AnyObject, Sendable {
 
 /// Holds the only copy of a mount's engine.
 final class TypedHandlers<E: Engine>: EngineHandlers {
-  private let engine: E
+  let engine: E
   private let routes: [Route<E>] = E.routes
 
   init(_ engine: E) { self.engine = engine }
@@ -23,17 +23,13 @@ final class TypedHandlers<E: Engine>: EngineHandlers {
   var erased: any Engine { engine }
 
   func run(_ route: RouteTable.Entry, _ call: Call) throws -> Reply {
-    let handlers: [Operation: Route<E>.Handler] = routes[route.index].handlers
-    // If the route has one handler for both, the update handler also processes a create.
-    guard
-      let handler = handlers[call.operation] ?? (call.operation == .create ? handlers[.update] : nil)
-    else {
+    guard let handler = route.handler(for: call.operation) else {
       throw route.traits.contains(.errorsWithoutMessage)
         ? EngineError(status: 405, messages: []) : EngineError.unsupportedOperation
     }
     if let error = route.typeError(in: call) { throw error }
     if try route.permits?(call) == false { throw EngineError.denied }
-    return try handler(engine, call)
+    return try handler(self, call)
   }
 
   func keepsCase(_ route: RouteTable.Entry) throws -> Bool { try routes[route.index].keepsCase?(engine) ?? false }

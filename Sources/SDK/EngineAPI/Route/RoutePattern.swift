@@ -57,7 +57,7 @@ package struct RoutePattern: Sendable, Equatable, ExpressibleByStringLiteral, Cu
       while end < path.count, path[end] != Self.slash { end += 1 }
       let part = UnsafeBufferPointer(rebasing: path[start..<end])
       switch segments[index] {
-      case .literal(let text): guard part.elementsEqual(text.utf8) else { return nil }
+      case .literal(var text): guard text.withUTF8({ part.elementsEqual($0) }) else { return nil }
       case .name(let name):
         guard Self.isGenericName(part) else { return nil }
         captures[name] = String(decoding: part, as: UTF8.self)

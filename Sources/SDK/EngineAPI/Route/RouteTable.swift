@@ -3,8 +3,11 @@ internal import Primitives
 /// What the kernel knows about the routes of one type of engine. All its mounts share the table, because some engines
 /// have hundreds of routes, and every namespace mounts them.
 final class RouteTable: Sendable {
-  /// A route without its handlers. It is a class, because every request passes it on several times.
+  /// A route without the type of its engine. It is a class, because every request passes it on several times.
   final class Entry: Sendable {
+    /// Takes the `TypedHandlers` of a mount with the table's type of engine.
+    typealias Handler = @Sendable (AnyObject, Call) throws -> Reply
+
     /// The place in `Engine.routes`.
     let index: Int
     let pattern: RoutePattern
@@ -24,6 +27,7 @@ final class RouteTable: Sendable {
     let hasExistenceCheck: Bool
     let hasOtherPaths: Bool
     let permits: (@Sendable (Call) throws -> Bool)?
+    private let handlers: [(operation: Operation, run: Handler)]
 
     init<E: Engine>(_ route: Route<E>, at index: Int) {
       self.index = index
@@ -43,6 +47,14 @@ final class RouteTable: Sendable {
       hasExistenceCheck = route.exists != nil
       permits = route.permits
       hasOtherPaths = route.otherPaths != nil
+      handlers = route.handlers.map { operation, handler -> (Operation, Handler) in
+        (operation, { mount, call in try handler(unsafeDowncast(mount, to: TypedHandlers<E>.self).engine, call) })
+      }
+    }
+
+    /// If the route has one handler for both, the update handler also processes a create.
+    func handler(for operation: Operation) -> Handler? {
+      handlers.first { $0.operation == operation }?.run ?? (operation == .create ? handler(for: .update) : nil)
     }
 
     /// The first type error in a request's fields. This also checks fields that the handler ignores for this request,

@@ -78,13 +78,15 @@ enum TokenRecord {
   /// Nil if the bytes are not a valid record.
   static func decode(_ bytes: [UInt8], key: String) -> TokenEntry? {
     guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue else { return nil }
-    guard let created = object["c"]?.time ?? object["c2"]?.time else { return nil }
-    var entry = TokenEntry(type: .service, path: "", policies: [], creationTime: created)
+    var entry = TokenEntry(type: .service, path: "", policies: [], creationTime: Timestamp(nanoseconds: 0))
     entry.key = key
+    var created: Timestamp?
+    var parentKey: String?
+    var parentAccessor = ""
     // A record has only a few of the possible members, and reports decode every record.
     for member in object.members {
       let value = member.value
-      switch member.name {
+      switch ShortName(member.name) {
       case "a": entry.accessor = value.text
       case "dn": entry.displayName = value.text
       case "po": entry.policies = value.list
@@ -103,6 +105,7 @@ enum TokenRecord {
       case "ct": entry.creationTTL = value.span
       case "xm": entry.explicitMaxTTL = value.span
       case "pd": entry.period = value.span
+      case "c", "c2": created = value.time
       case "ns":
         guard let namespaceID = NamespaceID(value.text) else { return nil }
         entry.namespaceID = namespaceID
@@ -114,7 +117,8 @@ enum TokenRecord {
       case "x": entry.expireTime = value.time
       case "n": entry.numberOfUses = value.integer
       case "gn": entry.grantedUses = value.integer
-      case "pk": entry.parent = TokenEntry.Parent(key: value.text, accessor: object["pa"]?.text ?? "")
+      case "pk": parentKey = value.text
+      case "pa": parentAccessor = value.text
       case "p": entry.path = value.text
       case "r": entry.renewable = value.integer == 1
       case "bc": entry.boundCIDRs = value.list
@@ -128,7 +132,23 @@ enum TokenRecord {
       default: break
       }
     }
+    guard let created else { return nil }
+    entry.creationTime = created
+    entry.parent = parentKey.map { TokenEntry.Parent(key: $0, accessor: parentAccessor) }
     return entry
+  }
+}
+
+/// A name of one or two bytes as a number, because a `switch` compares strings one by one. Longer names are all equal.
+private struct ShortName: Equatable, ExpressibleByStringLiteral {
+  private let bits: Int
+
+  init(_ name: String) { bits = name.utf8.count > 2 ? -1 : name.utf8.reduce(1) { $0 << 8 | Int($1) } }
+
+  @inline(__always)
+  init(stringLiteral name: StaticString) {
+    let first = 1 << 8 | Int(name.utf8Start[0])
+    bits = name.utf8CodeUnitCount == 1 ? first : first << 8 | Int(name.utf8Start[1])
   }
 }
 

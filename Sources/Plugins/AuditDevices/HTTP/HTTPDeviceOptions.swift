@@ -73,8 +73,9 @@ struct HTTPDeviceOptions: Sendable {
         throw .configuration("'\(option)' may refer to files and variables in the server's configuration only")
       }
       if isVariable {
-        guard let value = ProcessEnvironment.variable(String(text.dropFirst(6))) else {
-          throw .configuration("the variable that '\(option)' refers to is not set")
+        let name = String(text.dropFirst(6))
+        guard let value = ProcessEnvironment.variable(name) else {
+          throw .configuration("'\(option)' refers to the variable \(name), which is not set")
         }
         return value
       }
@@ -84,7 +85,7 @@ struct HTTPDeviceOptions: Sendable {
     /// Without the line feed at the end.
     private func read(_ path: String, _ option: String) throws(AuditDeviceError) -> String {
       guard var bytes = try? File.read(path, upTo: 64 << 10) else {
-        throw .configuration("the file that '\(option)' refers to cannot be read")
+        throw .configuration("'\(option)' refers to the file \(path), which cannot be read")
       }
       while bytes.last == 10 || bytes.last == 13 { bytes.removeLast() }
       guard let text = String(validating: bytes, as: UTF8.self) else {

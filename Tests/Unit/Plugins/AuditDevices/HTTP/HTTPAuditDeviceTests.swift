@@ -142,8 +142,8 @@ private func refusal(_ options: StringMap<String>, isDeclared: Bool = false) -> 
   #expect(refusal(options).contains("in the server's configuration only"))
   #expect(refusal(["uri": "env://HOME"]).contains("in the server's configuration only"))
   #expect(refusal(options, isDeclared: true) == "")
-  #expect(refusal(["uri": "env://NO_SUCH_VARIABLE_HERE"], isDeclared: true).contains("is not set"))
-  #expect(refusal(["uri": "file:///no/such/file"], isDeclared: true).contains("cannot be read"))
+  #expect(refusal(["uri": "env://NO_SUCH_NAME"], isDeclared: true).contains("NO_SUCH_NAME, which is not set"))
+  #expect(refusal(["uri": "file:///no/such/file"], isDeclared: true).contains("/no/such/file, which cannot be read"))
 }
 
 @Test func eachEntryIsPosted() throws {

@@ -147,6 +147,7 @@ private struct ShortName: Equatable, ExpressibleByStringLiteral {
 
   @inline(__always)
   init(stringLiteral name: StaticString) {
+    precondition(name.utf8CodeUnitCount == 1 || name.utf8CodeUnitCount == 2, "A short name has one or two bytes.")
     let first = 1 << 8 | Int(name.utf8Start[0])
     bits = name.utf8CodeUnitCount == 1 ? first : first << 8 | Int(name.utf8Start[1])
   }

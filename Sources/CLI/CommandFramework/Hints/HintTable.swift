@@ -50,6 +50,11 @@ struct HintTable {
     if call.command.words == ["login"] || isAuth && segments.contains("login") {
       return Hint(text: "Check the credentials and the path of the method:", words: ["help", "login"])
     }
+    if call.command.words == ["emergency", "login"] {
+      return Hint(
+        text: "A code works only once, and expires. Without another one, use the unseal or recovery keys:",
+        words: ["help", "operator", "generate-root"])
+    }
     if let hint = login(after: error) { return hint }
     // The rule that an explanation would suggest is the wrong repair for this.
     if call.command.words.first == "kv", let mark = response.path.firstRange(of: "/data/data/") {

@@ -114,6 +114,10 @@ struct Diagnosis {
         findings.append(Finding(name: "initialize", status: .warning, message: message))
       }
     }
+    // Opening a device creates its file or reaches its receiver, and its variables may be set only for the service.
+    findings += configuration.auditDevices.map {
+      Finding(name: "audit", status: .skipped, message: "\($0.path): not tried; the server opens it when it unseals")
+    }
     check("log level") {
       _ = try server.level(configuration.log.level)
       return configuration.log.level

@@ -95,15 +95,18 @@ package struct DoctorCommand: Command {
       let message = check["message"].cell
       // The running server uses the address itself.
       if isRunning, check["cause"] == "address_in_use" { return nil }
+      // The running server is asked about its seal and its audit devices.
+      if isRunning, check["status"] == "skip" { return nil }
       let severity: DoctorFinding.Severity =
         switch check["status"]?.stringValue {
         case "fail": isRunning ? .failure : .outage
         case "warn": .warning
+        case "skip": .skipped
         default: .ok
         }
+      if severity == .ok || severity == .skipped { return DoctorFinding(severity, name, message) }
       return DoctorFinding(
-        severity, name, message,
-        advice: severity == .ok ? "" : "coffer operator diagnose -config=\(paths.joined(separator: " -config="))")
+        severity, name, message, advice: "coffer operator diagnose -config=\(paths.joined(separator: " -config="))")
     }
   }
 

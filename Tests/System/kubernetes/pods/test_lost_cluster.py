@@ -121,7 +121,7 @@ def test_a_new_cluster_has_everything_until_fifteen_seconds_before_the_loss(bina
             times.append(time.monotonic() - start)
             print(f"a new cluster: {times[-1]:.0f} s", flush=True)
             assert coffer.output("kv", "get", "-field=round", "secret/last") == str(round)
-            assert "a copy was verified" in coffer.run("doctor").stdout
+            assert "a copy was verified" in coffer.run("doctor", "-all").stdout
             assert coffer.output("read", "-field=password", "own/static-creds/fixed") == password
             assert database.query("select 1", user="fixed", password=password)
             problems = json.loads(coffer.output("read", "-format=json", "sys/problems"))["data"]["problems"]

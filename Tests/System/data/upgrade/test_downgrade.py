@@ -1,9 +1,9 @@
-"""An earlier release starts from the snapshot before an upgrade, and refuses data that it does not understand."""
+"""An earlier release opens the data that it understands, refuses other data, and starts from an earlier snapshot."""
 
 import shutil
 
 from harness.client import Client
-from harness.releases import BEFORE_NAMESPACES, LATEST, MARKS, program_of, replace_program
+from harness.releases import BEFORE_NAMESPACES, LATEST, MARKS, WITH_MARKER, program_of, replace_program
 from harness.waiting import eventually
 
 from ..command_line import CommandLine
@@ -22,6 +22,16 @@ def test_an_earlier_release_does_not_open_data_with_namespaces(servers, binary):
     eventually(lambda: "of a later version" in server.log_tail(), "the program refuses the data")
     replace_program(server, binary)
     assert operator(server).read("a/kv/x") == {"owner": "a"}
+
+
+def test_a_release_with_the_same_formats_runs_on_the_data_in_place(servers, binary):
+    server = servers.start()
+    create(operator(server), "a")
+    replace_program(server, program_of(WITH_MARKER))
+    assert operator(server).read("a/kv/x") == {"owner": "a"}
+    operator(server).write("a/kv/x", owner="earlier")
+    replace_program(server, binary)
+    assert operator(server).read("a/kv/x") == {"owner": "earlier"}
 
 
 def test_the_latest_release_starts_from_the_snapshot_before_the_upgrade(servers, binary, tmp_path):

@@ -48,7 +48,6 @@ def buildah():
         copy_checkout(run.folder / "coffer")
         output_of("git", "-C", run.folder / "coffer", "reset")
         try:
-            run.build("--tag=localhost/coffer")
             yield run
         finally:
             run("rm", "--all")
@@ -57,14 +56,21 @@ def buildah():
                 output_of("umount", run.folder / "storage/overlay")
 
 
-def test_the_image_has_the_settings_of_make_image(buildah):
-    settings = json.loads(buildah("inspect", "--type=image", "localhost/coffer"))["OCIv1"]["config"]
+@pytest.fixture(scope="module")
+def image(buildah):
+    """The stage for contributors does not need the optimised build, so its tests do not wait for this."""
+    buildah.build("--tag=localhost/coffer")
+    return "localhost/coffer"
+
+
+def test_the_image_has_the_settings_of_make_image(buildah, image):
+    settings = json.loads(buildah("inspect", "--type=image", image))["OCIv1"]["config"]
     settings["Labels"].pop("io.buildah.version", None)
     assert settings == json.loads((ROOT / "Deploy/Image/config.json").read_text())
 
 
-def test_the_image_runs_the_program_as_its_user(buildah):
-    container = buildah("from", "--pull-never", "localhost/coffer")
+def test_the_image_runs_the_program_as_its_user(buildah, image):
+    container = buildah("from", "--pull-never", image)
     assert "(Coffer)" in buildah("run", container, "--", "dumb-init", "docker-entrypoint.sh", "version")
     owners = buildah("run", container, "--", "stat", "-c", "%u:%g", "/vault/data", "/vault/file", "/home/vault")
     assert owners.split() == ["100:1000"] * 3
@@ -79,7 +85,7 @@ def test_the_static_file_is_exported_and_names_its_commit(buildah, tmp_path):
     assert output_of(tmp_path / "coffer", "version").endswith(f", commit {commit}\n" if commit else "(Coffer)\n")
 
 
-@pytest.mark.parametrize("selected", ["KVEngineTests", "transcripts/kv2/"])
+@pytest.mark.parametrize("selected", ["KVEngineTests", "kv2/"])
 def test_the_stage_for_contributors_runs_tests(buildah, selected):
     buildah.build("--target=dev", "--tag=localhost/coffer-dev")
     container = buildah("from", "--pull-never", "localhost/coffer-dev")

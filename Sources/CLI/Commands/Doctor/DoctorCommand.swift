@@ -90,13 +90,12 @@ package struct DoctorCommand: Command {
     guard let checks = result.json?["children"]?.arrayValue else {
       return [DoctorFinding(.failure, "configuration", result.error)]
     }
+    let advice = "coffer operator diagnose -config=\(paths.joined(separator: " -config="))"
     return checks.compactMap { check in
       let name = check["name"].cell
       let message = check["message"].cell
-      // The running server uses the address itself.
-      if isRunning, check["cause"] == "address_in_use" { return nil }
-      // The running server is asked about its seal and its audit devices.
-      if isRunning, check["status"] == "skip" { return nil }
+      // A running server uses the address itself, and is asked about its seal and its audit devices.
+      if isRunning, check["cause"] == "address_in_use" || check["status"] == "skip" { return nil }
       let severity: DoctorFinding.Severity =
         switch check["status"]?.stringValue {
         case "fail": isRunning ? .failure : .outage
@@ -104,9 +103,7 @@ package struct DoctorCommand: Command {
         case "skip": .skipped
         default: .ok
         }
-      if severity == .ok || severity == .skipped { return DoctorFinding(severity, name, message) }
-      return DoctorFinding(
-        severity, name, message, advice: "coffer operator diagnose -config=\(paths.joined(separator: " -config="))")
+      return DoctorFinding(severity, name, message, advice: severity == .ok || severity == .skipped ? "" : advice)
     }
   }
 

@@ -45,6 +45,11 @@ package final class ProbeRequests: Sendable {
     if schedule.withLock({ $0.noteSuccess(system, now: now) }) { requestCheck(now) }
   }
 
+  /// Asks for a probe, because real work has failed in a system: a login, a credential, a revocation or a rotation.
+  package func noteFailure(_ system: String = onlySystem, isUrgent: Bool = false) {
+    request(system, isUrgent: isUrgent)
+  }
+
   /// Asks for a probe after a call of a system has failed.
   /// - Parameter isUrgent: true for failures that no client can cause at will, such as those of background work.
   package func request(_ system: String = onlySystem, isUrgent: Bool = false) {

@@ -43,6 +43,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case accountConflict = "account_conflict"
   case secretsExpiring = "secrets_expiring"
   case connectionFailed = "connection_failed"
+  case probeFailed = "probe_failed"
   case filesNotApplied = "files_not_applied"
   case watcherSilent = "watcher_silent"
   case backupStale = "backup_stale"

@@ -204,6 +204,12 @@ extension ProblemKind {
         summary: "another system does not work for a mount, so its logins or credentials fail",
         remedy: "start that system, or correct the mount's configuration; `sys/problems/check` with this ID tries once",
         runbook: "a-system-that-does-not-answer", end: "the mount has no failing connection any more")
+    case .probeFailed:
+      ProblemDefinition(
+        .warning, [.keepsHeartbeat], group: "engines",
+        summary: "the probe of another system fails, although no real request has failed there",
+        remedy: "find out whether that system works for the mount; `sys/problems/check` with this ID tries once",
+        runbook: "a-system-that-does-not-answer", end: "the mount has no failing probe any more")
     case .filesNotApplied:
       ProblemDefinition(
         .failure, group: "files", summary: "the files of the configuration cannot be applied",

@@ -55,11 +55,15 @@ package final class BindAccount: Sendable {
   package func rotate(_ setup: () throws -> Setup, to password: () throws -> SecretBytes) throws -> Rotation.Outcome {
     try rotation.withLock { (_) throws in
       defer { context.requestWork(context.clock.now() + .seconds(1)) }
+      var isRotated = false
+      defer { if isRotated { context.probes.noteSuccess() } else { context.probes.noteFailure() } }
       if let earlier = try resume(setup), earlier.isUnfinished { return earlier }
       let setup = try setup()
       let password = try password()
       try setup.session.bind(setup.account, password: setup.account.password)
-      return try run(setup, password, resuming: nil)
+      let outcome = try run(setup, password, resuming: nil)
+      isRotated = outcome.failure == nil
+      return outcome
     }
   }
 
@@ -70,6 +74,7 @@ package final class BindAccount: Sendable {
       do { if try resume(setup)?.isUnfinished != true { return nil } } catch let error as LDAPError {
         try report.note(.unfinished(error.description))
       }
+      context.probes.noteFailure()
       return now + Self.pauseAfterFailure
     }
   }

@@ -123,7 +123,8 @@ extension Node {
     let cutMounts = problems.filter { $0.kind == .problemsOmitted }.map(\.subject)
     return .limited(problems) { problem in
       // Engines store these kinds, so their absence is certain.
-      let isCertain = !isSettling || [.connectionFailed, .roleFailing, .credentialRefused].contains(problem.kind)
+      let isCertain =
+        !isSettling || [.connectionFailed, .probeFailed, .roleFailing, .credentialRefused].contains(problem.kind)
       return tenants.isComplete && isCertain && !cutMounts.contains { problem.subject.hasPrefix($0) }
     }
   }

@@ -74,6 +74,7 @@ extension ProblemKind {
       switch kind {
       case .rotation: .rotationFailed
       case .connection: .connectionFailed
+      case .probe: .probeFailed
       case .unverified: .rotationUnverified
       case .leftover: .rotationLeftover
       case .conflict: .accountConflict

@@ -6,7 +6,9 @@ internal import ServerProblems
 
 private enum Fields {
   static let id: Field<String> = .string(
-    "id", "The ID of a `connection_failed`, `credential_refused`, `credential_outdated` or `check_inconclusive`.")
+    "id",
+    "The ID of a `connection_failed`, `probe_failed`, `credential_refused`, `credential_outdated` or "
+      + "`check_inconclusive`.")
   static let name: Field<String> = .string("name", "The name of the watch.")
   static let interval: Field<TimeSpan> = .duration("interval", "How often the watch reports: from 1s to 24h.")
   static let error: Field<String> = .string("error", "Why its files are not applied. Empty if they are.")

@@ -13,7 +13,7 @@ extension CertMethod: ProbedEngine {
   /// Notes the responders that a verified certificate names, and asks for a probe if its check has failed.
   func noteResponders(_ responders: [String], ofRole name: String, hasFailed: Bool) {
     if !responders.isEmpty { lastResponders.withLock { $0[name] = responders } }
-    if hasFailed { context.probes.request(Self.systemPrefix + name) }
+    if hasFailed { context.probes.noteFailure(Self.systemPrefix + name) }
   }
 
   /// A responder that works reports that an empty request is malformed.

@@ -50,7 +50,7 @@ package struct MountContext: Sendable {
   package let access: OutboundAccess
   /// Reaches other systems, as far as `access` permits.
   package let http: any HTTPClient
-  /// For a `ProbedEngine`, after a call of another system has failed.
+  /// Where a `ProbedEngine` reports the results of its calls of other systems.
   package let probes: ProbeRequests
   /// Tells clients that subscribe to events about a change that background work has committed. Requests return theirs
   /// with their reply.

@@ -90,15 +90,13 @@ package final class MountedEngine: Sendable {
   /// Returns the engine's warning, if it has one.
   @discardableResult
   package func revoke(_ lease: LeaseRequest) throws -> String? {
-    func run() throws -> String? { try Blocking.run { try self.handlers.erased.revokeWithWarning(lease) } }
-    guard let probes else { return try run() }
-    return try probes.observeRevocation(run)
+    try observed { try Blocking.run { try self.handlers.erased.revokeWithWarning(lease) } }
   }
 
   package func remainder(of lease: LeaseRequest) -> String? { handlers.erased.remainder(of: lease) }
 
   package func renew(_ lease: LeaseRequest, _ increment: TimeSpan) throws -> LeaseRequest {
-    try Blocking.run { try self.handlers.erased.renew(lease, increment: increment) }
+    try observed { try Blocking.run { try self.handlers.erased.renew(lease, increment: increment) } }
   }
 
   /// - Parameter call: the request to renew the token.
@@ -106,9 +104,14 @@ package final class MountedEngine: Sendable {
     let engine = handlers.erased
     // An auth method whose logins wait for another system asks it again for a renewal.
     guard table.hasOutboundLogin else { return try Blocking.run { try engine.renew(login, for: call) } }
-    guard let renewed = try Blocking.callOut({ try engine.renew(login, for: call) }) else {
+    guard let renewed = try observed({ try Blocking.callOut { try engine.renew(login, for: call) } }) else {
       throw EngineError.tooManyWaiting
     }
     return renewed
+  }
+
+  private func observed<R>(_ run: () throws -> R) throws -> R {
+    guard let probes else { return try run() }
+    return try probes.observeLease(run)
   }
 }

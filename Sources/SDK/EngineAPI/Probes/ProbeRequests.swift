@@ -1,8 +1,8 @@
-package import HTTPClientAPI
+internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// Takes a mount's requests for probes of its systems. See `ProbedEngine`.
+/// Takes the results of a mount's real requests, and its requests for probes of its systems. See `ProbedEngine`.
 package final class ProbeRequests: Sendable {
   /// The name of the system of a mount that has only one.
   package static let onlySystem: String = "config"
@@ -10,31 +10,16 @@ package final class ProbeRequests: Sendable {
   let schedule: Locked<ProbeSchedule> = Locked(ProbeSchedule())
   /// False for an engine without probes.
   let isServed: Atomic<Bool> = Atomic(false)
-  /// While a check runs, a good HTTP response may be its own, and so proves nothing about a client's request.
-  let runningChecks: Atomic<Int> = Atomic(0)
-  private let requests: Atomic<UInt64> = Atomic(0)
-  private let goodResponses: Atomic<UInt64> = Atomic(0)
+  /// The threads that run a check. Their calls say nothing about a client's request that runs at the same time.
+  private let checkingThreads: Locked<[pthread_t]> = Locked([])
+  private let failedCalls: Atomic<UInt64> = Atomic(0)
+  private let goodCalls: Atomic<UInt64> = Atomic(0)
   private let clock: WallClock
   private let requestCheck: @Sendable (Timestamp) -> Void
 
   init(clock: WallClock, requestCheck: @escaping @Sendable (Timestamp) -> Void) {
     self.clock = clock
     self.requestCheck = requestCheck
-  }
-
-  /// Runs a request, and says whether it has reached another system by HTTP without any failure. A login with cached
-  /// keys has not.
-  func watchingHTTP<R>(_ body: () throws -> R) rethrows -> (result: R, hasReachedSystem: Bool) {
-    let failures = requests.load(ordering: .relaxed)
-    let responses = goodResponses.load(ordering: .relaxed)
-    let result = try body()
-    return (
-      result, requests.load(ordering: .relaxed) == failures && goodResponses.load(ordering: .relaxed) != responses
-    )
-  }
-
-  fileprivate func noteGoodResponse() {
-    if runningChecks.load(ordering: .relaxed) == 0 { goodResponses.wrappingAdd(1, ordering: .relaxed) }
   }
 
   package func isFailing(_ system: String) -> Bool { schedule.withLock { $0.isFailing(system) } }
@@ -45,17 +30,52 @@ package final class ProbeRequests: Sendable {
     if schedule.withLock({ $0.noteSuccess(system, now: now) }) { requestCheck(now) }
   }
 
-  /// Asks for a probe, because real work has failed in a system: a login, a credential, a revocation or a rotation.
+  /// Asks for a probe, because real work has failed in a system: a login, a credential, a renewal, a revocation or a
+  /// rotation. If the probe fails too, that is a failure.
+  /// - Parameter isUrgent: true for failures that no client can cause at will, such as those of background work.
   package func noteFailure(_ system: String = onlySystem, isUrgent: Bool = false) {
-    request(system, isUrgent: isUrgent)
+    guard isServed.load(ordering: .relaxed) else { return }
+    reschedule { $0.noteFailure(system, isUrgent: isUrgent, now: $1) }
   }
 
-  /// Asks for a probe after a call of a system has failed.
-  /// - Parameter isUrgent: true for failures that no client can cause at will, such as those of background work.
+  /// Asks for a probe without a failure of real work, as a check does. If the probe fails, that is a warning.
   package func request(_ system: String = onlySystem, isUrgent: Bool = false) {
     guard isServed.load(ordering: .relaxed) else { return }
-    requests.wrappingAdd(1, ordering: .relaxed)
     reschedule { $0.request(system, isUrgent: isUrgent, now: $1) }
+  }
+
+  // MARK: Calls by HTTP
+
+  /// Runs real work, and notes a failure if it throws after a failed call.
+  /// - Returns: also whether it has reached another system without any failure. A login with cached keys has not.
+  func watchingHTTP<R>(_ body: () throws -> R) rethrows -> (result: R, hasReachedSystem: Bool) {
+    let failed = failedCalls.load(ordering: .relaxed)
+    let good = goodCalls.load(ordering: .relaxed)
+    do {
+      let result = try body()
+      return (result, failedCalls.load(ordering: .relaxed) == failed && goodCalls.load(ordering: .relaxed) != good)
+    } catch {
+      if failedCalls.load(ordering: .relaxed) != failed { noteFailure() }
+      throw error
+    }
+  }
+
+  /// Runs a check, which must have its thread to itself.
+  func checking<R>(_ body: () throws -> R) rethrows -> R {
+    let thread = pthread_self()
+    checkingThreads.withLock { $0.append(thread) }
+    defer { checkingThreads.withLock { $0.removeAll { $0 == thread } } }
+    return try body()
+  }
+
+  func noteCall(hasFailed: Bool) {
+    if checkingThreads.withLock({ $0.contains(pthread_self()) }) { return }
+    if hasFailed {
+      failedCalls.wrappingAdd(1, ordering: .relaxed)
+      request()
+    } else {
+      goodCalls.wrappingAdd(1, ordering: .relaxed)
+    }
   }
 
   func reschedule(_ change: (inout ProbeSchedule, Timestamp) -> Void) {
@@ -67,35 +87,4 @@ package final class ProbeRequests: Sendable {
     }
     if let after, after != before { requestCheck(after) }
   }
-}
-
-/// The HTTP client of a mount. It asks for a probe whenever a request fails.
-struct ProbingHTTPClient: HTTPClient {
-  let http: any HTTPClient
-  let probes: ProbeRequests
-
-  func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
-    try observed { () throws(HTTPClientError) in try http.send(request) }
-  }
-
-  func stream(
-    _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
-  ) throws(HTTPClientError) -> OutboundResponse {
-    try observed { () throws(HTTPClientError) in try http.stream(request, receive: receive) }
-  }
-
-  private func observed(
-    _ send: () throws(HTTPClientError) -> OutboundResponse
-  ) throws(HTTPClientError) -> OutboundResponse {
-    var hasFailed = true
-    defer { if hasFailed { probes.request() } else { probes.noteGoodResponse() } }
-    let response = try send()
-    hasFailed = response.status >= 300
-    return response
-  }
-}
-
-extension HTTPClient {
-  /// Asks the client's mount for a probe, because a response with a good status was not what it should be.
-  package func noteUnusableResponse() { (self as? ProbingHTTPClient)?.probes.request() }
 }

@@ -2,9 +2,11 @@ package import Primitives
 
 /// An engine or auth method that depends on other systems, and can find out whether they work for it.
 ///
-/// A failed call of another system only asks for a probe, because the client may have caused the failure. The probe
-/// begins the problem, and is repeated until it or a real request succeeds. `MountContext.http` asks by itself; other
-/// clients call `MountContext.probes`.
+/// A failure needs two witnesses: a real request, whose client may be at fault, and a probe, which may ask for something
+/// that no client needs. A probe that fails alone gives a warning. Probes are repeated while either problem lasts.
+///
+/// Routes that issue credentials are watched without the engine's help, and so are logins, renewals and revocations that
+/// use `MountContext.http`. Other work reports its results to `MountContext.probes`.
 ///
 /// Checks run beside `Engine.work`, on other threads. They only read, and send no password that was refused.
 package protocol ProbedEngine: Engine {
@@ -25,9 +27,6 @@ package protocol ProbedEngine: Engine {
   /// Tries the stored credential that has this name in a problem, even if it was refused.
   func checkCredential(named name: String) throws
 
-  /// Ends the failure of a system in which real work has succeeded.
-  func noteSuccess(_ system: String)
-
   /// The beginning of the API paths of the roles that issue credentials.
   var rolePrefix: String { get }
 
@@ -45,7 +44,6 @@ extension ProbedEngine {
   package func permitOneLogin(to system: String) throws {}
   package func checkCredentials(now: Timestamp) throws -> Timestamp? { nil }
   package func checkCredential(named name: String) throws {}
-  package func noteSuccess(_ system: String) { context.probes.noteSuccess(system) }
   package var rolePrefix: String { "roles/" }
   package func system(ofLogin grant: LoginGrant) -> String { ProbeRequests.onlySystem }
   package func system(ofRole name: String) throws -> String? { nil }

@@ -6,6 +6,8 @@ package struct EngineProblem: Sendable, Equatable {
   package enum Kind: String, Sendable, CaseIterable {
     case rotation = "failed"
     case connection
+    /// A probe fails, but no real request has.
+    case probe
     case unverified = "unproven"
     case leftover, conflict
     /// The other system refuses a credential that a restore has brought back.

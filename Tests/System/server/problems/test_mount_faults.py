@@ -255,7 +255,7 @@ FAULTS = [
     (failing_forge, "AuthMethods/GitHub", "connection_failed:auth/github/config", False),
     (failing_sts, "AuthMethods/AWS", "connection_failed:auth/aws/config", False),
     (failing_google, "AuthMethods/GCP", "connection_failed:auth/gcp/config", False),
-    (failing_responder_that_no_client_has_met, "AuthMethods/Cert", "connection_failed:auth/cert/ocsp:web", False),
+    (failing_responder_that_no_client_has_met, "AuthMethods/Cert", "probe_failed:auth/cert/ocsp:web", False),
 ]
 ROWS = [
     pytest.param(fault, problem, id=fault.__name__, marks=[] if is_quick else pytest.mark.long)
@@ -264,23 +264,25 @@ ROWS = [
 
 
 @pytest.mark.parametrize(("fault", "problem"), ROWS)
-def test_a_fault_of_another_system_stops_the_heartbeat_until_it_is_repaired(servers, tmp_path, fault, problem):
+def test_a_fault_that_clients_meet_stops_the_heartbeat_until_it_is_repaired(servers, tmp_path, fault, problem):
     lab = Lab(servers, tmp_path)
     with contextlib.closing(fault(lab)) as steps:
         if request := next(steps):
             eventually(lambda: lab.root.answer(*request).status >= 400, "clients fail", every=0.5)
 
         def has_sent(*events):
-            # Only clients' requests show the state of a role.
-            if problem.startswith("role_failing"):
+            if request:
                 lab.root.answer(*request)
             return lab.receiver.events(problem) == list(events)
 
         eventually(lambda: has_sent("begin"), lab.problems, every=0.5)
         assert lab.problems() == [problem]
-        heartbeats = lab.receiver.heartbeats
-        lab.root.write("sys/problems/check")
-        assert lab.receiver.heartbeats <= heartbeats + 1
+        if request:
+            heartbeats = lab.receiver.heartbeats
+            lab.root.write("sys/problems/check")
+            assert lab.receiver.heartbeats <= heartbeats + 1
+        else:
+            lab.receiver.await_heartbeat()
         next(steps, None)
     eventually(lambda: has_sent("begin", "end"), "the repair is noticed", every=0.5)
     lab.receiver.await_heartbeat()

@@ -122,7 +122,7 @@ extension LDAPMethod {
       }
       return try directoryLogin(session, configuration).authenticate(username, password)
     } catch {
-      context.probes.request()
+      context.probes.noteFailure()
       switch error {
       case .refused: throw EngineError.failedLogin("invalid credentials")
       case .barred(let reason):

@@ -65,8 +65,10 @@ struct KeyRotation: RotationTarget {
       .key(canRevoke: true), revokesOld: journal.role == nil, resuming: isResumed ? journal.stage : nil)
     let outcome: Rotation.Outcome = try rotation.run(&self)
     if isPropagating, isBackground { return .waiting }
+    if outcome == .rotated { mount.context.probes.noteSuccess() }
     try report.note(outcome)
     guard let reason = outcome.failure, outcome.isUnfinished || !isResumed else { return outcome }
+    mount.context.probes.noteFailure()
     throw AccountError(reason, isUnavailable: isUnavailable || isPropagating)
   }
 

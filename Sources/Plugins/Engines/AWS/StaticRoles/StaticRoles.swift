@@ -207,7 +207,7 @@ extension AWSMount {
     } catch {
       let reason: String = (error as? AccountError)?.message ?? "internal error"
       context.log("an access key could not be rotated; the rotation will be retried", ["role": name, "error": reason])
-      context.probes.request(isUrgent: true)
+      context.probes.noteFailure(isUrgent: true)
       let problem = EngineProblem(.rotation, of: report(of: name).name, error: reason)
       rotations.queue.withLock { $0.failed(name, at: now, problem: problem) }
     }

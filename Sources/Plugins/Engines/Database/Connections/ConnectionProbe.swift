@@ -24,12 +24,6 @@ extension DatabaseMount: ProbedEngine {
 
   func permitOneLogin(to name: String) throws { try? brake(name)?.permitOneAttempt() }
 
-  /// Work on a connection that was open already says nothing about a refused password.
-  func noteSuccess(_ name: String) {
-    if context.probes.isFailing(name), (try? brake(name))?.objectionToCheck != nil { return }
-    context.probes.noteSuccess(name)
-  }
-
   func system(ofRole name: String) throws -> String? {
     try roles[name].get()?.connection ?? staticRoles[name].get()?.connection
   }

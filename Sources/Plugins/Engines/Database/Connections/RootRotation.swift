@@ -50,9 +50,11 @@ extension DatabaseMount {
     let outcome = try Rotation(.ownPassword, resuming: nil).run(&target)
     try report(ofConnection: name).note(outcome)
     if let reason = outcome.failure {
+      context.probes.noteFailure(name)
       context.report(Self.event("root-rotate-fail", "rotate-root/", name, dataFolder: "config/", isModified: false))
       throw DatabaseError("failed to update user: " + reason).response
     }
+    context.probes.noteSuccess(name)
     return .none.reporting(Self.event("root-rotate", "rotate-root/", name, dataFolder: "config/"))
   }
 
@@ -93,6 +95,7 @@ extension DatabaseMount {
       mount: self, name: name, connection: record, index: stored.index, password: SecretBytes(copying: intent.bytes))
     let outcome = try Rotation(.ownPassword, resuming: .recorded).run(&target)
     try report(ofConnection: name).note(outcome)
+    if outcome.isUnfinished { context.probes.noteFailure(name) }
     return outcome.isUnfinished ? outcome.failure : nil
   }
 

@@ -65,10 +65,10 @@ extension DatabaseMount {
         sessions = try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued))
       }
     } catch {
-      context.probes.request(user.connection)
+      context.probes.noteFailure(user.connection)
       throw error
     }
-    noteSuccess(user.connection)
+    context.probes.noteSuccess(user.connection)
     if sessions == .nothingToEnd { return nil }
     var reason: String?
     if case .mayBeOpen(let text) = sessions { reason = text }
@@ -131,10 +131,12 @@ extension DatabaseMount {
       return renewed
     }
     do {
-      try database(user.connection).updateUser(
+      let database = try database(user.connection)
+      try database.updateUser(
         user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
+      if database.storesExpiration(with: role.renewStatements) { context.probes.noteSuccess(user.connection) }
     } catch let error as DatabaseError {
-      context.probes.request(user.connection)
+      context.probes.noteFailure(user.connection)
       throw error.leaseFailure
     }
     return renewed

@@ -121,6 +121,8 @@ struct MySQLPlugin: DatabasePlugin {
     }
   }
 
+  func storesExpiration(with statements: [String]) -> Bool { !Self.statements(statements).isEmpty }
+
   func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
     let statements = Self.statements(user.statements)
     let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]

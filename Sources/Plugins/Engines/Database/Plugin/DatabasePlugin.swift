@@ -82,6 +82,9 @@ protocol DatabasePlugin: Sendable {
   /// Changes the user's credential or expiration. An empty list of statements means the database's default ones.
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError)
 
+  /// Whether a change of the expiration with these statements reaches the database at all.
+  func storesExpiration(with statements: [String]) -> Bool
+
   /// Deletes the user with all its privileges. An empty list of statements means the database's default ones. Succeeds
   /// if the user does not exist.
   func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd
@@ -112,6 +115,7 @@ protocol DatabasePlugin: Sendable {
 }
 
 extension DatabasePlugin {
+  func storesExpiration(with statements: [String]) -> Bool { false }
   func isDefaultName(_ name: String, ofRole role: String) -> Bool { false }
   func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { false }
   func isReadOnly() throws(DatabaseError) -> Bool { false }

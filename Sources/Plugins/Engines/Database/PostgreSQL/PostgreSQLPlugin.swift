@@ -92,6 +92,8 @@ struct PostgreSQLPlugin: DatabasePlugin {
     }
   }
 
+  func storesExpiration(with statements: [String]) -> Bool { true }
+
   /// Forbids logins, ends the sessions, and runs the statements.
   func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
     let endsSessions = !keepsSessions(ofOwnUser: user.isOwn)

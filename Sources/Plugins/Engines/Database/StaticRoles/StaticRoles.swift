@@ -63,7 +63,7 @@ extension DatabaseMount {
       default: break
       }
       context.log("a password could not be rotated; the rotation will be retried", ["role": name, "error": reason])
-      if !connection.isEmpty { context.probes.request(connection, isUrgent: true) }
+      if !connection.isEmpty { context.probes.noteFailure(connection, isUrgent: true) }
       let problem = EngineProblem(.rotation, of: name, error: reason)
       rotations.queue.withLock { $0.failed(name, at: now, problem: problem) }
     }

@@ -48,7 +48,7 @@ extension DatabaseMount {
     try report(ofRole: name).note(outcome)
     guard let reason = outcome.failure else {
       context.report(Self.event("rotate", "rotate-role/", name, dataFolder: "static-creds/"))
-      if !role.isSelfManaged { noteSuccess(role.connection) }
+      if !role.isSelfManaged { context.probes.noteSuccess(role.connection) }
       return outcome.warnings
     }
     if pending != nil, !outcome.isUnfinished { return try rotate(name, creating: newRole) }

@@ -139,7 +139,7 @@ extension LDAPMount {
       isUnavailable = (error as? AccountError)?.isUnavailable ?? false
       context.log(
         "a password could not be rotated; the rotation will be retried", ["username": username, "error": reason])
-      context.probes.request(isUrgent: true)
+      context.probes.noteFailure(isUrgent: true)
       let problem = EngineProblem(.rotation, of: username.isEmpty ? id : username, error: reason)
       rotations.queue.withLock { $0.failed(id, at: now, problem: problem) }
     }

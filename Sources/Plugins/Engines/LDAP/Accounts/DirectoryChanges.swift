@@ -22,15 +22,23 @@ extension LDAPMount {
   /// - Throws: `AccountError`. Its effect is `none` if the session did not begin.
   func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R
   {
-    let result = try inSession(isBackground: isBackground, body)
-    context.probes.noteSuccess()
-    return result
+    do {
+      let result = try inSession(isBackground: isBackground, body)
+      context.probes.noteSuccess()
+      return result
+    } catch {
+      context.probes.noteFailure()
+      throw error
+    }
   }
 
   /// The same for a check, which sends no refused password.
   func withSessionForCheck<R>(_ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
     if let objection = try bindAccount.objectionToCheck() { throw AccountError(objection, isUnavailable: true) }
-    return try inSession(isBackground: true, body)
+    do { return try inSession(isBackground: true, body) } catch {
+      context.probes.request()
+      throw error
+    }
   }
 
   private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
@@ -46,13 +54,9 @@ extension LDAPMount {
       var error = AccountError(error)
       error.effect = .none
       error.isUnavailable = true
-      context.probes.request()
       throw error
     }
-    do { return try body(session, configuration) } catch {
-      context.probes.request()
-      throw error
-    }
+    return try body(session, configuration)
   }
 
   /// The name of the only entry with this username.

@@ -34,13 +34,17 @@ package struct MongoDBError: Error, Sendable, Equatable, CustomStringConvertible
       switch Int(error.kind) {
       case Int(coffer_mongodb_usage), Int(coffer_mongodb_forbidden): .usage
       case Int(coffer_mongodb_unreachable): .unreachable
-      case Int(coffer_mongodb_login_refused): .loginRefused
+      case Int(coffer_mongodb_login_refused): Self.isOfTransport(message) ? .unreachable : .loginRefused
       case Int(coffer_mongodb_refused): .refused(code: Int(error.code))
       case Int(coffer_mongodb_not_replicated): .notReplicated
       default: .broken
       }
     self.init(kind, Int(error.kind) == Int(coffer_mongodb_forbidden) ? OutboundAccess.refusal(of: message) : message)
   }
+
+  /// libmongoc gives every failed login the same domain and code, even if the connection broke. Only the beginning that
+  /// the library itself puts on errors of the transport tells those from a server's response.
+  private static func isOfTransport(_ message: String) -> Bool { message.hasPrefix("Failed to send \"") }
 
   /// The server's error code. 0 for other errors.
   package var code: Int { if case .refused(let code) = kind { code } else { 0 } }

@@ -133,7 +133,7 @@ package final class BindAccount: Sendable {
     _ session: any DirectorySession, as account: DirectoryAccount
   ) throws(LDAPError) -> DirectoryAccount {
     try brake(of: account).attempt(
-      braked: { LDAPError(.invalidCredentials, $0) }, reach: { $0.kind == .invalidCredentials ? .checksAndWork : nil },
+      braked: { LDAPError(.invalidCredentials, $0) }, isRefusal: { $0.kind == .invalidCredentials },
       { () throws(LDAPError) in try tryPasswords(session, of: account) })
   }
 

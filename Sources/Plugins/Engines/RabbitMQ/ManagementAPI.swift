@@ -85,7 +85,7 @@ struct ManagementAPI: Sendable {
     }
     if (200..<300).contains(response.status) || response.status == accepted { return brake.clear() }
     let error = Self.refusal(response)
-    if response.status == 401 { brake.noteRefusal(error.message, .checks) }
+    if response.status == 401 { brake.noteRefusal(error.message) }
     throw error
   }
 

@@ -103,8 +103,7 @@ def test_checks_write_nothing_and_send_a_refused_password_once(servers, tmp_path
     set_bind_password(directory, "other")
     lab.clock.shift(2 * DAY + 7200)
     own = {
-        f"connection_failed:{name}"
-        for name in ("postgresql/lab", "postgresql/second", "ldap/config", "auth/ldap/config")
+        f"probe_failed:{name}" for name in ("postgresql/lab", "postgresql/second", "ldap/config", "auth/ldap/config")
     }
     await_problems(lab, static | own)
     for day in range(3, 8):
@@ -118,9 +117,9 @@ def test_checks_write_nothing_and_send_a_refused_password_once(servers, tmp_path
     assert ldap.find(r"op=\d+ (ADD|MOD|DEL|MODRDN|PASSMOD) ") == ["PASSMOD"] * 2, "only those of the test"
 
     for problem in (
-        "connection_failed:postgresql/lab",
+        "probe_failed:postgresql/lab",
         "credential_refused:postgresql/changed",
-        "connection_failed:ldap/config",
+        "probe_failed:ldap/config",
     ):
         assert "lasts" in lab.root.request("POST", "sys/problems/check", {"id": problem})["warnings"][0]
     assert refusals() == (["changed", "changed", "engine", "engine"], 4)
@@ -128,7 +127,7 @@ def test_checks_write_nothing_and_send_a_refused_password_once(servers, tmp_path
     password = lab.root.read("postgresql/static-creds/changed")["password"]
     psql(database, f"alter role engine password 'first'; alter role changed password '{password}'")
     set_bind_password(directory, "vault-pw")
-    for problem in ("connection_failed:postgresql/lab", "credential_refused:postgresql/changed"):
+    for problem in ("probe_failed:postgresql/lab", "credential_refused:postgresql/changed"):
         lab.root.write("sys/problems/check", id=problem)
     lab.root.login("auth/ldap/login/ann", password="ann-pw")
     lab.root.write("ldap/config", bindpass="vault-pw")
@@ -137,16 +136,15 @@ def test_checks_write_nothing_and_send_a_refused_password_once(servers, tmp_path
 
 
 @pytest.mark.parametrize("name", ["postgresql", "mysql", "redis", "mongodb"])
-def test_clients_do_not_lock_the_account_of_a_database(servers, tmp_path, name):
+def test_requests_to_a_database_are_never_held_back(servers, tmp_path, name):
     lab = Lab(servers, tmp_path)
     engine = engines.DATABASES[name]()
     request = lab.engine(engine)
     lab.root.write(f"{name}/config/lab", password="wrong", verify_connection=False)
-    errors = [str(lab.root.answer(*request).json["errors"]) for _ in range(3)]
-    assert "The next login waits" not in errors[0]
-    assert "The next login waits" in errors[2]
+    errors = {str(lab.root.answer(*request).json["errors"]) for _ in range(5)}
+    assert len(errors) == 1, "the database itself refuses each request"
     (problem,) = eventually(lambda: lab.root.read("sys/problems")["problems"], "the refusal is listed")
-    assert "No check sends this password again" in problem["cause"]
+    assert problem["kind"] == "connection_failed" and "No check sends this password again" in problem["cause"]
     lab.root.write(f"{name}/config/lab", password=engine.system.administrator[1])
     lab.root.request(*request)
 

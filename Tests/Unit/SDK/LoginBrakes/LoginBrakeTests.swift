@@ -27,7 +27,7 @@ struct LoginBrakeTests {
       meanwhile()
       if let failure { throw failure }
     }
-    try? brake.attempt(braked: { _ in Failure.braked }, reach: { $0 == .refused ? .checksAndWork : nil }, send)
+    try? brake.attempt(braked: { _ in Failure.braked }, isRefusal: { $0 == .refused }, send)
     return isSent
   }
 
@@ -61,6 +61,31 @@ struct LoginBrakeTests {
     #expect(logIn(brake, .refused))
     #expect(brake.objectionToCheck != nil)
     #expect(!logIn(brake, .refused))
+  }
+
+  @Test func overlappingLoginsCountAsOneRefusal() {
+    let brake = brake()
+    func crowd(_ size: Int) { if size > 0 { logIn(brake, .refused) { crowd(size - 1) } } }
+    crowd(8)
+    #expect(logIn(brake, nil))
+  }
+
+  @Test func observedWorkIsNeverHeldBackButStopsChecks() {
+    // A pause that 0.5.0 has stored for a database.
+    for _ in 0..<2 { logIn(brake(), .refused) }
+    var attempts = 0
+    func send(_ failure: Failure?) {
+      try? brake().observe(isRefusal: { $0 == .refused }) { () throws(Failure) in
+        attempts += 1
+        if let failure { throw failure }
+      }
+    }
+    for _ in 0..<10 { send(.refused) }
+    #expect(attempts == 10)
+    #expect(brake().objectionToCheck != nil)
+    send(nil)
+    send(.unreachable)
+    #expect(brake().objectionToCheck == nil)
   }
 
   @Test func concurrentClientsShareOneAttempt() {

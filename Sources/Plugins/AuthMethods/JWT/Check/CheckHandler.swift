@@ -59,7 +59,7 @@ extension JWTMethod {
       brake.clear()
       return Finding(name, .ok, expected: expected, found: "accepted")
     case .refused(let reason):
-      brake.noteRefusal(reason, .checks)
+      brake.noteRefusal(reason)
       return Finding(name, .failed, expected: expected, found: reason)
     case .unknown(let reason): return Finding(name, .skipped, expected: expected, found: reason)
     }

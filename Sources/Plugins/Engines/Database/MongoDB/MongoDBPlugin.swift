@@ -1,6 +1,5 @@
 internal import EngineAPI
 internal import JSONText
-internal import LoginBrakes
 internal import MongoDB
 internal import Primitives
 internal import Rotations
@@ -13,7 +12,7 @@ extension MongoDBClient: PooledConnection {
 
   static func timeout(_ message: String) -> MongoDBError { MongoDBError(.unreachable, message) }
 
-  static func reach(of error: MongoDBError) -> LoginBrake.Reach? { error.kind == .loginRefused ? .checksAndWork : nil }
+  static func refusesPassword(_ error: MongoDBError) -> Bool { error.kind == .loginRefused }
 }
 
 /// `mongodb-database-plugin`. Each user belongs to a database.

@@ -1,4 +1,3 @@
-internal import LoginBrakes
 internal import MySQL
 internal import Primitives
 internal import SecretMemory
@@ -9,7 +8,7 @@ extension MySQLConnection: PooledConnection {
 
   static func timeout(_ message: String) -> MySQLError { MySQLError(.connection, message) }
 
-  static func reach(of error: MySQLError) -> LoginBrake.Reach? { error.refusesPassword ? .checksAndWork : nil }
+  static func refusesPassword(_ error: MySQLError) -> Bool { error.refusesPassword }
 }
 
 /// Runs statements about one user on a connection.

@@ -53,7 +53,7 @@ struct PluginDependencies: Sendable {
   var secrets: StringMap<SecretBytes>
   var random: RandomSource
   let access: OutboundAccess
-  /// For the logins of the engine's user. Nil for an attempt that a person or a rotation makes on purpose.
+  /// Learns whether the engine's password is refused, so that checks do not resend it. Nil for an attempt that a person or a rotation makes on purpose.
   var brake: LoginBrake?
 }
 

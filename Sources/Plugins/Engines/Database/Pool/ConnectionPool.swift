@@ -60,7 +60,7 @@ final class ConnectionPool<Connection: PooledConnection>: Sendable {
       return opened.connection
     }
     guard let brake else { return try body(try logIn()) }
-    return try body(try brake.attempt(braked: Connection.timeout, reach: Connection.reach, logIn))
+    return try body(try brake.observe(isRefusal: Connection.refusesPassword, logIn))
   }
 
   /// Waits until the pool allows another connection, and counts the caller's connection as open.

@@ -1,4 +1,3 @@
-internal import LoginBrakes
 internal import Primitives
 
 /// A connection that a `ConnectionPool` can keep for the next caller.
@@ -15,6 +14,6 @@ protocol PooledConnection: Sendable {
   /// The error for a caller that gets no connection in time.
   static func timeout(_ message: String) -> Failure
 
-  /// Nil unless the error is a refusal of the password.
-  static func reach(of error: Failure) -> LoginBrake.Reach?
+  /// Whether the server has answered a login with a refusal. A broken connection is none.
+  static func refusesPassword(_ error: Failure) -> Bool
 }

@@ -7,11 +7,10 @@ extension Connection: PooledConnection {
 
   static func timeout(_ message: String) -> PostgreSQLError { PostgreSQLError(.timeout, message) }
 
-  static func reach(of error: PostgreSQLError) -> LoginBrake.Reach? {
+  static func refusesPassword(_ error: PostgreSQLError) -> Bool {
     switch error.loginFailure {
-    case .wrongPassword, .unconfirmedPassword: .checksAndWork
-    case .refusedByPooler: .checks
-    case .notAdmitted, .noRightToDatabase, nil: nil
+    case .wrongPassword, .unconfirmedPassword, .refusedByPooler: true
+    case .notAdmitted, .noRightToDatabase, nil: false
     }
   }
 }

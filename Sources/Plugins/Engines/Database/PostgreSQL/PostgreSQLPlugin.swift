@@ -44,7 +44,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     } catch {
       var failure = DatabaseError(error.description, isUnavailable: Self.isUnavailable(error))
       failure.field =
-        Connection.reach(of: error) == .checksAndWork
+        [.wrongPassword, .unconfirmedPassword].contains(error.loginFailure)
         ? "password" : error.loginFailure == .notAdmitted ? "username" : nil
       throw failure
     }

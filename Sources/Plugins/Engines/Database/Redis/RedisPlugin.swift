@@ -1,7 +1,6 @@
 internal import Cryptography
 internal import EngineAPI
 internal import JSONText
-internal import LoginBrakes
 internal import Primitives
 internal import Redis
 internal import Rotations
@@ -12,7 +11,7 @@ extension RedisConnection: PooledConnection {
 
   static func timeout(_ message: String) -> RedisError { RedisError(.connection, message) }
 
-  static func reach(of error: RedisError) -> LoginBrake.Reach? { error.code == "WRONGPASS" ? .checksAndWork : nil }
+  static func refusesPassword(_ error: RedisError) -> Bool { error.code == "WRONGPASS" }
 }
 
 /// `redis-database-plugin`. Its users are those of the access control lists of Redis and Valkey.

@@ -1,4 +1,3 @@
-import LoginBrakes
 import PostgreSQL
 import Primitives
 import Testing
@@ -57,5 +56,5 @@ private final class FakeConnection: PooledConnection {
 
   static func timeout(_ message: String) -> PostgreSQLError { PostgreSQLError(.timeout, message) }
 
-  static func reach(of error: PostgreSQLError) -> LoginBrake.Reach? { nil }
+  static func refusesPassword(_ error: PostgreSQLError) -> Bool { false }
 }

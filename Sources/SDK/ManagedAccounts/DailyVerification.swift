@@ -80,7 +80,7 @@ package final class DailyVerification: Sendable {
       guard let report = try credentials.report(ofCredential: name) else { return }
       do { try record(try attempt(name, credentials), in: report) } catch let failure as any AccountFailure {
         throw failure.response
-      }
+      } catch let refusal as UnconfirmedRefusal { throw EngineError.list(status: 500, [refusal.message]) }
     }
     if done == nil { throw EngineError.busy("another request is changing this account; try again") }
   }
@@ -104,6 +104,9 @@ package final class DailyVerification: Sendable {
         failures.insert(system)
         context.probes.request(system, isUrgent: true)
         return false
+      } catch is UnconfirmedRefusal {
+        context.probes.request(system, isUrgent: true)
+        return false
       }
       if case .untried = verification {
         if inconclusive.insert(name).inserted { return false }
@@ -116,7 +119,7 @@ package final class DailyVerification: Sendable {
     } catch { return false }
   }
 
-  /// - Throws: an `AccountFailure` if the system is unavailable.
+  /// - Throws: an `AccountFailure` if the system is unavailable, or an `UnconfirmedRefusal`.
   private func attempt(_ name: String, _ credentials: some StoredCredentials) throws -> Verification {
     do { return try credentials.tryCredential(name) } catch let failure as any AccountFailure
       where !failure.isUnavailable

@@ -69,6 +69,9 @@ package final class RestoreVerification: Sendable {
       throw EngineError.list(status: 500, ["the stored credential is from before a restore, and is dead: \(reason)"])
     }
     if state.withLock({ $0?.pending[name]?.withholds }) == true {
+      let system = try credentials.system(ofCredential: name)
+      credentials.noteWithheldCredential(in: system)
+      context.probes.noteFailure(system)
       let text = "the stored credential is from before a restore, and could not be tried yet: see `coffer doctor`"
       throw EngineError.list(status: 500, [text])
     }
@@ -131,6 +134,9 @@ package final class RestoreVerification: Sendable {
             context.probes.request(system, isUrgent: true)
           }
           throw failure
+        } catch let refusal as UnconfirmedRefusal {
+          context.probes.request(system, isUrgent: true)
+          return postpone(name, title, refusal.message)
         }
         switch verification {
         case .works, .impossible: return settle(name)

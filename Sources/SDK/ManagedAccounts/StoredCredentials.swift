@@ -17,11 +17,13 @@ package protocol StoredCredentials {
   /// Nil if the credential no longer exists.
   func report(ofCredential name: String) throws -> RotationReport?
   /// Logs in with the credential.
-  /// - Throws: an `AccountFailure` if the other system or the engine's own login does not work, so that a refusal
-  ///   would prove nothing.
+  /// - Returns: a refusal only if the engine's own login works.
+  /// - Throws: an `AccountFailure` if the other system does not work, or an `UnconfirmedRefusal`.
   func tryCredential(_ name: String) throws -> Verification
   /// Called before the first credential is tried after a restore.
   func noteRestore() throws
+  /// Called when a client does not get a restored credential, because it could not be tried in this system yet.
+  func noteWithheldCredential(in system: String)
   /// Rotates the credential, or schedules that. The rotation clears the report's problem `outdated`.
   func replaceCredential(_ name: String) throws
   /// The credentials with the same value are on one system. After it has failed, the others are not tried at once.
@@ -32,6 +34,8 @@ extension StoredCredentials {
   package var canLockAccounts: Bool { true }
 
   package func noteRestore() throws {}
+
+  package func noteWithheldCredential(in system: String) {}
 
   package func hasCredentials() throws -> Bool {
     try credentialNames().contains { try report(ofCredential: $0) != nil }

@@ -81,9 +81,24 @@ def test_a_database_that_is_away_is_tried_again(node, database):
     assert database.query("select 1", user="rotated", password=first) == ["1"]
 
 
-def test_a_lost_root_password_is_a_failure(node):
+def test_a_database_that_is_restored_later_keeps_its_passwords(node, database):
+    kept, snapshot = password(node, "unchanged"), snapshot_before(node)
+    for name in ("manager", "unchanged"):
+        database.query(f"alter role {name} rename to away_{name}")
+    restore(node, snapshot)
+    assert password(node, "unchanged") is None
+    assert password(node, "rotated"), "a password that works needs no other login"
+    eventually(lambda: "credential_unverified" in problems(node), "it is reported", every=0.5)
+    for name in ("unchanged", "manager"):
+        database.query(f"alter role away_{name} rename to {name}")
+    assert eventually(lambda: password(node, "unchanged"), "a password is served", every=0.5) == kept
+
+
+def test_a_lost_root_password_is_a_failure_once_it_is_needed(node):
     restore(node, snapshot_before(node, "db/rotate-root/main"))
-    eventually(lambda: "connection_failed" in problems(node), "it is reported", every=0.5)
+    eventually(lambda: "probe_failed" in problems(node), "it is reported", every=0.5)
+    assert ask(node, "POST", "db/rotate-role/rotated").status == 500
+    eventually(lambda: "connection_failed" in problems(node), "it is a failure", every=0.5)
     assert CommandLine(node).run("doctor").returncode != 0
 
 

@@ -19,8 +19,10 @@ extension AWSMount: StoredCredentials {
     let key = try staticRoles[name].get().map { QueryService.AccessKey(id: $0.keyID, secret: $0.secret) }
     let verification = try service(.users, signingWith: key).verifyKey()
     if case .untried(let reason) = verification { throw AccountError(reason, isUnavailable: true) }
-    // Only a person can replace the engine's own key. So it is tried until that has happened.
-    if key == nil, verification.isWrong { throw AccountError(verification.reason) }
+    guard verification.isWrong else { return verification }
+    // Nothing can confirm a refusal of the engine's own key. So that is tried until a person has replaced it.
+    let own = key == nil ? verification : try service(.users).verifyKey()
+    guard own == .works else { throw UnconfirmedRefusal(ownLoginError: own.reason) }
     return verification
   }
 

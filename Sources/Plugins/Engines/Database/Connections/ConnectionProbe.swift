@@ -8,18 +8,28 @@ extension DatabaseMount: ProbedEngine {
   func systems() throws -> [String] { try storage.list(Folder.connections) }
 
   func probe(_ name: String, now: Timestamp) throws -> ProbeResult {
-    guard let record = try connections[name].get() else { return .unused }
+    guard try connections[name].exists() else { return .unused }
     do {
-      let database = try databaseForCheck(name)
-      try database.verify()
-      if try database.isReadOnly() { return .fails("the database accepts logins, but no writes") }
+      try verifyOwnLogin(to: name)
+      return try database(name).isReadOnly() ? .fails("the database accepts logins, but no writes") : .works
+    } catch let error as DatabaseError { return .fails(error.message) }
+  }
+
+  /// Checks that the database accepts the connection's password, unless it has refused that before.
+  /// - Throws: `DatabaseError`.
+  func verifyOwnLogin(to name: String) throws {
+    guard let record = try connections[name].get() else { throw DatabaseError(Self.connectionNotFound(name)) }
+    let brake = try brake(record)
+    var failure: DatabaseError?
+    do {
+      try databaseForCheck(name).verify()
       // Open connections hide a changed password. Other errors of a further one, such as a limit, stop no client.
-      let brake = try brake(record)
       let fresh = try open(record, brake: brake)
       defer { fresh.close() }
       try? fresh.verify()
-      return brake.objectionToCheck.map { .fails($0) } ?? .works
-    } catch let error as DatabaseError { return .fails((try? brake(record))?.objectionToCheck ?? error.message) }
+    } catch let error as DatabaseError { failure = error }
+    if let objection = brake.objectionToCheck { throw DatabaseError(objection, isUnavailable: true) }
+    if let failure { throw failure }
   }
 
   func permitOneLogin(to name: String) throws { try? brake(name)?.permitOneAttempt() }

@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import LoginBrakes
 internal import ManagedAccounts
 internal import Primitives
 internal import Rotations
@@ -21,13 +22,32 @@ extension DatabaseMount: StoredCredentials {
     guard let role = try staticRoles[name].get(), let password = role.password,
       try connections[role.connection].exists()
     else { return .impossible }
-    let verification = try database(role.connection).verify(password, of: role.username)
-    guard case .untried = verification else { return verification }
-    do { try databaseForCheck(role.connection).verify() } catch let error as DatabaseError {
-      throw DatabaseError(error.message, isUnavailable: true)
+    let database = try database(role.connection)
+    let account = database.account(role.username, statements: role.rotationStatements)
+    let brake = refused.brake(for: account.identity, passwords: [password])
+    // A database that is being restored or upgraded refuses all passwords. So a refusal counts only if the connection's
+    // own login works, and until then the password is not sent again.
+    func confirmRefusal() throws {
+      do { try verifyOwnLogin(to: role.connection) } catch let error as DatabaseError {
+        throw UnconfirmedRefusal(ownLoginError: error.message)
+      }
     }
+    if brake.objectionToCheck != nil { try confirmRefusal() }
+    let verification = database.verify(password, of: role.username)
+    if verification.isRefusal {
+      brake.noteRefusal(verification.reason)
+      try confirmRefusal()
+    } else if case .untried = verification {
+      do { try verifyOwnLogin(to: role.connection) } catch let error as DatabaseError {
+        throw DatabaseError(error.message, isUnavailable: true)
+      }
+    }
+    brake.clear()
     return verification
   }
+
+  /// The client's request may send the connection's password again, as each request for credentials does.
+  func noteWithheldCredential(in connection: String) { try? permitOneLogin(to: connection) }
 
   func replaceCredential(_ name: String) throws {
     // Its user would need the lost password to set a new one.

@@ -46,8 +46,10 @@ struct QueryService: Sendable {
   /// Whether IAM knows the key that signs. It checks rights only after the signature, so the key needs none.
   func verifyKey() -> Verification {
     do throws(AccountError) {
-      let response = try call("GetUser", [], accepting: "AccessDenied", "InvalidClientTokenId", "SignatureDoesNotMatch")
-      guard let code = response.text("Code"), code != "AccessDenied" else { return .works }
+      let response = try call(
+        "GetUser", [], accepting: "AccessDenied", "ValidationError", "InvalidClientTokenId", "SignatureDoesNotMatch")
+      // The key of a role gets `ValidationError`, because it belongs to no user.
+      guard let code = response.text("Code"), code != "AccessDenied", code != "ValidationError" else { return .works }
       return .wrong("AWS refuses it: " + code)
     } catch { return .untried(error.message) }
   }

@@ -75,12 +75,14 @@ package final class DailyVerification: Sendable {
   }
 
   /// Tries one credential, even if it was refused.
-  func verifyNow(_ name: String, of credentials: some StoredCredentials) throws {
+  package func verifyNow(_ name: String, of credentials: some StoredCredentials) throws {
     let done: Void? = try credentials.rotations.withExclusiveAccess(to: name, timeout: .seconds(30)) {
       guard let report = try credentials.report(ofCredential: name) else { return }
       do { try record(try attempt(name, credentials), in: report) } catch let failure as any AccountFailure {
         throw failure.response
-      } catch let refusal as UnconfirmedRefusal { throw EngineError.list(status: 500, [refusal.message]) }
+      } catch is UnconfirmedRefusal {
+        // The problem lasts.
+      }
     }
     if done == nil { throw EngineError.busy("another request is changing this account; try again") }
   }

@@ -19,12 +19,9 @@ extension DatabaseMount: StoredCredentials {
   func system(ofCredential name: String) throws -> String { try staticRoles[name].get()?.connection ?? "" }
 
   func tryCredential(_ name: String) throws -> Verification {
-    guard let role = try staticRoles[name].get(), let password = role.password,
-      try connections[role.connection].exists()
-    else { return .impossible }
-    let database = try database(role.connection)
-    let account = database.account(role.username, statements: role.rotationStatements)
-    let brake = refused.brake(for: account.identity, passwords: [password])
+    guard let role = try staticRoles[name].get(), let password = role.password, let brake = try brake(role) else {
+      return .impossible
+    }
     // A database that is being restored or upgraded refuses all passwords. So a refusal counts only if the connection's
     // own login works, and until then the password is not sent again.
     func confirmRefusal() throws {
@@ -33,7 +30,7 @@ extension DatabaseMount: StoredCredentials {
       }
     }
     if brake.objectionToCheck != nil { try confirmRefusal() }
-    let verification = database.verify(password, of: role.username)
+    let verification = try database(role.connection).verify(password, of: role.username)
     if verification.isRefusal {
       brake.noteRefusal(verification.reason)
       try confirmRefusal()
@@ -44,6 +41,18 @@ extension DatabaseMount: StoredCredentials {
     }
     brake.clear()
     return verification
+  }
+
+  func checkCredential(named name: String) throws {
+    try staticRoles[name].get().flatMap(brake)?.permitOneAttempt()
+    try daily.verifyNow(name, of: self)
+  }
+
+  /// Nil if the role has no password or no connection.
+  private func brake(_ role: StaticRoleRecord) throws -> LoginBrake? {
+    guard let password = role.password, try connections[role.connection].exists() else { return nil }
+    let account = try database(role.connection).account(role.username, statements: role.rotationStatements)
+    return refused.brake(for: account.identity, passwords: [password])
   }
 
   /// The client's request may send the connection's password again, as each request for credentials does.

@@ -12,10 +12,11 @@ from .site import Receiver
 class Lab:
     """A server whose owner hears of problems at once."""
 
-    def __init__(self, servers, folder, format="json"):
+    def __init__(self, servers, folder, format="json", environment=None):
         self.servers, self.folder, self.receiver = servers, folder, servers.enter_context(Receiver())
         self.server = servers.prepare(extra=self.receiver.stanza(format))
         self.clock = Clock(self.server)
+        self.server.environment |= environment or {}
         self.server.start()
         self.root = Client(self.server, self.server.root)
 

@@ -3,7 +3,8 @@ internal import Glibc
 package import Primitives
 package import SecretMemory
 
-/// A connection to a server. Every call has a time limit. After a timeout, the connection is unusable.
+/// A connection to a server. Every call has a time limit. After a timeout, the statement is cancelled, and the
+/// connection is unusable.
 package final class Connection: @unchecked Sendable {
   // Unchecked, because only one thread at a time uses a connection, but not always the same one.
   private let handle: OpaquePointer
@@ -11,13 +12,15 @@ package final class Connection: @unchecked Sendable {
   /// The rows of a query's result, with values as text and nil for NULL.
   package typealias Rows = [[String?]]
 
-  /// Begins a transaction and sets the session parameters until its end.
-  private let beginStatement: String
+  /// Sets the session parameters until the end of a transaction.
+  private let parameterStatements: String
+  /// Nil until the first transaction.
+  private var transactionLimits: TransactionLimits?
 
   /// Connects and logs in.
   /// - Parameter timeout: the time limit for each server, if the settings name several.
   package init(_ settings: ConnectionSettings, timeout: TimeSpan) throws(PostgreSQLError) {
-    beginStatement = "BEGIN" + settings.sessionParameters.map(\.statement).joined()
+    parameterStatements = settings.sessionParameters.map(\.statement).joined()
     handle = try ConnectionAttempt.connect(settings, timeout: timeout)
   }
 
@@ -39,7 +42,15 @@ package final class Connection: @unchecked Sendable {
     return PQstatus(handle) != CONNECTION_OK || poll(&entry, 1, 0) != 0
   }
 
-  package func begin(timeout: TimeSpan) throws(PostgreSQLError) { try execute(beginStatement, timeout: timeout) }
+  /// Begins a transaction in which the server keeps the time limit, too, so that it also holds if this process dies.
+  /// - Parameter lockTimeout: how long a statement may wait for a lock.
+  package func begin(timeout: TimeSpan, lockTimeout: TimeSpan? = nil) throws(PostgreSQLError) {
+    let limits =
+      if let transactionLimits { transactionLimits } else { try TransactionLimits(of: self, timeout: timeout) }
+    transactionLimits = limits
+    try execute(
+      "BEGIN" + limits.statements(timeout: timeout, lockTimeout: lockTimeout) + parameterStatements, timeout: timeout)
+  }
 
   /// Runs one or several statements without parameters.
   @discardableResult
@@ -94,7 +105,21 @@ package final class Connection: @unchecked Sendable {
   private func wait(_ events: Int32, _ deadline: Deadline) throws(PostgreSQLError) {
     if deadline.wait(for: events, on: PQsocket(handle)) { return }
     isUsable = false
+    cancel()
     throw .timeout
+  }
+
+  /// A server notices a closed connection only when the statement has ended, and keeps its locks until then.
+  private func cancel() {
+    guard let request = PQcancelCreate(handle) else { return }
+    defer { PQcancelFinish(request) }
+    let deadline = Deadline(after: .seconds(2))
+    var status = PQcancelStart(request) == 1 ? PGRES_POLLING_WRITING : PGRES_POLLING_FAILED
+    while status == PGRES_POLLING_WRITING || status == PGRES_POLLING_READING,
+      deadline.wait(for: status == PGRES_POLLING_WRITING ? POLLOUT : POLLIN, on: PQcancelSocket(request))
+    {
+      status = PQcancelPoll(request)
+    }
   }
 
   private func results(sent: Bool, _ deadline: Deadline) throws(PostgreSQLError) -> Rows {

@@ -285,9 +285,9 @@ extension ProblemKind {
       ProblemDefinition(
         .warning, [.keepsHeartbeat], group: "engines",
         summary: "the sessions of a revoked database user may still be open",
-        remedy: "end them, grant the missing right, and call the connection's `reset`",
+        remedy: "end them, or grant the right that `coffer doctor` names",
         runbook: "sessions-that-stay-open",
-        end: "the open sessions are dealt with")
+        end: "the sessions are gone, or the warning was cleared")
     case .emergencyLogin:
       ProblemDefinition(
         .failure, [.pages, .toldAtOnce], group: "status", summary: "somebody has logged in with an emergency access",

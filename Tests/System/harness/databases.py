@@ -6,10 +6,10 @@ import shutil
 import subprocess
 import tempfile
 
-from harness.paths import TRANSCRIPTS
+from harness.paths import TRANSCRIPTS, cache
 from harness.postgresql import Cluster
 from harness.ports import free_port
-from harness.programs import find, search_path
+from harness.programs import Missing, find, search_path
 from harness.waiting import eventually
 
 
@@ -77,6 +77,21 @@ class MariaDB(DatabaseServer):
 
     def users(self):
         return self.generated(self.run("sql", "select user from mysql.user").splitlines())
+
+
+class MySQL(MariaDB):
+    """MySQL 8. Only `make test-long` installs it."""
+
+    program, variables = "mariadb", {}
+
+    def script(self, name):
+        return os.path.join(os.path.dirname(__file__), "start-mysql") if name == self.start_script else super().script(name)
+
+    def start(self):
+        self.variables = {"MYSQLD": find("mysqld", first=cache() / "programs/mysql/bin")}
+        if "MariaDB" in subprocess.run([self.variables["MYSQLD"], "--version"], capture_output=True, text=True).stdout:
+            raise Missing("MySQL is missing")
+        super().start()
 
 
 class Redis(DatabaseServer):

@@ -28,6 +28,8 @@ struct DatabaseMount: Engine {
   let rotations = PasswordRotations()
   /// Names of connections whose root password is being rotated by a request.
   let rotating = Locked<StringSet>([])
+  /// When the sessions that revocations have left open are tried next, and how often they have been.
+  let sessionWatch: Locked<(rounds: Int, next: Timestamp?)> = Locked((rounds: 0, next: nil))
   let restored: RestoreVerification
   let daily: DailyVerification
   let refused: RefusedLogins
@@ -51,13 +53,15 @@ struct DatabaseMount: Engine {
     static let rootRotations = "root-rotations/"
     /// A `RotationIntent` for each unfinished rotation of a static role, by role name.
     static let staticRotations = "static-rotations/"
+    /// `WatchedSessions`, by connection name.
+    static let openSessions: String = "open-sessions/"
   }
 
   var workChangesOtherSystems: Bool { true }
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
-    let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles]
+    let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles, endOpenSessions]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
         context.log(
@@ -72,7 +76,7 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + creations.problems
+    try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems()
       + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 

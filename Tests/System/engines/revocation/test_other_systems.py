@@ -3,6 +3,7 @@
 import json
 import runpy
 import shlex
+import signal
 import socket
 import struct
 import subprocess
@@ -82,6 +83,20 @@ def test_redis_closes_the_connection(servers, name):
     assert session.recv(99) == b"+OK\r\n"
     mount.revoke(lease)
     assert session.recv(99) == b""
+
+
+def test_a_renewal_ends_the_lease_of_a_user_that_redis_has_lost(servers):
+    mount = Mount(servers, "redis")
+    lease, _, _ = mount.user()
+    mount.write("sys/leases/renew", lease_id=lease)
+    mount.system.process.send_signal(signal.SIGSTOP)
+    mount.write("sys/leases/renew", lease_id=lease)
+    mount.system.kill()
+    mount.write("sys/leases/renew", lease_id=lease)
+    mount.system.start()
+    refusal = mount.ask("PUT", "sys/leases/renew", {"lease_id": lease}, expected=[400])
+    assert "no longer exists" in refusal.json["errors"][0]
+    mount.ask("PUT", "sys/leases/lookup", {"lease_id": lease}, expected=[400])
 
 
 def test_mongodb_refuses_the_next_command(servers, monkeypatch):

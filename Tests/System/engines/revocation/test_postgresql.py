@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import os
+import signal
 import subprocess
 
 import pytest
@@ -208,13 +209,105 @@ def test_sessions_that_cannot_be_ended_give_a_warning(mount):
     user, session = member_of_the_engine()
     mount.write(f"{mount.path}/roles/app", revocation_statements="SELECT 1")
     assert "pg_signal_backend" in mount.warnings_of("lease", "revoke", "-sync", user.lease)
-    assert mount.problems() == [f"sessions_open:{mount.path}/config/main"]
+    other = mount.user()
+    mount.session(other)
+    mount.end(other)
+    mount.configure(max_open_connections=3)
+    assert (session.works(), mount.problems()) == (True, [f"sessions_open:{mount.path}/config/main"])
     mount.database.query("grant pg_signal_backend to coffer")
     mount.closing.callback(mount.database.query, "revoke pg_signal_backend from coffer")
-    user, session = member_of_the_engine()
-    mount.write(f"{mount.path}/roles/app", revocation_statements="SELECT 1")
+    eventually(lambda: not mount.problems(), "the engine uses its new right")
+    assert not session.works()
+
+
+def test_open_sessions_are_reported_although_the_statements_fail_and_until_they_are_gone(mount):
+    user = mount.user(revocation="nonsense")
+    mount.database.query(f'revoke "{user.username}" from coffer; grant coffer to "{user.username}"')
+    session = mount.session(user)
+    process = session.ask("select pg_backend_pid()")
+    assert f"{user.username} ({process}) may still be open" in str(mount.end(user, 400).json["errors"])
+    assert mount.problems() == [f"sessions_open:{mount.path}/config/main"]
+    session.process.kill()
+    eventually(lambda: not mount.problems(), "the session is gone")
+
+
+def test_a_session_that_hangs_is_not_blamed_on_a_right(mount):
+    user = mount.user()
+    process = int(mount.session(user).ask("select pg_backend_pid()"))
+    os.kill(process, signal.SIGSTOP)
+    try:
+        warning = mount.end(user).headers["x-coffer-warning"]
+    finally:
+        os.kill(process, signal.SIGCONT)
+    assert "were told to end" in warning and "pg_signal_backend" not in warning
+
+
+def engine_waits(mount):
+    return mount.database.query("select pid from pg_stat_activity where usename = 'coffer' and state = 'active'")
+
+
+def test_a_lease_that_expires_during_a_dump_blocks_nobody(mount):
+    user = mount.user(revocation=REASSIGN)
+    session = mount.session(user)
+    session.ask(f"create table {mount.path} as select repeat('x', 999) from generate_series(1, 999); select 1")
+    url = f"postgresql://root:rootpw@127.0.0.1:{mount.database.port}/postgres"
+    # The dump keeps its locks while nobody reads its output.
+    dump = subprocess.Popen([f"{mount.database.bin}/pg_dump", "-t", mount.path, url], stdout=subprocess.PIPE)
+    mount.closing.enter_context(dump)
+    mount.closing.callback(dump.kill)
+    assert dump.stdout.read(1)
+    mount.write("sys/leases/renew", lease_id=user.lease, increment=1)
+    eventually(lambda: mount.state(user) == ["f|f"] and not session.works(), "the login and its session end")
+    (error,) = mount.end(user, 400).json["errors"]
+    assert "lock timeout" in error
+    assert mount.database.query(f"set lock_timeout = '30s'; select count(*) from {mount.path}")[-1] == "999"
+    eventually(lambda: not engine_waits(mount), "no statement is left behind")
+    assert dump.stdout.read() and dump.wait() == 0
+    eventually(lambda: mount.state(user) == [], "the revocation is repeated")
+
+
+def test_the_default_revocation_does_not_wait_for_a_migration(mount):
+    mount.database.query(f"create table {mount.path} (); alter table {mount.path} owner to shop_owner")
+    user = mount.user(CREATE + f'GRANT SELECT ON {mount.path} TO "{{{{name}}}}"')
+    migration = mount.session(Credentials("", "root", "rootpw"))
+    migration.ask(f"begin; alter table {mount.path} add id int; select 1")
+    (error,) = mount.end(user, 400).json["errors"]
+    assert "lock timeout" in error
+    migration.ask("commit; select 1")
     mount.end(user)
-    assert (session.works(), mount.problems()) == (False, [])
+
+
+def test_the_database_keeps_the_time_limit_itself_unless_its_own_is_stricter(mount):
+    def limit():
+        shown = f"create table {mount.path} as select current_setting('statement_timeout')"
+        mount.configure(username="root", password="rootpw")
+        mount.user(f"SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; drop table if exists {mount.path}; {shown}")
+        return mount.database.query(f"table {mount.path}")
+
+    assert limit() == ["58s"]
+    mount.database.query("alter role root set statement_timeout = '50s'")
+    mount.closing.callback(mount.database.query, "alter role root reset statement_timeout")
+    assert limit() == ["50s"]
+
+
+@pytest.mark.long
+def test_a_statement_outside_the_transaction_is_cancelled(mount):
+    mount.write(f"{mount.path}/roles/slow", db_name="main", creation_statements=["COMMIT", "SELECT pg_sleep(900)"])
+    mount.ask("GET", f"{mount.path}/creds/slow", expected=[500])
+    eventually(lambda: not engine_waits(mount), "no statement is left behind")
+
+
+def test_a_renewal_ends_the_lease_only_if_its_user_is_gone(mount):
+    def renew_in_vain():
+        mount.ask("PUT", "sys/leases/renew", {"lease_id": user.lease}, expected=[400])
+        return mount.ask("PUT", "sys/leases/lookup", {"lease_id": user.lease}, expected=None).status
+
+    user = mount.user()
+    mount.write(f"{mount.path}/roles/app", renew_statements='GRANT nobody TO "{{name}}"')
+    assert renew_in_vain() == 200
+    mount.write(f"{mount.path}/roles/app", renew_statements=[])
+    mount.database.query(f'drop role "{user.username}"')
+    assert renew_in_vain() == 400
 
 
 def test_a_connection_can_keep_sessions_and_an_emergency_says_so(mount, tmp_path):

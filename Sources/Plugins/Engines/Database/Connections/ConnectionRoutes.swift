@@ -24,6 +24,7 @@ extension DatabaseMount {
     Route(
       "reset/{name}", fields: [Fields.name.description],
       summary: "Closes a connection. The next use opens it again",
+      help: "It also clears the connection's warning about open sessions.",
       [.update: { mount, call in try mount.resetConnection(call) }]),
     Route(
       "reload/{plugin_name}", fields: [Fields.pluginName.description],
@@ -42,6 +43,7 @@ extension DatabaseMount {
     try storage.transaction { transaction in
       transaction.delete(Folder.connections + name)
       transaction.delete(Folder.rootRotations + name)
+      transaction.delete(watchedSessions[name].key)
       report(ofConnection: name).delete(in: &transaction)
     }
     rotations.conflicts.invalidate()
@@ -56,7 +58,10 @@ extension DatabaseMount {
   private func resetConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard try connection(name) != nil else { throw EngineError.list(status: 400, [Self.connectionNotFound(name)]) }
-    try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
+    try storage.transaction { transaction in
+      transaction.delete(watchedSessions[name].key)
+      try report(ofConnection: name).set([.sessions: nil], in: &transaction)
+    }
     databases.close(name)
     try permitOneLogin(to: name)
     return .none.reporting(Self.event("reset", "reset/", name, dataFolder: "config/", isModified: false))
@@ -109,7 +114,9 @@ extension DatabaseMount {
     if call.fields["password"] != nil {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }
+    // A warning of 0.5.0 names no sessions, so nothing else would end it.
     try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
+    watchSessionsSoon()
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)

@@ -87,7 +87,7 @@ extension DatabaseMount {
   ) throws {
     guard context.clock.now() - begun > AccountCreations.timeLimit else { return }
     // If this fails, the creation record has to stay for the cleanup.
-    _ = try? database.deleteUser(user.deletion(in: database, leasedAt: nil))
+    try? database.deleteUnusedUser(user.deletion(in: database, leasedAt: nil))
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
   }
 }

@@ -58,23 +58,22 @@ extension DatabaseMount {
     var user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
     if let role = try roles[user.role].get() { user.revocationStatements = role.revocationStatements }
-    var sessions = SessionEnd.nothingToEnd
+    var sessions: OpenSessions?
     do {
       try creations.revoke(lease) { _ in
         let database = try database(user.connection)
-        sessions = try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued))
+        try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
       }
     } catch {
       context.probes.noteFailure(user.connection)
-      throw error
+      guard let sessions, let failure = error as? EngineError else { throw error }
+      try note(sessions, of: user.username, in: user.connection)
+      throw EngineError(status: failure.status, messages: failure.messages + [sessions.warning])
     }
     context.probes.noteSuccess(user.connection)
-    if sessions == .nothingToEnd { return nil }
-    var reason: String?
-    if case .mayBeOpen(let text) = sessions { reason = text }
     // Most revocations have no client that could read a warning.
-    try? storage.transaction { try report(ofConnection: user.connection).set([.sessions: reason], in: &$0) }
-    return reason.map { "The sessions of \(user.username) may still be open: \($0)" }
+    try note(sessions, of: user.username, in: user.connection)
+    return sessions?.warning
   }
 
   func remainder(of lease: LeaseRequest) -> String? {
@@ -99,7 +98,7 @@ extension DatabaseMount {
     let deletion = user.deletion(in: database, leasedAt: nil)
     // The creation may have failed because the user of another lease has this name.
     if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }
-    _ = try database.deleteUser(deletion)
+    try database.deleteUnusedUser(deletion)
   }
 
   /// Reads all leases of the mount.

@@ -72,12 +72,11 @@ struct MongoDBPlugin: DatabasePlugin {
     }
   }
 
-  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+  /// MongoDB refuses the next command of each connection.
+  func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     try run(
       ["dropUser": .string(user.name)], in: MongoDBRoles.database(ofRevocation: user.statements),
       ignoring: MongoDBError.userNotFound)
-    // MongoDB refuses the next command of each connection.
-    return .nothingToEnd
   }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {

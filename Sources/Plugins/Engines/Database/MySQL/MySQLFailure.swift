@@ -27,8 +27,10 @@ extension MySQLError {
 
   /// - Parameter hasChanged: whether earlier statements have succeeded. MySQL cannot undo them.
   func databaseError(hasChanged: Bool = false) -> DatabaseError {
-    DatabaseError(
+    var failure = DatabaseError(
       description, isUnavailable: isUnavailable, isOutcomeUnknown: breaksConnection || hasChanged,
       isRefusal: code != 0 && !isUnavailable && !hasChanged)
+    failure.isBlockedByLock = code == 1205
+    return failure
   }
 }

@@ -31,7 +31,7 @@ struct MySQLPlugin: DatabasePlugin {
   private let details: MySQLDetails
   private let keepsAllSessions: Bool
   private let naming: UsernameTemplate
-  private let pool: ConnectionPool<MySQLConnection>
+  private let pool: ConnectionPool<MySQLSession>
   private let names = ReservedNames()
 
   init(_ dependencies: PluginDependencies, template: String) throws(DatabaseError) {
@@ -44,7 +44,7 @@ struct MySQLPlugin: DatabasePlugin {
       guard case .success(let settings) = details.connecting else {
         throw MySQLError(.usage, "connection_url is invalid")
       }
-      return try MySQLSession.open(settings)
+      return try MySQLSession(settings)
     }
   }
 
@@ -123,28 +123,44 @@ struct MySQLPlugin: DatabasePlugin {
 
   func storesExpiration(with statements: [String]) -> Bool { !Self.statements(statements).isEmpty }
 
-  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+  func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     let statements = Self.statements(user.statements)
     let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
     let values = PlaceholderValues(escaping: .backslash, name: user.name)
-    func shutOut(_ step: (MySQLSession) throws(MySQLError) -> Void) throws(DatabaseError) {
-      try session { (session) throws(DatabaseError) in
-        do throws(MySQLError) { try step(session) } catch { throw error.databaseError() }
+    func lock() throws(DatabaseError) {
+      try session(lockTimeout: UserDeletion.lockTimeout) { (session) throws(DatabaseError) in
+        do throws(MySQLError) { try session.lock(values) } catch { throw error.databaseError() }
       }
     }
-    var sessions = SessionEnd.nothingToEnd
     func endSessions() throws(DatabaseError) {
       if keepsSessions(ofOwnUser: user.isOwn) || !user.hasLease { return }
-      try shutOut { (session) throws(MySQLError) in
-        sessions = sessions.followed(by: try session.endSessions(of: values))
-      }
+      let timeout = sessions == nil ? OpenSessions.timeout : OpenSessions.laterTimeout
+      sessions = try self.endSessions(OpenSessions(username: user.name), within: timeout)
     }
-    if user.isOwn { try shutOut { (session) throws(MySQLError) in try session.lock(values) } }
+    do throws(DatabaseError) { if user.isOwn { try lock() } } catch {
+      guard error.isBlockedByLock else { throw error }
+      // A backup can hold the table of users, and so can a session of this user.
+      try endSessions()
+      try lock()
+    }
     try endSessions()
     try run(statements.isEmpty ? fallback : statements, values, isDeletion: true)
     // A login may have been under way, and old servers cannot lock an account.
     try endSessions()
-    return sessions
+  }
+
+  func endSessions(_ sessions: OpenSessions) throws(DatabaseError) -> OpenSessions? {
+    keepsAllSessions ? nil : try endSessions(sessions, within: OpenSessions.laterTimeout)
+  }
+
+  private func endSessions(_ sessions: OpenSessions, within timeout: TimeSpan) throws(DatabaseError) -> OpenSessions? {
+    var remaining: OpenSessions?
+    try session(lockTimeout: UserDeletion.lockTimeout) { (session) throws(DatabaseError) in
+      do throws(MySQLError) {
+        remaining = try MySQLSessionSearch(session, for: sessions).endSessions(within: timeout)
+      } catch { throw error.databaseError() }
+    }
+    return remaining
   }
 
   func isDefaultName(_ name: String, ofRole role: String) -> Bool {
@@ -200,7 +216,7 @@ struct MySQLPlugin: DatabasePlugin {
   private func run(
     _ statements: [String], _ values: PlaceholderValues, isDeletion: Bool = false
   ) throws(DatabaseError) {
-    try session { (session) throws(DatabaseError) in
+    try session(lockTimeout: isDeletion ? UserDeletion.lockTimeout : nil) { (session) throws(DatabaseError) in
       for (index, statement) in statements.enumerated() {
         do throws(MySQLError) {
           do throws(MySQLError) { try session.run(statement, values) } catch {
@@ -211,17 +227,14 @@ struct MySQLPlugin: DatabasePlugin {
     }
   }
 
-  private func session(_ body: (MySQLSession) throws(DatabaseError) -> Void) throws(DatabaseError) {
-    guard case .success(let settings) = details.connecting else {
-      if case .failure(let error) = details.connecting { throw error }
-      return
-    }
+  private func session(
+    lockTimeout: TimeSpan? = nil, _ body: (MySQLSession) throws(DatabaseError) -> Void
+  ) throws(DatabaseError) {
+    if case .failure(let error) = details.connecting { throw error }
     var failure: DatabaseError?
     do throws(MySQLError) {
-      try pool.withConnection(begin: { (connection) throws(MySQLError) in
-        try connection.execute("DO 0", timeout: settings.connectTimeout)
-      }) { (connection) throws(MySQLError) in
-        let session = MySQLSession(connection: connection, timeout: settings.statementTimeout)
+      try pool.withConnection(begin: { (session) throws(MySQLError) in try session.begin(lockTimeout: lockTimeout) }) {
+        (session) throws(MySQLError) in
         do throws(DatabaseError) { try body(session) } catch { failure = error }
       }
     } catch {

@@ -87,7 +87,11 @@ protocol DatabasePlugin: Sendable {
 
   /// Deletes the user with all its privileges. An empty list of statements means the database's default ones. Succeeds
   /// if the user does not exist.
-  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd
+  /// - Parameter sessions: gets the user's sessions that may still be open, also if the deletion fails.
+  func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError)
+
+  /// Tries again to end the sessions that `deleteUser` has left. Returns those that may still be open.
+  func endSessions(_ sessions: OpenSessions) throws(DatabaseError) -> OpenSessions?
 
   /// Whether the default template has generated this name, which is then unique.
   func isDefaultName(_ name: String, ofRole role: String) -> Bool
@@ -115,6 +119,13 @@ protocol DatabasePlugin: Sendable {
 }
 
 extension DatabasePlugin {
+  /// For a user whose password no client has got, so that it has no sessions.
+  func deleteUnusedUser(_ user: UserDeletion) throws(DatabaseError) {
+    var sessions: OpenSessions?
+    try deleteUser(user, leaving: &sessions)
+  }
+
+  func endSessions(_ sessions: OpenSessions) throws(DatabaseError) -> OpenSessions? { nil }
   func storesExpiration(with statements: [String]) -> Bool { false }
   func isDefaultName(_ name: String, ofRole role: String) -> Bool { false }
   func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { false }

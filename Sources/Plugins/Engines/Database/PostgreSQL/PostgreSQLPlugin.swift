@@ -95,18 +95,20 @@ struct PostgreSQLPlugin: DatabasePlugin {
   func storesExpiration(with statements: [String]) -> Bool { true }
 
   /// Forbids logins, ends the sessions, and runs the statements.
-  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+  func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     let endsSessions = !keepsSessions(ofOwnUser: user.isOwn)
     var role: RevokedRole?
-    var sessions = SessionEnd.nothingToEnd
     func endSessions(_ connection: Connection) throws(PostgreSQLError) {
-      if endsSessions, let role { sessions = sessions.followed(by: try role.endSessions(connection)) }
+      if endsSessions, let role { sessions = try role.endSessions(of: user.name, after: sessions, connection) }
     }
     if user.isOwn {
-      try session { (connection) throws(PostgreSQLError) in
+      try session(lockTimeout: UserDeletion.lockTimeout) { (connection) throws(PostgreSQLError) in
         switch try RevokedRole.find(user.name, connection) {
         case .success(let found): role = found ?? user.number.flatMap(RevokedRole.dropped)
-        case .failure(let error): if endsSessions { sessions = .mayBeOpen("the catalogue cannot be read: \(error)") }
+        case .failure(let error) where endsSessions:
+          sessions = OpenSessions(
+            username: user.name, userNumber: user.number, reason: "the catalogue cannot be read: \(error)")
+        case .failure: break
         }
         // A session can hold the row of its own role.
         if try role?.forbidLogin(connection) == .blocked {
@@ -120,13 +122,24 @@ struct PostgreSQLPlugin: DatabasePlugin {
     }
     let statements = RevocationStatements(user)
     // The default changes the database's list of privileges, so two concurrent ones always conflict.
-    try session(alone: statements.isDefault, showsDetail: true) { (connection) throws(PostgreSQLError) in
+    try session(alone: statements.isDefault, showsDetail: true, lockTimeout: UserDeletion.lockTimeout) { (connection) throws(PostgreSQLError) in
       // A login that was under way appears only now. After the statements, the right to end it may be gone.
       try endSessions(connection)
       try statements.run(connection)
       try endSessions(connection)
     }
-    return sessions
+  }
+
+  func endSessions(_ sessions: OpenSessions) throws(DatabaseError) -> OpenSessions? {
+    if details.keepsSessions { return nil }
+    var remaining: OpenSessions? = sessions
+    try session(lockTimeout: UserDeletion.lockTimeout) { (connection) throws(PostgreSQLError) in
+      guard case .success(let found) = try RevokedRole.find(sessions.username, connection),
+        let role = found ?? sessions.userNumber.flatMap(RevokedRole.dropped)
+      else { return }
+      remaining = try role.endSessions(of: sessions.username, after: sessions, connection)
+    }
+    return remaining
   }
 
   func isDefaultName(_ name: String, ofRole role: String) -> Bool { PostgreSQLUsername.isDefault(name) }
@@ -229,14 +242,15 @@ struct PostgreSQLPlugin: DatabasePlugin {
   ///   always do.
   /// - Parameter showsDetail: only for statements without a password, which the DETAIL of an error could quote.
   private func session(
-    alone: Bool = false, showsDetail: Bool = false, _ body: (Connection) throws(PostgreSQLError) -> Void
+    alone: Bool = false, showsDetail: Bool = false, lockTimeout: TimeSpan? = nil,
+    _ body: (Connection) throws(PostgreSQLError) -> Void
   ) throws(DatabaseError) {
     var hasBegun = false
     var attempt = 1
     while true {
       do throws(PostgreSQLError) {
         try pool.withConnection(begin: { (connection) throws(PostgreSQLError) in
-          try connection.begin(timeout: Self.statementTimeout)
+          try connection.begin(timeout: Self.statementTimeout, lockTimeout: lockTimeout)
         }) { (connection) throws(PostgreSQLError) in
           try transactions.run(alone: alone || attempt > 1) { () throws(PostgreSQLError) in
             hasBegun = true

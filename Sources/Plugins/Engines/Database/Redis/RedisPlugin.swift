@@ -97,15 +97,14 @@ struct RedisPlugin: DatabasePlugin {
     }
   }
 
-  func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+  /// Redis closes the connections itself.
+  func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     do throws(RedisError) {
       // Has no effect on a user that does not exist, so it can be repeated.
       try pool.withConnection(begin: { (connection) throws(RedisError) in
         try connection.send(["ACL", "DELUSER", user.name], timeout: Self.commandTimeout)
       }) { _ in }
     } catch { throw error.databaseError(hasBegun: true) }
-    // Redis closes the connections itself.
-    return .nothingToEnd
   }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {

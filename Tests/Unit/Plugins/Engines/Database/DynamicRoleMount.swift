@@ -77,12 +77,11 @@ final class FakeDatabase: Sendable {
     func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
       try act { if case .expiration(let time) = change { $0.users[name] = time } }
     }
-    func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd {
+    func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
       try act {
         $0.users[user.name] = nil
         $0.deletedWith.append(user.statements)
       }
-      return .nothingToEnd
     }
     func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {
       let text = password.withBytes { String(decoding: $0, as: UTF8.self) }

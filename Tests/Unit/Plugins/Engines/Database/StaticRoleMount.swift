@@ -66,7 +66,7 @@ final class PasswordDatabase: Sendable {
     func checkUsernameTemplate() throws(DatabaseError) {}
     func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String { "user" }
     func createUser(_ new: NewUser) throws(DatabaseError) -> CreatedUser? { nil }
-    func deleteUser(_ user: UserDeletion) throws(DatabaseError) -> SessionEnd { .nothingToEnd }
+    func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {}
     func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {}
     func close() {}
 

@@ -11,7 +11,7 @@ extension Connection {
   func attempt(_ statements: String) throws(PostgreSQLError) -> Result<Rows, PostgreSQLError> {
     let timeout = PostgreSQLPlugin.statementTimeout
     do throws(PostgreSQLError) {
-      if !isInTransaction { try begin(timeout: timeout) }
+      if !isInTransaction { try begin(timeout: timeout, lockTimeout: UserDeletion.lockTimeout) }
       return .success(try execute(statements, timeout: timeout))
     } catch {
       if isUsable { _ = try? execute("ROLLBACK", timeout: timeout) }

@@ -11,9 +11,9 @@ enum DefaultRevocation {
   }
 
   /// Errors of single steps are ignored, because the engine's user may lack the right to revoke some privileges. If a
-  /// privilege remains, dropping the user fails. Conflicts with other transactions, lost connections and a lack of
-  /// resources are raised, because a retry can succeed. DROP OWNED runs only if the user owns no objects in this
-  /// database, so it only revokes privileges.
+  /// privilege remains, dropping the user fails. Conflicts with other transactions, their locks, lost connections and
+  /// a lack of resources are raised, because a retry can succeed. DROP OWNED runs only if the user owns no objects
+  /// in this database, so it only revokes privileges.
   private static func block(_ user: String) -> String {
     """
     DECLARE
@@ -43,7 +43,8 @@ enum DefaultRevocation {
         BEGIN
           EXECUTE step;
         EXCEPTION WHEN OTHERS THEN
-          IF left(SQLSTATE, 2) IN ('08', '40', '53', '57') OR SQLERRM LIKE 'tuple concurrently %' THEN
+          IF left(SQLSTATE, 2) IN ('08', '40', '53', '57') OR SQLSTATE = '55P03'
+            OR SQLERRM LIKE 'tuple concurrently %' THEN
             RAISE;
           END IF;
         END;

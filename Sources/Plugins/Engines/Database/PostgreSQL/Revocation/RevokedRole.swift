@@ -55,7 +55,7 @@ struct RevokedRole {
     if identifier.isEmpty { return .done }
     let lockNotAvailable = "55P03"
     do throws(PostgreSQLError) {
-      let result = try connection.attempt("SET LOCAL lock_timeout = '2s'; ALTER ROLE \(identifier) NOLOGIN; COMMIT")
+      let result = try connection.attempt("ALTER ROLE \(identifier) NOLOGIN; COMMIT")
       return (try? result.get()) == nil ? .refused : .done
     } catch {
       if error.sqlState == lockNotAvailable { return .blocked }
@@ -63,21 +63,27 @@ struct RevokedRole {
     }
   }
 
-  func endSessions(_ connection: Connection) throws(PostgreSQLError) -> SessionEnd {
+  /// - Parameter earlier: what the last attempt has left.
+  /// - Returns: the sessions that may still be open.
+  func endSessions(
+    of username: String, after earlier: OpenSessions?, _ connection: Connection
+  ) throws(PostgreSQLError) -> OpenSessions? {
     // After a dump was restored, the OID of a dropped user can be that of another.
     let sessions = "FROM pg_stat_activity WHERE usesysid = \(oid)" + (identifier.isEmpty ? " AND usename IS NULL" : "")
     // An engine's role with NOINHERIT has to become the user. If the grant is refused, another right may do.
     let preparations = grant.map { ["\($0); ", "\($0); SET LOCAL ROLE \(identifier); ", ""] } ?? [""]
     var refusal: PostgreSQLError?
-    func find() throws(PostgreSQLError) -> [Int64] {
+    func find() throws(PostgreSQLError) -> (own: [Int64], undecided: [Int64]) {
       switch try connection.inspect("SELECT pid \(sessions)") {
-      case .success(let rows): return rows.compactMap { ($0.first ?? nil).flatMap { Int64($0) } }
+      case .success(let rows): return (rows.compactMap { ($0.first ?? nil).flatMap { Int64($0) } }, [])
       case .failure(let error):
         refusal = error
-        return []
+        return ([], [])
       }
     }
-    let result = try SessionEnd.ending(find) { (_) throws(PostgreSQLError) in
+    let user = OpenSessions(username: username, userNumber: Int64(oid))
+    let timeout = earlier == nil ? OpenSessions.timeout : OpenSessions.laterTimeout
+    let remaining = try user.ending(within: timeout, find) { (_) throws(PostgreSQLError) in
       var reason = ""
       for preparation in preparations {
         guard
@@ -88,6 +94,13 @@ struct RevokedRole {
       }
       return "the connection's user needs the role pg_signal_backend, and EXECUTE on pg_terminate_backend: " + reason
     }
-    return refusal.map { .mayBeOpen("the connection's user needs SELECT on pg_stat_activity: \($0.message)") } ?? result
+    if let refusal {
+      return user.with(because: "the connection's user needs SELECT on pg_stat_activity: \(refusal.message)")
+    }
+    // The right to end a session can go with its user, but that is not why a session that hangs is still there.
+    guard let remaining, let earlier, Set(remaining.ids).isSubset(of: earlier.ids), !earlier.ids.isEmpty else {
+      return remaining
+    }
+    return remaining.with(remaining.ids, because: earlier.reason)
   }
 }

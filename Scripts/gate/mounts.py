@@ -41,6 +41,7 @@ EXCEPTIONS: dict[str, set[str]] = {
     "Plugins/Engines/PKI/ACME/Validation/Validation.swift": {"unchecked sockets"},
     "Plugins/Engines/PKI/ACME/Validation/ValidationNetwork.swift": {"files", "the environment"},
     "SDK/EngineAPI/Mount/MountContext.swift": {"an access of its own"},
+    "SDK/EngineAPI/Probes/ProbeRequests.swift": {"C functions"},
 }
 
 

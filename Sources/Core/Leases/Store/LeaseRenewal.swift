@@ -32,6 +32,7 @@ extension LeaseStore {
       }
       let granted: LeaseRequest
       do { granted = try mount.engine.renew(stored.lease.request, increment) } catch {
+        if (error as? EngineError)?.code == .secretIsGone { try revoke(id, sync: false, now: now) }
         throw EngineError.invalid("failed to renew entry: \(Self.response(error))")
       }
       var limits = EffectiveTTL.Limits(defaultTTL: mount.settings.defaultTTL, maxTTL: mount.settings.maxTTL)

@@ -28,6 +28,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     /// The request to renew a token lacks something, such as a client certificate. The message appears without "failed
     /// to renew entry: " before it.
     case invalidRenewalRequest
+    /// A renewal has found that the secret of its lease no longer exists. The lease ends, so that its client gets another.
+    case secretIsGone
     /// A value does not have the type of its field.
     case invalidField(reason: String)
   }

@@ -69,6 +69,7 @@ extension DatabaseMount {
       if let actual = try database.createUser(user), leased.isOwn == true {
         created.username = actual.name
         created.number = actual.number
+        created.wasSeen = actual.wasSeen
       } else {
         created.isOwn = false
       }

@@ -15,6 +15,8 @@ struct LeasedUser: Record {
   var isOwn: Bool?
   /// See `CreatedUser.number`.
   var number: Int64?
+  /// See `CreatedUser.wasSeen`. Only for a user that is the lease's own.
+  var wasSeen: Bool = false
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -27,6 +29,7 @@ struct LeasedUser: Record {
       user.state(\.connection, connectionName)
       user.state(\.isOwn, "own_user").stored(.unlessDefault)
       user.state(\.number, "user_number").stored(.unlessDefault)
+      user.state(\.wasSeen, "user_seen").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
@@ -107,37 +110,9 @@ extension DatabaseMount {
       .map(\.username)
   }
 
-  private func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {
+  func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {
     do { return try LeasedUser(storedFields: lease.internalData) } catch {
       throw .invalid("the lease contains no username")
     }
-  }
-
-  func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let user = try user(of: lease)
-    guard let role = try roles[user.role].get() else {
-      throw EngineError.invalid("error during renew: could not find role with name \"\(user.role)\"")
-    }
-    var renewed = lease
-    renewed.ttl = increment > .zero ? increment : role.defaultTTL
-    renewed.maxTTL = role.maxTTL
-    let settings = context.settings()
-    var limits = EffectiveTTL.Limits(defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL)
-    limits.methodMaxTTL = role.maxTTL
-    let now = context.clock.now()
-    // If the lease cannot be extended, the kernel refuses the renewal, and the database needs no update.
-    guard let granted = EffectiveTTL.granted(renewed.ttl, within: limits, age: now - (lease.issued ?? now)) else {
-      return renewed
-    }
-    do {
-      let database = try database(user.connection)
-      try database.updateUser(
-        user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
-      if database.storesExpiration(with: role.renewStatements) { context.probes.noteSuccess(user.connection) }
-    } catch let error as DatabaseError {
-      context.probes.noteFailure(user.connection)
-      throw error.leaseFailure
-    }
-    return renewed
   }
 }

@@ -91,15 +91,17 @@ struct MySQLPlugin: DatabasePlugin {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let values = PlaceholderValues(
       escaping: .backslash, name: user.name, password: password, expiration: user.expiration)
+    var created = CreatedUser(name: user.name)
     try names.reserve(user.name) { () throws(DatabaseError) in
       try session { (session) throws(DatabaseError) in
         try MySQLCreation(
           session: session, user: values, statements: Self.statements(user.statements),
           rollbackStatements: Self.statements(user.rollbackStatements)
         ).run()
+        created.wasSeen = (try? session.hosts(of: values))?.isEmpty == false
       }
     }
-    return CreatedUser(name: user.name)
+    return created
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -122,6 +124,17 @@ struct MySQLPlugin: DatabasePlugin {
   }
 
   func storesExpiration(with statements: [String]) -> Bool { !Self.statements(statements).isEmpty }
+
+  func hasUser(_ name: String) throws(DatabaseError) -> Bool? {
+    var hosts: [String]?
+    try session { (session) throws(DatabaseError) in
+      do throws(MySQLError) { hosts = try session.hosts(of: PlaceholderValues(escaping: .backslash, name: name)) } catch
+      {
+        throw error.databaseError()
+      }
+    }
+    return hosts.map { !$0.isEmpty }
+  }
 
   func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     let statements = Self.statements(user.statements)

@@ -53,7 +53,8 @@ struct PluginDependencies: Sendable {
   var secrets: StringMap<SecretBytes>
   var random: RandomSource
   let access: OutboundAccess
-  /// Learns whether the engine's password is refused, so that checks do not resend it. Nil for an attempt that a person or a rotation makes on purpose.
+  /// Learns whether the engine's password is refused, so that checks do not resend it. Nil for an attempt
+  /// that a person or a rotation makes on purpose.
   var brake: LoginBrake?
 }
 
@@ -84,6 +85,9 @@ protocol DatabasePlugin: Sendable {
 
   /// Whether a change of the expiration with these statements reaches the database at all.
   func storesExpiration(with statements: [String]) -> Bool
+
+  /// Nil if the plugin cannot tell.
+  func hasUser(_ name: String) throws(DatabaseError) -> Bool?
 
   /// Deletes the user with all its privileges. An empty list of statements means the database's default ones. Succeeds
   /// if the user does not exist.
@@ -127,6 +131,7 @@ extension DatabasePlugin {
 
   func endSessions(_ sessions: OpenSessions) throws(DatabaseError) -> OpenSessions? { nil }
   func storesExpiration(with statements: [String]) -> Bool { false }
+  func hasUser(_ name: String) throws(DatabaseError) -> Bool? { nil }
   func isDefaultName(_ name: String, ofRole role: String) -> Bool { false }
   func keepsSessions(ofOwnUser isOwn: Bool) -> Bool { false }
   func isReadOnly() throws(DatabaseError) -> Bool { false }
@@ -164,6 +169,8 @@ struct CreatedUser: Sendable {
   var name: String
   /// The number by which sessions still refer to the user after somebody has dropped it.
   var number: Int64?
+  /// Whether the database is known to have had a user of this name, so that its absence means that it is gone.
+  var wasSeen: Bool = false
 }
 
 enum UserChange: Sendable {

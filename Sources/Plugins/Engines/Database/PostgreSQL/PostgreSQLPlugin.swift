@@ -94,6 +94,19 @@ struct PostgreSQLPlugin: DatabasePlugin {
 
   func storesExpiration(with statements: [String]) -> Bool { true }
 
+  /// Leases of Vault keep the capitals of a name that the statements have not quoted.
+  func hasUser(_ name: String) throws(DatabaseError) -> Bool? {
+    var rows: Connection.Rows = []
+    try session { (connection) throws(PostgreSQLError) in
+      try connection.execute(Connection.safeSearchPath, timeout: Self.statementTimeout)
+      rows = try connection.execute(
+        "SELECT FROM pg_roles WHERE rolname IN ($1::name, $2::name)", [name, name.lowercased()],
+        timeout: Self.statementTimeout)
+      try connection.execute("ROLLBACK", timeout: Self.statementTimeout)
+    }
+    return !rows.isEmpty
+  }
+
   /// Forbids logins, ends the sessions, and runs the statements.
   func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     let endsSessions = !keepsSessions(ofOwnUser: user.isOwn)
@@ -122,7 +135,8 @@ struct PostgreSQLPlugin: DatabasePlugin {
     }
     let statements = RevocationStatements(user)
     // The default changes the database's list of privileges, so two concurrent ones always conflict.
-    try session(alone: statements.isDefault, showsDetail: true, lockTimeout: UserDeletion.lockTimeout) { (connection) throws(PostgreSQLError) in
+    try session(alone: statements.isDefault, showsDetail: true, lockTimeout: UserDeletion.lockTimeout) {
+      (connection) throws(PostgreSQLError) in
       // A login that was under way appears only now. After the statements, the right to end it may be gone.
       try endSessions(connection)
       try statements.run(connection)

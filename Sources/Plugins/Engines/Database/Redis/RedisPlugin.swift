@@ -85,7 +85,7 @@ struct RedisPlugin: DatabasePlugin {
     try names.reserve(user.name) { () throws(DatabaseError) in
       try change(user.name, mustExist: false, ["on", Self.hashed(password)] + rules)
     }
-    return CreatedUser(name: user.name)
+    return CreatedUser(name: user.name, wasSeen: true)
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
@@ -95,6 +95,22 @@ struct RedisPlugin: DatabasePlugin {
     case .credential: throw Self.onlyPasswords
     case .expiration: break  // Users do not expire.
     }
+  }
+
+  func hasUser(_ name: String) throws(DatabaseError) -> Bool? {
+    var exists = false
+    do throws(RedisError) {
+      try pool.withConnection(begin: { (connection) throws(RedisError) in exists = try Self.hasUser(name, connection) })
+      {
+        _ in
+      }
+    } catch { throw error.databaseError(hasBegun: false) }
+    return exists
+  }
+
+  private static func hasUser(_ name: String, _ connection: RedisConnection) throws(RedisError) -> Bool {
+    let reply = try connection.send(["ACL", "GETUSER", name], timeout: commandTimeout)
+    return reply != .missing && reply != .list(nil)
   }
 
   /// Redis closes the connections itself.
@@ -157,8 +173,7 @@ struct RedisPlugin: DatabasePlugin {
     var hasBegun = false
     do throws(RedisError) {
       try pool.withConnection(begin: { (connection) throws(RedisError) in
-        let reply = try connection.send(["ACL", "GETUSER", name], timeout: Self.commandTimeout)
-        exists = reply != .missing && reply != .list(nil)
+        exists = try Self.hasUser(name, connection)
       }) { (connection) throws(RedisError) in
         guard exists == mustExist else { return }
         hasBegun = true

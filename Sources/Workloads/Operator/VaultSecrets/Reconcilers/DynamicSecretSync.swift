@@ -84,6 +84,10 @@ struct DynamicSecretSync {
 
   // MARK: Leases
 
+  private static let renewalType: String = "LeaseRenewal"
+
+  private var hasFailedRenewal: Bool { resource.object.condition(Self.renewalType)?.status == .no }
+
   /// Renews the lease if that is due. Returns why it must be replaced.
   private func keepLease(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     let client = resource.status.object("vaultClientMeta")
@@ -96,7 +100,8 @@ struct DynamicSecretSync {
         "vaultClientMeta": ["cacheKey": .string(request.login.id), "id": .string(client.text("id"))]
       ])
     }
-    switch try attempt.inspect(CurrentCredential(token: client.text("id"), lease: lease.id), of: request) {
+    let credential = CurrentCredential(token: client.text("id"), lease: lease.id)
+    switch try attempt.inspect(credential, of: request) {
     case .ended(let reason): return reason
     case .valid(let remaining):
       guard var due else { return nil }
@@ -107,6 +112,8 @@ struct DynamicSecretSync {
       }
       if due <= attempt.now {
         guard lease.isRenewable, let next = try renew(request, remaining: remaining) else { return .due }
+        // A failed renewal can itself end the lease, if it finds that the database has lost the user.
+        if hasFailedRenewal, case .ended(let reason) = try attempt.inspect(credential, of: request) { return reason }
         due = next
       }
       attempt.lookAgain(at: due)
@@ -129,9 +136,9 @@ struct DynamicSecretSync {
       case .configuration, .login, .unavailable: throw error
       case .refused, .absent, .unrecognized: break
       }
-      try attempt.report(
-        ObjectEvent(
-          isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(failure)"))
+      let message = "could not renew the lease: \(failure)"
+      try attempt.report(ObjectEvent(isWarning: true, reason: "SecretLeaseRenewalError", message: message))
+      try resource.update([:], [Condition(Self.renewalType, false, reason: "SecretLeaseRenewalError", message)])
       let refusal = failure.isRejection ? failure.status : nil
       if RenewalRetry.hasEnded(refusal: refusal, isFound: remaining.map { _ in true }) { return nil }
       let ttl = TimeSpan.seconds(lease.duration)
@@ -145,7 +152,7 @@ struct DynamicSecretSync {
     renewed.duration = granted
     let message = "Renewed lease, lease_id=\(lease.id), horizon=\(granted)s"
     try attempt.report(ObjectEvent(reason: "SecretLeaseRenewal", message: message))
-    try resource.update(renewed.status, [Condition("LeaseRenewal", true, reason: "SecretLeaseRenewal", message)])
+    try resource.update(renewed.status, [Condition(Self.renewalType, true, reason: "SecretLeaseRenewal", message)])
     return due
   }
 
@@ -212,8 +219,9 @@ struct DynamicSecretSync {
       RolloutRestart(resource).hasTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
     let expiry = Expiry.condition(for: credential)
+    let renewal = hasFailedRenewal ? Condition(Self.renewalType, true, reason: "SecretRotated", "Replaced lease") : nil
     try delivery.record(
-      status, [isRetired ? retirement.adding(lease.id) : nil, expiry],
+      status, [isRetired ? retirement.adding(lease.id) : nil, expiry, renewal],
       removing: expiry == nil ? Expiry.conditionType : "",
       hasChanged: !attempt.hasInheritedRendering && hasChanged(digest, from: delivered, isStaticRole: rotation != nil))
     if credential.lease.isEmpty { remember(fields) }

@@ -16,10 +16,9 @@ rotation "authentik" {
     json    = { client_secret = "{{value.client_secret}}" }
   }
 
-  # Authentik creates a service account for this login. The application's policies must admit it, and since
-  # Authentik 2026.5 the provider must allow the grant type client_credentials.
+  # Revoking a token that does not exist tests only the secret: Authentik responds with 200, or with 401 to a wrong one.
   check {
-    path = "/application/o/token/"
-    form = { grant_type = "client_credentials", client_id = "CLIENT-ID", client_secret = "{{value.client_secret}}" }
+    path = "/application/o/revoke/"
+    form = { token = "none", client_id = "CLIENT-ID", client_secret = "{{value.client_secret}}" }
   }
 }

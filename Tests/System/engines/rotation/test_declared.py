@@ -128,7 +128,7 @@ def test_a_lost_key_causes_an_event_and_no_second_request(owner, vendor):
 
 
 def test_mistakes_lose_nothing(owner, vendor):
-    prepare(owner, vendor, "authentik", {"/o/token/": "/o/typo/"})
+    prepare(owner, vendor, "authentik", {"/o/revoke/": "/o/typo/"})
     owner.run("config rotate authentik", status=2, says=["Nothing was changed"])
     declare(owner, vendor, "authentik")
     owner.write("secret/data/shop/authentik", data={"typo": "sk-first"})

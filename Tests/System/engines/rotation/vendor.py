@@ -9,7 +9,7 @@ from harness.http_mock import MockHandler, MockServer
 from harness.server_certificate import ServerCertificate
 
 COLLECTIONS = ("/v1/organization/projects/PROJECT/service_accounts", "/client/v4/user/tokens")
-CHECKS = ("/v1/models", "/client/v4/user/tokens/verify", "/application/o/token/")
+CHECKS = ("/v1/models", "/client/v4/user/tokens/verify", "/application/o/revoke/")
 
 
 class Handler(MockHandler):

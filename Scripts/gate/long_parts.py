@@ -16,7 +16,7 @@ PATHS: dict[str, tuple[str, ...]] = {
     "transcripts": ("transcripts",),
     "browser": ("browser",),
     "engines": ("engines",),
-    "providers": ("engines/rotation",),
+    "providers": ("engines/rotation", "engines/oidc/test_real_providers.py"),
     "kubernetes": ("kubernetes", "manual"),
     "originals": ("kubernetes/originals", "data/migrate/test_live_vault.py"),
     "recovery": ("kubernetes/pods/test_lost_cluster.py",),

@@ -256,7 +256,7 @@ export const guides = {
       other: 'At the provider, create a confidential client with these redirect URIs. Its ID tokens must list groups.',
       authentik:
         'In Authentik, create an OAuth2/OpenID provider with the client type “Confidential”, a signing key and ' +
-        'these redirect URIs. Its issuer URL ends with a slash.',
+        'these redirect URIs. Set no encryption key, and keep the issuer mode. Its issuer URL ends with a slash.',
       google:
         'At Google, create an OAuth client for a web application with these redirect URIs. ' +
         'The issuer URL is https://accounts.google.com.',

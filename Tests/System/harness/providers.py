@@ -86,6 +86,7 @@ class Gitea(Provider):
         settings.write_text(
             "I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true\n[database]\nDB_TYPE = sqlite3\n[security]\nINSTALL_LOCK = true\n"
             f"[server]\nPROTOCOL = https\nHTTP_ADDR = 127.0.0.1\nHTTP_PORT = {self.port}\nDISABLE_SSH = true\n"
+            f"ROOT_URL = https://127.0.0.1:{self.port}/\n"
             f"CERT_FILE = {self.tls.certificate}\nKEY_FILE = {self.tls.key}\n[cron.update_checker]\nENABLED = false\n"
         )
         gitea = [find("gitea"), "--work-path", self.folder, "--config", settings]

@@ -29,7 +29,9 @@ export async function tryConnection({ table, type, configuration, questions }, a
   let isMounted = false;
   try {
     await noting(write(api, { type, description: t.probe.description }), () => (isMounted = true));
-    await item.create(new Map());
+    const change = check && (await item.change?.());
+    // The check reports what the write would warn of, at the question that it concerns.
+    await (change ? write(change.path, change.body, { showsWarnings: true }) : item.create(new Map()));
     /** @type {import('./trial.js').Finding[]} */
     const findings = check ? (await write(check)).data.findings : [];
     const failed = findings.find(({ result }) => result === 'failed');

@@ -288,7 +288,12 @@ struct ServerChecks {
     do throws(APIError) { result = try client.put(name + "/config/check", [:])?.data } catch {
       return DoctorFinding(.skipped, name, PlainText.oneLine("it cannot be checked: \(error.summary)"), advice: advice)
     }
-    if result?["ok"] == true { return DoctorFinding(.ok, name, "logins can work") }
+    if result?["ok"] == true {
+      let untested = result?["findings"]?.arrayValue?.first { $0["name"] == "client" && $0["result"] == "skipped" }
+      guard let reason = untested?["found"]?.stringValue else { return DoctorFinding(.ok, name, "logins can work") }
+      let text = PlainText.oneLine("its client secret cannot be checked: \(reason)")
+      return DoctorFinding(.skipped, name, text, advice: advice)
+    }
     guard let findings = result?["findings"]?.arrayValue else {
       return DoctorFinding(.skipped, name, "its check has no findings", advice: advice)
     }

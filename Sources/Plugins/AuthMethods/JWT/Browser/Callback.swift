@@ -41,7 +41,9 @@ extension JWTMethod {
   var namespace: CallbackNamespace { CallbackNamespace(context.namespacePath) }
 
   static func failed(_ reason: String) -> EngineError { .invalid("Vault login failed. " + reason) }
-  private static let unknownState = failed("Expired or missing OAuth state.")
+  private static let unknownStateAdvice: String =
+    "The login took too long or was completed already, or the server has restarted or failed over: log in again."
+  private static let unknownState = failed("Expired or missing OAuth state.").because(unknownStateAdvice)
 
   // MARK: The client or the browser comes back
 
@@ -84,7 +86,14 @@ extension JWTMethod {
     if !role.boundSubject.isEmpty, claims.object["sub"]?.stringValue != role.boundSubject {
       throw EngineError.invalid("sub claim does not match bound subject")
     }
-    return try grant(claims, role, call)
+    do { return try grant(claims, role, call) } catch let error as EngineError {
+      let needed = [role.userClaim, role.groupsClaim] + (role.boundClaims?.object.names ?? [])
+      guard Self.scope(role) == "openid", let missing = needed.first(where: { !$0.isEmpty && claims[$0] == nil }) else {
+        throw error
+      }
+      throw error.because(
+        "the claim \"\(missing)\" is missing, and the role requests only the scope openid: set its oidc_scopes")
+    }
   }
 
   /// The role of a login that has begun earlier. It may have changed since then.
@@ -130,7 +139,7 @@ extension JWTMethod {
       }
       return true
     }
-    guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state.") }
+    guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state. " + Self.unknownStateAdvice) }
     if let error { return CallbackPage.failure(error) }
     let mount = call.mountPoint.split(separator: "/").dropFirst().joined(separator: "/")
     return CallbackPage.handOver(

@@ -30,8 +30,9 @@ extension JWTMethod {
       return CallbackPage.confirmation(
         state: state, formSecret: secret, role: role.name, requester: confirmation.requester)
     } catch let error as EngineError {
-      confirmation.fail(error.description)
-      return CallbackPage.failure(error.description)
+      let message = error.description + (error.reason.map { " (\($0))" } ?? "")
+      confirmation.fail(message)
+      return CallbackPage.failure(message)
     }
   }
 

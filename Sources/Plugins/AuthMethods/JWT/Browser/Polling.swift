@@ -73,7 +73,10 @@ extension JWTMethod {
     let response: JSONObject
     do throws(TokenEndpoint.Failure) {
       response = try endpoint.beginDeviceLogin(scope: Self.scope(role))
-    } catch { throw EngineError.invalid("cannot begin a login with a device code: \(error)") }
+    } catch {
+      noteRejection(error, settings)
+      throw EngineError.invalid("cannot begin a login with a device code: \(error)")
+    }
     // The last name is Google's.
     let page = ["verification_uri_complete", "verification_uri", "verification_url"]
       .compactMap { response[$0]?.stringValue }.first { !$0.isEmpty }
@@ -105,6 +108,7 @@ extension JWTMethod {
         ("grant_type", "urn:ietf:params:oauth:grant-type:device_code"),
       ])
     } catch {
+      noteRejection(error, configuration.settings)
       switch error.code {
       case "authorization_pending": throw Self.pending
       case "slow_down": throw Self.tooEarly

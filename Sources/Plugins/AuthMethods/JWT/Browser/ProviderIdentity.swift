@@ -24,6 +24,7 @@ extension JWTMethod {
       let tokens = try endpoint.exchange(code: response.code, login)
       return try identity(tokens, login.nonce, role, configuration, endpoint, now: now)
     } catch let error as TokenEndpoint.Failure {
+      noteRejection(error, configuration.settings)
       throw Self.failed("Error exchanging oidc code: \"\(error)\".")
     } catch let error as EngineError where error.status == 400 {
       throw Self.failed("Error exchanging oidc code: \"\(error)\".")
@@ -36,7 +37,7 @@ extension JWTMethod {
     _ endpoint: TokenEndpoint, now: Timestamp
   ) throws -> Claims {
     // The provider has issued the tokens, so it accepts the client.
-    brake(configuration.settings).clear()
+    forgetRefusal(configuration.settings)
     var claims = try verifiedClaims(tokens, nonce, role, configuration, now: now)
     let subject = claims.object["sub"]?.stringValue ?? ""
     let more = endpoint.userInfo(accessToken: tokens.accessToken, subject: subject)
@@ -66,7 +67,7 @@ extension JWTMethod {
     now: Timestamp
   ) throws -> Claims {
     guard tokens.idToken.utf8.count <= Self.maxTokenBytes, let token = SignedToken(tokens.idToken) else {
-      throw EngineError.invalid("the ID token is not a signed JSON Web Token")
+      throw EngineError.invalid("the ID token is not a signed JSON Web Token" + EncryptedToken.advice(tokens.idToken))
     }
     try configuration.verify(token, now: now)
     let check = IDTokenCheck(

@@ -19,6 +19,12 @@ struct TokenEndpoint {
     /// The provider does not accept the client's credentials. Keycloak reports `unauthorized_client` then.
     var refusesClient: Bool { code == "invalid_client" || (code == "unauthorized_client" && status == 401) }
 
+    /// The cause may be the client's credentials. Gitea reports `unauthorized_client` for them and for a wrong code.
+    var mayRefuseClient: Bool { mayHaveMissedSecret || code == "unauthorized_client" }
+
+    /// The provider has not judged the request.
+    var isOutage: Bool { status == 0 || status == 429 || status >= 500 }
+
     /// The provider may have looked for the credentials in another place. It has not used up a code then.
     var mayHaveMissedSecret: Bool {
       refusesClient || code == "invalid_request" || (code.isEmpty && (status == 400 || status == 401))
@@ -35,7 +41,7 @@ struct TokenEndpoint {
   let provider: OpenIDProvider
   let discovery: Discovery
   let clientID: String
-  let clientSecret: SecretBytes
+  var clientSecret: SecretBytes
 
   init(_ provider: OpenIDProvider, _ settings: Configuration, now: Timestamp) throws {
     self.provider = provider
@@ -70,6 +76,15 @@ struct TokenEndpoint {
     try send(discovery.deviceEndpoint, [("client_id", clientID), ("scope", scope)], prefersForm: true) { request in
       try Retries.brief.endingAtTimeout.send(request, with: provider.http)
     }
+  }
+
+  /// Sends one request to the token endpoint. Nil if it succeeds.
+  func failure(of fields: [(name: String, value: String)], secretInForm: Bool) -> Failure? {
+    do {
+      let response = try provider.http.send(request(discovery.tokenEndpoint, fields, secretInForm: secretInForm))
+      guard case .failure(let failure) = Self.read(response) else { return nil }
+      return failure
+    } catch { return Failure(description: "\(error)") }
   }
 
   /// Sends a form with the client's credentials. Providers do not publish whether a client is registered with its

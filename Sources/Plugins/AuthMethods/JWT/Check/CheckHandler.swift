@@ -26,27 +26,28 @@ extension JWTMethod {
     let text = try call[Self.token] ?? ""
     let roleName = try roleName(call, CheckRoute.role)
     let role = try roles[roleName].get()
-    if role == nil, !roleName.isEmpty { throw EngineError.invalid("role \"\(roleName)\" could not be found") }
-    if role == nil, !text.isEmpty { throw EngineError.invalid("missing role") }
+    let missingRole = role == nil && !roleName.isEmpty ? "role \"\(roleName)\" could not be found" : nil
+    if let missingRole, try call[CheckRoute.role]?.isEmpty == false { throw EngineError.invalid(missingRole) }
+    if roleName.isEmpty, !text.isEmpty { throw EngineError.invalid("missing role") }
 
     // Without the cached documents, which would hide that the issuer cannot be reached.
     let current = ActiveConfiguration(stored.settings, index: stored.index, http: context.http, now: call.now)
-    var findings = issuerFindings(current, now: call.now)
+    var findings = IssuerCheck(configuration: current, http: context.http, now: call.now).findings()
+    if let provider = current.provider, current.settings.hasClient {
+      findings.append(client(current.settings, provider, now: call.now))
+    }
     if findings.contains(where: { $0.result == .failed }) { context.probes.request() }
+    if let missingRole {
+      findings.append(Finding("default_role", .failed, expected: "an existing role", found: missingRole))
+    }
     if let role {
       findings.append(.address("client address", try CheckRoute.address(call), in: role.token.boundCIDRs))
       if !text.isEmpty {
         let check = TokenCheck(role: role, configuration: current, now: call.now)
-        findings += text.utf8.count > Self.maxTokenBytes ? [TokenCheck.unreadable] : check.findings(text)
+        findings += text.utf8.count > Self.maxTokenBytes ? [TokenCheck.unreadable(text)] : check.findings(text)
       }
     }
     return CheckRoute.reply(findings)
-  }
-
-  private func issuerFindings(_ configuration: ActiveConfiguration, now: Timestamp) -> [Finding] {
-    let findings = IssuerCheck(configuration: configuration, http: context.http, now: now).findings()
-    guard let provider = configuration.provider, configuration.settings.hasClient else { return findings }
-    return findings + [client(configuration.settings, provider, now: now)]
   }
 
   private func client(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> Finding {
@@ -54,9 +55,9 @@ extension JWTMethod {
     let expected = "the provider accepts oidc_client_id and oidc_client_secret"
     let brake = brake(settings)
     if let objection = brake.objectionToCheck { return Finding(name, .failed, expected: expected, found: objection) }
-    switch verifySecret(settings, provider, now: now) {
+    switch SecretVerdict(settings, provider, now: now) {
     case .accepted:
-      brake.clear()
+      forgetRefusal(settings)
       return Finding(name, .ok, expected: expected, found: "accepted")
     case .refused(let reason):
       brake.noteRefusal(reason, .checks)
@@ -67,11 +68,13 @@ extension JWTMethod {
 }
 
 extension JWTMethod: ProbedEngine {
-  func permitOneLogin(to system: String) throws { try configuration().map { brake($0.settings) }?.permitOneAttempt() }
+  func permitOneLogin(to system: String) { isSecretTestDue.withLock { $0 = true } }
 
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
     guard let stored = try configuration() else { return .unused }
     let uncached = ActiveConfiguration(stored.settings, index: stored.index, http: context.http, now: now)
-    return CheckRoute.probeResult(issuerFindings(uncached, now: now))
+    let result = CheckRoute.probeResult(IssuerCheck(configuration: uncached, http: context.http, now: now).findings())
+    guard result == .works, let provider = uncached.provider, uncached.settings.hasClient else { return result }
+    return try probeSecret(uncached.settings, provider, now: now)
   }
 }

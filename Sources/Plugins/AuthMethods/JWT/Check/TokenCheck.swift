@@ -7,14 +7,16 @@ internal import TokenIssuers
 
 /// Compares a token with what a role requires, claim by claim. The findings never contain the token.
 struct TokenCheck {
-  static let unreadable = Finding("token", .failed, expected: "a signed JSON Web Token", found: "another text")
+  static func unreadable(_ text: String) -> Finding {
+    Finding("token", .failed, expected: "a signed JSON Web Token", found: "another text" + EncryptedToken.advice(text))
+  }
 
   let role: JWTRole
   let configuration: ActiveConfiguration
   let now: Timestamp
 
   func findings(_ text: String) -> [Finding] {
-    guard let token = SignedToken(text) else { return [Self.unreadable] }
+    guard let token = SignedToken(text) else { return [Self.unreadable(text)] }
     var findings = [
       Finding("role_type", role.kind == .jwt, expected: "jwt, for logins with a token", found: role.kind.rawValue),
       Finding("signature", expected: "valid, by \(algorithms)") {

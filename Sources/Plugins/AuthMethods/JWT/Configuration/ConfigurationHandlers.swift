@@ -10,7 +10,8 @@ extension JWTMethod {
       "config", traits: .replacesObject, outbound: [.update], fields: Configuration.fields,
       summary: "Read and write the keys and the provider that verify tokens",
       help: """
-        A write replaces the whole configuration, unless it contains only oidc_client_secret. Set exactly one of \
+        A write replaces the whole configuration, unless it contains only oidc_client_secret. If the provider refuses \
+        the secret, a write of only that field fails, and any other write warns. Set exactly one of \
         `oidc_discovery_url`, `jwks_url`, `jwks_pairs` and `jwt_validation_pubkeys`. Keys are fetched at least \
         hourly, and when a token has an unknown key, so a key rotation at the issuer needs no action.
         """,
@@ -32,9 +33,18 @@ extension JWTMethod {
     }
     let candidate = ActiveConfiguration(settings, index: 0, http: context.http, now: call.now)
     try candidate.check(now: call.now) { context.log("the provider's documents cannot be used", ["reason": $0]) }
+    var warnings: [String] = []
+    // A refusal only warns, because tools may configure this server before the provider.
+    if let provider = candidate.provider, settings.hasClient,
+      let warning = SecretVerdict(settings, provider, now: call.now).warning
+    {
+      warnings.append(warning)
+    }
+    if !settings.ignoredCertificateExtensions.isEmpty {
+      warnings.append("unsupported_critical_cert_extensions has no effect")
+    }
     try storage.put(Self.configurationKey, settings.encoded)
-    brake(settings).clear()
-    if settings.ignoredCertificateExtensions.isEmpty { return .none }
-    return .warning("unsupported_critical_cert_extensions has no effect")
+    forgetRefusal(settings)
+    return .warnings(warnings)
   }
 }

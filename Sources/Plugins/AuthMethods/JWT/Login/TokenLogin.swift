@@ -67,7 +67,8 @@ extension JWTMethod {
       throw invalid("the token is longer than \(Self.maxTokenBytes) bytes")
     }
     guard let token = SignedToken(text) else {
-      throw invalid("error verifying token signature: the token is not a signed JSON Web Token")
+      throw invalid(
+        "error verifying token signature: the token is not a signed JSON Web Token" + EncryptedToken.advice(text))
     }
     do {
       // Each key takes up to a tenth of a millisecond.

@@ -33,6 +33,8 @@ struct People {
     ]
     for member in config.members { fields[member.name] = member.value }
     try mount.expect(try mount.call(.update, "config", fields))
+    // Tests count the requests of logins, without those that have tested the secret.
+    web.requests.withLock { $0.removeAll { $0.url == Issuer.url + "/token" } }
     try writeRole(role)
   }
 
@@ -237,7 +239,7 @@ struct BrowserLoginTests {
     let refused = try people.mount.call(.update, "config", ["oidc_client_secret": "wrong"])
     #expect(refused.status == 400)
     #expect(refused.error.contains("invalid_client"))
-    people.web.set(url, .json(#"{"error":"invalid_grant"}"#, status: 400))
+    people.know(secret: "new")
     #expect(try people.mount.call(.update, "config", ["oidc_client_secret": "new"]).status == 204)
     let config = try people.mount.call(.read, "config")
     #expect(config["oidc_client_id"] == "shop")

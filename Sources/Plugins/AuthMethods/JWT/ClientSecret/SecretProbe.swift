@@ -1,0 +1,50 @@
+internal import EngineAPI
+internal import LoginBrakes
+internal import Primitives
+internal import TokenIssuers
+
+/// When a probe tests the client's secret.
+///
+/// A failed login cannot decide, because anybody can bring a made-up code, and some providers report that like a wrong
+/// secret. So it only asks for a test. A refusal is stored, and probes report it without sending the secret again.
+extension JWTMethod {
+  /// Remembers that the provider refuses the client's secret.
+  func brake(_ settings: Configuration) -> LoginBrake {
+    // Version 0.5.0 stored refusals without the URL. They must not match, because its test refused right secrets.
+    refused.brake(for: [settings.provider.url, settings.clientID], passwords: [settings.clientSecret])
+  }
+
+  /// Call it when the provider has rejected a request of a login.
+  func noteRejection(_ failure: TokenEndpoint.Failure, _ settings: Configuration) {
+    // Any other rejection casts doubt on a stored refusal: the secret may have been repaired at the provider.
+    guard !failure.isOutage, failure.mayRefuseClient || brake(settings).objectionToCheck != nil else { return }
+    isSecretTestDue.withLock { $0 = true }
+    context.probes.noteFailure()
+  }
+
+  /// Call it when the provider has accepted the secret, or when the secret has been written.
+  func forgetRefusal(_ settings: Configuration) {
+    isSecretTestDue.withLock { $0 = false }
+    brake(settings).clear()
+  }
+
+  /// The part of a probe that follows when the provider's documents are in order.
+  func probeSecret(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) throws -> ProbeResult {
+    let brake = brake(settings)
+    if !isSecretTestDue.withLock({ exchange(&$0, with: false) }) {
+      if let objection = brake.objectionToCheck { return .fails("client: " + objection) }
+      // The documents alone do not end a failure, because a secret that was written since may be wrong, too.
+      if !context.probes.isFailing(ProbeRequests.onlySystem) { return .works }
+    }
+    switch SecretTest(endpoint: try TokenEndpoint(provider, settings, now: now)).outcome() {
+    case .unavailable: return .unknown
+    case .notRefused(let requests):
+      if requests.isEmpty, brake.objectionToCheck != nil { return .unknown }
+      brake.clear()
+      return .works
+    case .refused(let reason):
+      brake.noteRefusal(reason, .checks)
+      return .fails("client: " + (brake.objectionToCheck ?? reason))
+    }
+  }
+}

@@ -17,6 +17,8 @@ package struct Group: Sendable, Equatable {
   package var metadata: StringMap<String>?
   package var policies: [String] = []
   package var memberEntityIDs: [String] = []
+  /// The member entities that have not logged in since the alias came to its auth method.
+  var unconfirmedMemberIDs: StringSet = []
   package var memberGroupIDs: [String] = []
   package var alias: Alias?
   /// The lists that a change has emptied, with the `modifyIndex` of this change. Configuration tools compare responses
@@ -35,12 +37,6 @@ package struct Group: Sendable, Equatable {
     updated = now
   }
 
-  /// Whether a login at the mount decides about its entity's membership. No auth method vouches for the members of an
-  /// external group that has lost its alias, so any login ends their membership.
-  func followsLogins(at mountAccessor: String) -> Bool {
-    alias.map { $0.mountAccessor == mountAccessor } ?? (kind == .external)
-  }
-
   /// Whether the last change emptied the list.
   package func isEmptied(_ list: ListName) -> Bool { emptiedLists[list] == modifyIndex }
 }
@@ -54,6 +50,7 @@ extension Group {
     ]
     if let metadata { object["metadata"] = StringMapCoding.json(metadata) }
     if let alias { object["alias"] = alias.record }
+    if !unconfirmedMemberIDs.isEmpty { object["unconfirmed"] = .strings(unconfirmedMemberIDs.sorted()) }
     return JSONText(object).bytes
   }
 
@@ -65,6 +62,7 @@ extension Group {
     updated = Timestamp(nanoseconds: record["updated"]?.int64Value ?? 0)
     policies = record["policies"]?.arrayValue?.compactMap(\.stringValue) ?? []
     memberEntityIDs = record["entities"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    unconfirmedMemberIDs = StringSet(record["unconfirmed"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     memberGroupIDs = record["groups"]?.arrayValue?.compactMap(\.stringValue) ?? []
     modifyIndex = record["index"]?.int64Value ?? 0
     metadata = StringMapCoding.read(record["metadata"])

@@ -13,15 +13,21 @@ package final class IdentityStore: Sendable {
 
   private let store: any LogicalStore
   private let random: RandomSource
+  private let isMounted: @Sendable (_ accessor: String) -> Bool
   private let index = Locked(IdentityIndex())
   private let changing = FiberMutex(())
   private let changes = Locked<UInt64>(0)
   /// Storage keys that another node has changed, with the number of the change.
   private let invalidated = Locked<StringMap<UInt64>>([:])
 
-  package init(store: any LogicalStore, random: RandomSource) {
+  /// - Parameter isMounted: whether an auth method is enabled. Aliases outlive their methods.
+  package init(
+    store: any LogicalStore, random: RandomSource,
+    isMounted: @escaping @Sendable (_ accessor: String) -> Bool = { _ in true }
+  ) {
     self.store = store
     self.random = random
+    self.isMounted = isMounted
   }
 
   /// Reads everything from storage.
@@ -184,7 +190,7 @@ package final class IdentityStore: Sendable {
 
   /// Returns the entity of a login, and creates it if necessary. Stores the metadata from the auth method. The entity
   /// becomes a member of the external groups in `groupAliases`, and leaves the other external groups of the auth
-  /// method.
+  /// method, and those for which no method vouches.
   /// - Parameter isExact: refuses the login if its alias exists in another letter case.
   package func login(
     mountAccessor: String, isLocal: Bool = false, name: String, isExact: Bool = false, metadata: StringMap<String>,
@@ -248,36 +254,38 @@ package final class IdentityStore: Sendable {
     }
   }
 
-  /// - Parameter groupAliases: nil keeps all groups that still have an alias.
+  /// Like `updateExternalGroups`, but the entity joins no group.
+  /// - Parameter groupAliases: nil keeps all memberships for which an auth method vouches.
   package func leaveExternalGroups(
     _ entityID: String, mountAccessor: String, except groupAliases: [String]?, now: Timestamp
   ) throws {
     guard isInExternalGroup(entityID, of: mountAccessor) else { return }
     try changing.withLock { (_) throws in
+      let methods = methods(of: entityID, loggedInAt: mountAccessor)
       var changes = Changes()
-      changes.groups = externalGroupChanges(entityID, mountAccessor: mountAccessor, groupAliases ?? [], now: now).filter
-      {
-        !$0.memberEntityIDs.contains(entityID) && (groupAliases != nil || $0.alias == nil)
-      }
+      changes.groups = externalGroupChanges(entityID, mountAccessor: mountAccessor, groupAliases ?? [], now: now)
+        .filter { changed in
+          !changed.memberEntityIDs.contains(entityID)
+            && (groupAliases != nil || group(id: changed.id)?.lacksMethod(for: entityID, knownTo: methods) == true)
+        }
       if !changes.groups.isEmpty { try commit(changes) }
     }
   }
 
-  /// The auth method's external groups that an entity joins or leaves, with their new members.
+  /// The external groups in which a login adds, confirms or removes its entity, with their new members.
   private func externalGroupChanges(
     _ entityID: String, mountAccessor: String, _ groupAliases: [String], now: Timestamp
   ) -> [Group] {
-    index.withLock({ Array($0.groups.values) }).compactMap { group in
-      guard group.followsLogins(at: mountAccessor) else { return nil }
-      let isMember = group.memberEntityIDs.contains(entityID)
+    let methods = methods(of: entityID, loggedInAt: mountAccessor)
+    let memberships = StringSet(directGroupIDs(of: entityID))
+    return index.withLock({ Array($0.groups.values) }).compactMap { group in
+      guard group.followsLogins(at: mountAccessor, of: entityID, knownTo: methods) else { return nil }
       let shouldBeMember = groupAliases.contains { group.alias?.isFor(mountAccessor: mountAccessor, name: $0) == true }
-      guard isMember != shouldBeMember else { return nil }
-      var group = group
-      if shouldBeMember {
-        group.memberEntityIDs.append(entityID)
-      } else {
-        group.memberEntityIDs.removeAll { $0 == entityID }
+      guard memberships.contains(group.id) != shouldBeMember || group.unconfirmedMemberIDs.contains(entityID) else {
+        return nil
       }
+      var group = group
+      if shouldBeMember { group.admit(entityID) } else { group.removeMember(entityID) }
       group.updated = now
       group.modifyIndex &+= 1
       if group.memberEntityIDs.isEmpty { group.emptiedLists[.memberEntities] = group.modifyIndex }
@@ -286,9 +294,19 @@ package final class IdentityStore: Sendable {
   }
 
   private func isInExternalGroup(_ entityID: String, of mountAccessor: String) -> Bool {
-    index.withLock { index in
-      index.directGroups(of: entityID).contains { index.groups[$0]?.followsLogins(at: mountAccessor) == true }
+    let methods = methods(of: entityID, loggedInAt: mountAccessor)
+    return index.withLock { index in
+      index.directGroups(of: entityID).contains {
+        index.groups[$0]?.followsLogins(at: mountAccessor, of: entityID, knownTo: methods) == true
+      }
     }
+  }
+
+  /// The accessors of the auth methods that can vouch for the entity: the one in use, and the enabled ones in which it
+  /// has an alias.
+  private func methods(of entityID: String, loggedInAt mountAccessor: String) -> StringSet {
+    let others = entity(id: entityID)?.aliases.map(\.mountAccessor).filter { $0 != mountAccessor && isMounted($0) }
+    return StringSet([mountAccessor] + (others ?? []))
   }
 
   // MARK: Changing

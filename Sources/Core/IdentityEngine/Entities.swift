@@ -119,7 +119,7 @@ extension IdentityEngine {
     changes.removedEntities.append(id)
     for groupID in store.directGroupIDs(of: id) {
       changes.edit(group: groupID, of: store) { group in
-        group.memberEntityIDs.removeAll { $0 == id }
+        group.removeMember(id)
         group.updated = now
       }
     }

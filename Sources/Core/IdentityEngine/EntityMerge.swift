@@ -66,10 +66,7 @@ enum EntityMerge {
       for source in sources {
         changes.removedEntities.append(source.id)
         for groupID in store.directGroupIDs(of: source.id) {
-          changes.edit(group: groupID, of: store) { group in
-            group.memberEntityIDs.removeAll { $0 == source.id }
-            if !group.memberEntityIDs.contains(toID) { group.memberEntityIDs.append(toID) }
-          }
+          changes.edit(group: groupID, of: store) { $0.replaceMember(source.id, by: toID) }
         }
       }
     }

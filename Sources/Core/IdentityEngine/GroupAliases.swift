@@ -13,6 +13,10 @@ extension IdentityEngine {
   static let groupAliasRoutes: [Route<IdentityEngine>] = [
     Route(
       "group-alias", fields: groupAliasFields, summary: "Creates or changes the alias of an external group",
+      help: """
+        A group has one alias. A write that replaces it, or moves it to another auth method or group, returns a \
+        warning. Members who came from another auth method stay until their next login or token renewal at any method.
+        """,
       otherPaths: { try IdentityPaths.groupAlias($1) },
       [.update: { try writeGroupAlias($1, id: nil) }]),
     Route("group-alias/id/", summary: "The ids of all aliases of groups", [.list: { try listGroupAliases($1) }]),
@@ -91,16 +95,28 @@ extension IdentityEngine {
       if let other = store.group(mountAccessor: alias.mountAccessor, alias: alias.name), other.alias?.id != alias.id {
         throw EngineError.invalid("combination of mount and group alias name is already in use")
       }
-      if var old = existing, old.id != group.id {
+      var warnings: [String] = []
+      if let replaced = group.alias, replaced.id != alias.id || replaced.mountAccessor != accessor {
+        warnings.append(lossWarning(group, replaced, keepsMethod: replaced.mountAccessor == accessor, mounts))
+      }
+      if var old = existing, let moved = old.alias, old.id != group.id {
+        warnings.append(lossWarning(old, moved, keepsMethod: false, mounts))
         old.alias = nil
         old.modifyIndex &+= 1
         changes.groups.append(old)
       }
-      group.alias = alias
+      group.link(to: alias)
       group.updated = call.now
       group.modifyIndex &+= 1
       changes.groups.append(group)
-      return .data(["canonical_id": .string(group.id), "id": .string(alias.id)])
+      return .data(["canonical_id": .string(group.id), "id": .string(alias.id)], warnings: warnings)
     }
+  }
+
+  private static func lossWarning(_ group: Group, _ lost: Alias, keepsMethod: Bool, _ mounts: MountTable) -> String {
+    let method = mounts.mount(accessor: lost.mountAccessor)?.entry.requestPath ?? lost.mountAccessor
+    return "The group \"\(group.name)\" no longer has the alias \"\(lost.name)\" at \(method): a group has one alias, "
+      + "and an alias has one group. Its members stay until their next login "
+      + (keepsMethod ? "there." : "or token renewal at any auth method.")
   }
 }

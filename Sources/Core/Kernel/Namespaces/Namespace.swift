@@ -66,7 +66,7 @@ package final class Namespace: Sendable {
     try mounts.load()
     policies = PolicyStore(
       of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)
-    identity = IdentityStore(store: store, random: random)
+    identity = IdentityStore(store: store, random: random) { [mounts] in mounts.mount(accessor: $0) != nil }
     try identity.load()
     logins = LoginGuard(store: store, rules: context.settings.userLockout)
     try logins.load(now: context.time.settled)

@@ -30,10 +30,12 @@ export const setup = {
     about: 'How people and programs log in.',
     enable: 'Enable a method',
     pathHint: 'Clients log in below `auth/` and this path.',
-    moveHint: 'All tokens from its logins are revoked, also yours if it is one. Clients must use the new path.',
+    moveHint:
+      'All tokens from its logins are revoked, also yours if it is one. Only batch tokens work until they expire. ' +
+      'Clients must use the new path.',
     disableHint:
       'All its users and roles are deleted, and all tokens from its logins are revoked, also yours if it is one. ' +
-      'This cannot be undone.',
+      'Only batch tokens work until they expire. This cannot be undone.',
     types: /** @type {Titles} */ ({
       userpass: ['Username and password', 'People with accounts in this server.'],
       oidc: ['OIDC', 'Single sign-on with your identity provider.'],

@@ -51,8 +51,10 @@ struct AuthDisableCommand: Command {
   let synopsis = "Unmount an auth method and revoke its tokens"
   let usage = "PATH"
   let details = """
-    Revokes all tokens that the method issued, and deletes its users and roles. This cannot be
-    undone.
+    Revokes the service tokens that the method issued, and deletes its users and roles. This cannot
+    be undone.
+
+    Batch tokens cannot be revoked. They work until they expire, unless you disable their entity.
 
         $ coffer auth disable ci/
     """
@@ -74,7 +76,9 @@ struct AuthMoveCommand: Command {
   let synopsis = "Move an auth method to another path"
   let usage = "SOURCE DESTINATION"
   let details = """
-    Both paths begin with auth/. Users and roles stay. Tokens from the old path are revoked.
+    Both paths begin with auth/. Users and roles stay. Service tokens from the old path are revoked.
+
+    Batch tokens cannot be revoked. They work until they expire, unless you disable their entity.
 
         $ coffer auth move auth/ci/ auth/pipelines/
     """

@@ -45,15 +45,22 @@ extension SystemEngine {
     Route(
       "auth/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop, .sudo],
       fields: Fields.enabling + MountTuning.fields,
-      summary: "One auth method: enable, read, tune (below /tune), disable", otherPaths: { try otherPaths(.auth, $1) },
+      summary: "One auth method: enable, read, tune (below /tune), disable",
+      help: "Disabling revokes the method's service tokens. " + batchTokenException,
+      otherPaths: { try otherPaths(.auth, $1) },
       [.read: { try read(.auth, $1) }, .update: { try write(.auth, $1) }, .delete: { try disable(.auth, $1) }]),
   ]
+
+  private static let batchTokenException: String =
+    "Batch tokens cannot be revoked. They work until they expire, unless you disable their entity."
 
   static let remountRoutes: [Route<SystemEngine>] = [
     Route(
       "remount", traits: [.sudo, .dataAtTop], outbound: [.update],
       fields: [Fields.from.description, Fields.to.description],
-      summary: "Move a mount to another path", otherPaths: { try movedPaths($1) }, [.update: { try remount($1) }]),
+      summary: "Move a mount to another path",
+      help: "Revokes the mount's leases, or the service tokens of an auth method. " + batchTokenException,
+      otherPaths: { try movedPaths($1) }, [.update: { try remount($1) }]),
     Route(
       "remount/status/{id}", summary: "The status of a mount's move", [.read: { try migration($1) }]),
   ]

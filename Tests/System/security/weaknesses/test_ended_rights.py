@@ -1,6 +1,7 @@
 """Rights end when the server learns of it."""
 
 import contextlib
+import subprocess
 
 import pytest
 
@@ -45,3 +46,24 @@ def test_a_secret_id_ends_when_its_role_is_narrowed(server):
     root.login("auth/approle/login", **login)
     root.write("auth/approle/role/r", token_bound_cidrs="127.0.0.0/24")
     root.is_refused("POST", "auth/approle/login", login, 400, "subset")
+
+
+@pytest.mark.parametrize(
+    ("words", "route"), [(["disable", "ci"], "sys/auth/ci"), (["move", "auth/ci", "auth/cd"], "sys/remount")]
+)
+def test_the_help_names_the_tokens_that_outlive_their_auth_method(server, words, route):
+    def coffer(*arguments):
+        environment = {"VAULT_ADDR": server.url, "VAULT_TOKEN": server.root}
+        return subprocess.check_output([server.binary, *arguments], env=environment, text=True)
+
+    root, logins = Client(server, server.root), {}
+    root.write("sys/auth/ci", type="userpass")
+    for kind in ("service", "batch"):
+        root.write(f"auth/ci/users/{kind}", password="p", token_type=kind)
+        logins[kind] = root.login(f"auth/ci/login/{kind}", password="p")
+    coffer("auth", *words)
+    logins["service"].is_refused("GET", "auth/token/lookup-self")
+    root.write("identity/entity/id/" + logins["batch"].read("auth/token/lookup-self")["entity_id"], disabled=True)
+    logins["batch"].is_refused("GET", "auth/token/lookup-self")
+    for text in (coffer("auth", words[0], "-help"), coffer("path-help", route)):
+        assert "Batch tokens cannot be revoked" in text

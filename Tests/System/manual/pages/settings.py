@@ -118,8 +118,11 @@ class Development(Setting):
         super().prepare()
         self.program = Program(self.server(), dev=True)
         self.callback(self.program.remove)
-        self.program.start()
+        self.start_server()
         self.environment.update(VAULT_ADDR=f"http://127.0.0.1:{self.program.port}", VAULT_TOKEN="root")
+
+    def start_server(self):
+        self.program.start()
 
     def server(self):
         """The program that is started as the server."""
@@ -305,6 +308,17 @@ while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
         subprocess.run(f"gzip -c {log} > {log}.1.gz", shell=True, check=True)
 
 
+class Emergencies(Audit):
+    """An administrator without a root token creates the break-glass code."""
+
+    def command(self, command):
+        if "emergency create" not in command:
+            return super().command(command)
+        self.put("home/admin.hcl", 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }')
+        self.run("policy", "write", "admin", "admin.hcl")
+        return f"VAULT_TOKEN={self.run('token', 'create', '-policy=admin', '-field=token')}\n{command}"
+
+
 class AuditDevices(Audit):
     previous_pages = ["audit"]
 
@@ -428,13 +442,14 @@ subprocess.run(["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(c
 
 
 class Directory(Development):
-    """An LDAP server with a user and a group."""
+    """An LDAP server with a user and her groups."""
 
     CONFIGURATION = """include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
 include /etc/ldap/schema/inetorgperson.schema
 modulepath /usr/lib/ldap
 moduleload back_mdb
+moduleload memberof
 database mdb
 directory FOLDER/directory
 suffix dc=example,dc=com
@@ -469,6 +484,12 @@ uid: eve
 cn: Eve
 sn: Eve
 userPassword: correct-horse
+memberOf: cn=staff,ou=groups,dc=example,dc=com
+
+dn: cn=staff,ou=groups,dc=example,dc=com
+objectClass: groupOfNames
+cn: staff
+member: uid=eve,ou=people,dc=example,dc=com
 
 dn: cn=operators,ou=groups,dc=example,dc=com
 objectClass: groupOfNames
@@ -708,6 +729,14 @@ class SignedTokens(Development):
             aud="https://vault.example.com", repository="acme/shop", ref="refs/heads/main", ref_protected="true")
 
 
+class Provider(Development):
+    """Services reach the server under another name than its `api_addr`."""
+
+    def prepare(self):
+        super().prepare()
+        self.replaced = [("https://coffer.example.com", f"http://localhost:{self.program.port}")]
+
+
 class DeclaredApplication(Database):
     """A PostgreSQL cluster, and a forge with the token of a job."""
 
@@ -849,12 +878,12 @@ SETTINGS = {
     "mfa": SecondFactor,
     "mongodb": MongoDBUsers,
     "mysql": MySQLUsers,
-    "oidc-provider": Development,
+    "oidc-provider": Provider,
     "one-machine": Package,
     "backup": Installed,
     "damage": Installed,
     "monitoring": Installed,
-    "runbooks": Runbooks, "emergencies": Audit,
+    "runbooks": Runbooks, "emergencies": Emergencies,
     "policies": Policies,
     "policy-language": Development,
     "seals": Installed,

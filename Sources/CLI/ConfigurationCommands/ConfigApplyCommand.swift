@@ -15,6 +15,7 @@ struct ConfigApplyCommand: Command {
     Applications get their generated values once; values that exist never change.
 
     Secrets are sent when an object is created. To send one again, raise the "version" of its object.
+    A rotation sends its new value to the objects that refer to it. If it could not, this command does.
 
         $ coffer config apply
         $ coffer config apply -allow-destroy=old-kv
@@ -27,8 +28,8 @@ struct ConfigApplyCommand: Command {
     Before its first change, the command checks fields, policies, secrets, mount types and paths, and
     the connections of database roles. An object counts as absent only if the server itself says so.
     Each change is read back, and must have had its effect, unless it only sends a secret again. If the
-    server refuses a change, the command stops and names it. Earlier changes stay, and the next run
-    makes those that are left.
+    server refuses a change, the command makes those that do not need it, and then fails and names it.
+    The next run makes those that are left.
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]
@@ -45,7 +46,7 @@ struct ConfigApplyCommand: Command {
     try login.session { client throws(CommandFailure) in
       let comparison = try ServerComparison(declared, client, options, for: call)
       comparison.printPlan(output)
-      try comparison.apply(call.environment)
+      try comparison.apply(call.environment, for: call)
       if call.isSet(Ownership.flag) { Ownership(call).announce(declared, client, warn: call.warn) }
       if output.isTable, !comparison.isEmpty { output.line("Success! Made all changes.") }
     }

@@ -15,6 +15,9 @@ struct ConfigRotateCommand: Command {
     run has published a password or a key with copies. The command waits for the grace period. In a
     namespace or an application, the name is like team/shop/NAME.
 
+    Objects in the files that refer to a rotated field get the new value. If one cannot be written, the
+    command fails and names it, and "config apply" finishes the rotation.
+
         $ coffer config rotate openai
         $ coffer config rotate -leaked openai rotations/
     """
@@ -34,9 +37,12 @@ struct ConfigRotateCommand: Command {
       let known = all.isEmpty ? "none" : all.map(\.title).joined(separator: ", ")
       throw .local("The files must declare one rotation \(PlainText.quoted(call.argument(0))). They have \(known)")
     }
-    try call.showPolicy { declared.require(for: rotation, &$0) }
+    try call.showPolicy { policy in
+      declared.require(for: rotation, &policy)
+      for references in declared.references(to: rotation) { declared.require(forUpdating: references.object, &policy) }
+    }
     try RoleLogin(call).session { client throws(CommandFailure) in
-      let (session, vendor) = try rotation.session(call, client, copies: declared.secrets(copying: rotation))
+      let (session, vendor) = try rotation.session(call, client, in: declared)
       let grace: TimeSpan = rotation.grace ?? .minutes(10)
       let run = try session.rotate(
         with: vendor, call[leaked] ? .leak(isForced: call[force]) : .command(grace: grace, isForced: call[force]))

@@ -130,10 +130,7 @@ struct RotatingSecret: RotationTarget {
     var failure: String?
     for _ in 0..<Self.attemptsToPublish {
       state.secret = try store.readSecret()
-      if state.data.holds(state.journal.new) {
-        state.notePublication(isVerified: unverifiedReason == nil)
-        return try save()
-      }
+      if state.data.holds(state.journal.new) { return try notePublication(isVerified: unverifiedReason == nil) }
       // Somebody has written another value since the rotation began.
       if !state.data.holds(state.journal.old) { state.journal.keep(state.data.value(of: state.journal.new.names)) }
       try save()
@@ -142,11 +139,24 @@ struct RotatingSecret: RotationTarget {
     throw RotationError.store(failure ?? "\(store.title) does not have the new value, although that was written")
   }
 
+  /// Updates the objects before the journal leaves its stage, so that a crash shows as an interrupted rotation. Only
+  /// the revocation of a leaked key comes before them.
+  mutating func notePublication(isVerified: Bool) throws(RotationError) {
+    let objects = store.referringObjects
+    state.objectFailures = nil
+    let isPostponed = state.mode.isUrgent && state.vendor.revokes
+    let stale = isPostponed ? objects.map(\.path) : try update(objects)
+    // A run without files, such as that of `kv rotate`, cannot tell which objects need the value.
+    if state.vendor.isDeclared { state.journal.staleObjects = stale }
+    state.notePublication(isVerified: isVerified)
+    try save()
+  }
+
   // MARK: The old value
 
   mutating func awaitGrace() throws -> Bool {
     state.replaced = state.journal.old
-    let lag = lagOfCopies()
+    let lag = lagOfCopies() ?? (state.failureOfObjects == nil ? nil : RotationError.unfinished)
     if !state.mode.isUrgent {
       let before = state.journal.graceEnd
       if lag == nil { state.beginGrace(at: now) } else { state.journal.graceEnd = nil }
@@ -210,14 +220,17 @@ struct RotatingSecret: RotationTarget {
       "The published value fails the check since the revocation (\(reason)). Correct that step, and rotate again")
   }
 
-  private mutating func failureOfStoredValue() -> String? {
+  mutating func failureOfStoredValue() -> String? {
     let verification = check([:], as: .stored)
     state.storedVerification = verification
     return verification == .works ? nil : verification.reason
   }
 
   mutating func forget() throws {
-    if state.journal.stage == .published { try checkAfterRevocation() }
+    if state.journal.stage == .published {
+      try updateStaleObjects()
+      try checkAfterRevocation()
+    }
     state.finishRotation()
     try save()
   }

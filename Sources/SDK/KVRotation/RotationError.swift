@@ -11,6 +11,9 @@ package enum RotationError: Error, Equatable, CustomStringConvertible {
   /// The secret or its journal cannot be read or written.
   case store(String)
 
+  /// Precedes the list of stale objects.
+  static let unfinished: String = "The rotation is not finished."
+
   package var description: String {
     switch self {
     case .busy: "Another run is rotating this secret, so this one has changed nothing"

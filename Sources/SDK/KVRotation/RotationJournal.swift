@@ -31,7 +31,8 @@ package struct RotationJournal {
     var hasFailed: Bool
   }
 
-  private static let formatVersion: Int64 = 2
+  /// Version 3 adds `staleObjects`. A journal without any is written as version 2, which earlier releases can use.
+  private static let formatVersion: Int64 = 3
 
   package internal(set) var stage: Rotation.Stage?
   var new: JSONObject = [:]
@@ -52,6 +53,9 @@ package struct RotationJournal {
   var lastCheck: Check?
   /// The secret's version that a rotation has published last.
   var lastVersion: Int64 = 0
+  /// The paths of the configuration objects that refer to the rotated fields, and lack the published value. The server
+  /// never returns an object's secret, so only this list tells which of them a later run has to write.
+  var staleObjects: [String] = []
 
   package init() {}
 
@@ -70,6 +74,7 @@ package struct RotationJournal {
     kept = objects("kept")
     lost = objects("lost")
     lastVersion = json["last_version"]?.int64Value ?? 0
+    staleObjects = (json["stale_objects"]?.arrayValue ?? []).compactMap(\.stringValue)
     runID = json["run"]?.stringValue ?? ""
     lastCheck = json["last_check"].map {
       Check(
@@ -84,10 +89,11 @@ package struct RotationJournal {
 
   package var json: JSONObject {
     var object: JSONObject = [
-      "version": .int(Self.formatVersion), "last_version": .int(lastVersion), "kept": .array(kept.map { .object($0) }),
-      "lost": .array(lost.map { .object($0) }),
+      "version": .int(staleObjects.isEmpty ? 2 : Self.formatVersion), "last_version": .int(lastVersion),
+      "kept": .array(kept.map { .object($0) }), "lost": .array(lost.map { .object($0) }),
       "known": .array(known.map { ["value": .object($0.value), "origin": .string($0.origin.rawValue)] }),
     ]
+    if !staleObjects.isEmpty { object["stale_objects"] = .strings(staleObjects) }
     if let check = lastCheck {
       object["last_check"] = [
         "time": .string(check.time?.rfc3339 ?? ""), "version": .int(check.version),
@@ -119,6 +125,19 @@ package struct RotationJournal {
 
   /// Whether it has a key that may be valid, and that only a rotation or a person would revoke.
   package var hasUnrevokedKeys: Bool { !kept.isEmpty || known.contains { $0.origin.isRevocable } }
+
+  /// Returns the paths of the objects that may lack the value which a rotation has published.
+  /// - Parameters:
+  ///   - all: the paths of the objects that refer to the rotated fields.
+  ///   - data: the data of the secret's newest version.
+  package func staleObjects(among all: [String], data: JSONObject) -> [String] {
+    hasUnnotedPublication(in: data) ? all : staleObjects
+  }
+
+  /// Whether a run has ended between its write of the secret and the next write of the journal.
+  func hasUnnotedPublication(in data: JSONObject) -> Bool {
+    (stage == .recorded || stage == .discarding) && data.holds(new)
+  }
 
   /// A value that the journal does not know counts as observed.
   func origin(of value: JSONObject) -> Origin {

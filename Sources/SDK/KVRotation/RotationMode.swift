@@ -9,7 +9,7 @@ package enum RotationMode: Equatable {
   case leak(isForced: Bool)
   /// `emergency revoke`: a forced leak whose new value replaces all fields. The command handles copies itself.
   case emergency
-  /// `config apply -watch`: does only what is due, and never waits.
+  /// `config apply`, with or without `-watch`: does only what is due, and never waits.
   case watch(Watch)
 
   package struct Watch: Equatable {
@@ -19,8 +19,11 @@ package enum RotationMode: Equatable {
     let verifies: Bool
     /// Differs after each restore of a snapshot, which can bring back a revoked value.
     let restoreID: String
+    /// If false, an unfinished rotation goes on, but no new one begins.
+    let beginsRotations: Bool
 
-    package init(grace: TimeSpan?, verifies: Bool, restoreID: String) {
+    package init(grace: TimeSpan?, verifies: Bool, restoreID: String, beginsRotations: Bool = true) {
+      self.beginsRotations = beginsRotations
       self.grace = grace
       self.verifies = verifies
       self.restoreID = restoreID

@@ -159,8 +159,8 @@ struct RotationRun {
 
   /// Decides what a run does when no rotation is unfinished.
   private mutating func chooseWork(_ state: RotationState, now: Timestamp) {
-    if state.mode.watch == nil { return begin(state) }
-    guard state.isRotationDue(at: now) else { return verifyIfDue(state, now: now) }
+    guard let watch = state.mode.watch else { return begin(state) }
+    guard watch.beginsRotations, state.isRotationDue(at: now) else { return verifyIfDue(state, now: now) }
     if state.secret.number > 0, state.data.isEmpty { return fail("The newest version of the secret is deleted") }
     if let objection = state.objectionToFurtherValue { return fail(objection) }
     begin(state)

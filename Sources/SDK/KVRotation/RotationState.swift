@@ -14,6 +14,8 @@ struct RotationState {
 
   private static let maxLeftovers: Int = 3
   private static let timeBetweenChecks: TimeSpan = .hours(24)
+  private static let adviceForObjects: String =
+    "Correct the cause, and run \"coffer config apply\" with a token that may write these objects."
 
   let vendor: VendorTraits
   let mode: RotationMode
@@ -31,6 +33,8 @@ struct RotationState {
   var revoking: JSONObject?
   /// Earlier versions of the secret, for a program whose fields only its new value shows.
   var earlierVersions: [JSONObject] = []
+  /// A message for each object that this run could not give the published value. Nil until it has tried.
+  var objectFailures: [String]?
 
   var data: JSONObject { secret.data }
   var hasValue: Bool { vendor.fields.isEmpty ? !data.isEmpty : !data.value(of: vendor.fields).hasOnlyNulls }
@@ -55,6 +59,12 @@ struct RotationState {
     journal.lastCheck = RotationJournal.Check(
       time: works || storedVerification?.isRefusal == true ? now : nil, version: secret.number,
       restoreID: mode.watch?.restoreID ?? "", hasFailed: !works)
+  }
+
+  /// Whether the vendor has refused the stored password. Sending it again can lock its account.
+  var hasRefusedPassword: Bool {
+    guard vendor.check == .login, let last = journal.lastCheck else { return false }
+    return last.hasFailed && last.time != nil && last.version == secret.number
   }
 
   /// Makes the check due again, so that its success clears the failure of this run.
@@ -239,6 +249,12 @@ struct RotationState {
   mutating func setAside() {
     for value in [journal.new, journal.old] where !data.holds(value) { journal.keep(value) }
     journal.finish()
+  }
+
+  /// Nil unless this run has failed to update an object.
+  var failureOfObjects: String? {
+    guard let failures = objectFailures, !failures.isEmpty else { return nil }
+    return (["The new value is published, but:"] + failures + [Self.adviceForObjects]).joined(separator: "\n")
   }
 
   // MARK: The old value

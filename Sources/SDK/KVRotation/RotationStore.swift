@@ -27,6 +27,24 @@ package protocol RotationStore {
   func updateCopies() -> String?
   /// Waits a short time until no copy has the replaced value. Returns an error message if one still has.
   func awaitCopies(of secret: SecretVersion, replaced: JSONObject) -> String?
+
+  /// The objects of the files that refer to the rotated fields.
+  var referringObjects: [ReferringObject] { get }
+}
+
+/// An object of the server's configuration that has a rotated value in a field, such as an auth method's client secret.
+package struct ReferringObject {
+  /// Identifies the object in the journal.
+  let path: String
+  let title: String
+  /// Gives the object the rotated fields of the secret's data. Returns why that has failed, without any credential.
+  let update: (_ data: JSONObject) -> String?
+
+  package init(path: String, title: String, update: @escaping (JSONObject) -> String?) {
+    self.path = path
+    self.title = title
+    self.update = update
+  }
 }
 
 /// The newest version of a KV secret. A missing secret has the number 0, and a deleted version has no data.

@@ -63,17 +63,27 @@ package struct SecretRotation {
 
   package mutating func run() throws(RotationError) {
     do throws(RotationError) {
+      if !state.mode.isUrgent { try secret.updateStaleObjects() }
       try readSchedule()
       try inspectInheritedValues()
       var run = RotationRun(state, now: secret.now)
       while let step = run.next() { try perform(step, &run) }
+      if state.failureOfObjects != nil { throw .failed(RotationError.unfinished) }
       if publishedVersion != nil { try requireNewSchedule() }
     } catch {
       // If programs without a check give no value, no other system is known to be affected.
       if case .noValue = error, state.vendor.check == .absent { throw error }
-      hasReportedFailure = (try? secret.store.report(failure: error.description)) != nil
-      throw error
+      let failure = addingStaleObjects(to: error)
+      hasReportedFailure = (try? secret.store.report(failure: failure.description)) != nil
+      throw failure
     }
+  }
+
+  /// The objects need the published value even if a later step has failed, and that failure must not hide them.
+  private mutating func addingStaleObjects(to error: RotationError) -> RotationError {
+    guard case .failed(let text) = error else { return error }
+    try? secret.updateStaleObjects()
+    return .failed([text, state.failureOfObjects].compactMap(\.self).joined(separator: "\n"))
   }
 
   private mutating func readSchedule() throws(RotationError) {
@@ -111,12 +121,12 @@ package struct SecretRotation {
     switch step {
     case .warn(let text): secret.environment.warn(text)
     case .fail(let error): throw error
-    case .clearFailure: try secret.store.report(failure: nil)
+    case .clearFailure: if journal.staleObjects.isEmpty { try secret.store.report(failure: nil) }
     case .prepare: try secret.vendor.prepare(secret: state.data)
     case .setAside: try change { $0.state.setAside() }
     case .notePublication:
       let isVerified = secret.check([:], as: .stored) == .works
-      try change { $0.state.notePublication(isVerified: isVerified) }
+      try secret.notePublication(isVerified: isVerified)
       run.notedPublication(state, now: secret.now)
     case .checkStored:
       secret.state.storedVerification = secret.check([:], as: .stored)

@@ -26,6 +26,9 @@ package struct ObjectKind: Sendable {
   package var ignoresCase = false
   /// Whether an update without the secret fields deletes them.
   package var updateClearsSecrets = false
+  /// The fields that a write of only secrets must repeat, because the server would reset or miss them. Nil if the route
+  /// takes no such write.
+  var repeatedWithSecrets: [String]?
   /// Whether deleting an object deletes data that the files do not contain. `-allow-destroy` must name it.
   package var holdsData = false
   /// Whether the API has fields that the table does not list, such as the settings of a database plugin.
@@ -54,6 +57,14 @@ package struct ObjectKind: Sendable {
       case .secretsEngine(let types), .authMethod(let types): types.first ?? ""
       }
     self.fields = FieldList.fields(fields, declaredAt: path.replacing("{mount}", with: type))
+  }
+
+  /// Whether objects are read and written as they are, and each at its own path.
+  package var isPlain: Bool {
+    ![
+      "mount", "auth_method", "audit_device", "namespace", "group", "oidc_key", "oidc_assignment", "oidc_provider",
+      "pki_issuer", "pki_default_issuer",
+    ].contains(name)
   }
 
   package var hasMount: Bool { owner != .server }

@@ -21,7 +21,10 @@ extension ObjectKinds {
     computed text username_template
     declared max_retries
     """
-  ).with { $0.existsOnlyIfWritten = true }
+  ).with {
+    $0.existsOnlyIfWritten = true
+    $0.repeatedWithSecrets = ["username_template"]
+  }
 
   private static let awsSecretsLease = ObjectKind(
     "aws_secrets_lease", at: "{mount}/config/lease", of: .secretsEngine(["aws"]), "declared lease lease_max"
@@ -51,6 +54,7 @@ extension ObjectKinds {
   ).with {
     $0.readPath = "{mount}/config/details"
     $0.existsOnlyIfWritten = true
+    $0.repeatedWithSecrets = ["kubernetes_host"]
   }
 
   private static let kubernetesSecretsRole = ObjectKind(
@@ -73,7 +77,8 @@ extension ObjectKinds {
     declared dereference_aliases tls_min_version tls_max_version insecure_tls starttls skip_static_role_import_rotation
     number length
     declared max_page_size request_timeout connection_timeout
-    """)
+    """
+  ).with { $0.repeatedWithSecrets = [] }
 
   private static let ldapSecretsRole = ObjectKind(
     "ldap_secrets_role", at: "{mount}/role/{name}", of: .secretsEngine(["ldap"]),

@@ -19,7 +19,10 @@ extension ObjectKinds {
     declared endpoint iam_endpoint sts_endpoint sts_region iam_server_id_header_value allowed_sts_header_values
     declared max_retries
     """
-  ).with { $0.existsOnlyIfWritten = true }
+  ).with {
+    $0.existsOnlyIfWritten = true
+    $0.repeatedWithSecrets = []
+  }
 
   private static let awsIdentity = ObjectKind(
     "aws_identity", at: "auth/{mount}/config/identity", of: .authMethod(["aws"]),
@@ -73,7 +76,8 @@ extension ObjectKinds {
     """
     secret credentials=client_email
     declared iam_alias gce_alias iam_metadata gce_metadata custom_endpoint
-    """)
+    """
+  ).with { $0.repeatedWithSecrets = [] }
 
   private static let gcpRole = ObjectKind(
     "gcp_role", at: "auth/{mount}/role/{name}", of: .authMethod(["gcp"]),

@@ -112,7 +112,8 @@ package enum ObjectKinds {
     flag google_disable_tls
     text azure_container_name azure_account_name azure_endpoint
     secret azure_account_key=azure_account_name
-    """)
+    """
+  ).with { $0.repeatedWithSecrets = [] }
 
   /// Its block also contains the blocks of its objects.
   private static let namespace: ObjectKind = ObjectKind("namespace", at: "sys/namespaces/{name}", "map custom_metadata")
@@ -156,7 +157,10 @@ package enum ObjectKinds {
     statements jwt_validation_pubkeys
     declared oidc_response_types jwt_supported_algs provider_config namespace_in_state
     """
-  ).with { $0.updateClearsSecrets = true }
+  ).with {
+    $0.updateClearsSecrets = true
+    $0.repeatedWithSecrets = []
+  }
 
   private static let ldapConfig = ObjectKind(
     "ldap_config", at: "auth/{mount}/config", of: .authMethod(["ldap"]),
@@ -170,7 +174,8 @@ package enum ObjectKinds {
     declared anonymous_group_search case_sensitive_names discoverdn insecure_tls starttls use_token_groups
     declared username_as_alias enable_samaccountname_login request_timeout connection_timeout
     \(token)
-    """)
+    """
+  ).with { $0.repeatedWithSecrets = [] }
 
   private static let githubConfig = ObjectKind(
     "github_config", at: "auth/{mount}/config", of: .authMethod(["github"]),
@@ -216,7 +221,10 @@ package enum ObjectKinds {
 
   private static let userpassUser = ObjectKind(
     "userpass_user", at: "auth/{mount}/users/{name}", of: .authMethod(["userpass"]), "secret password\n\(token)"
-  ).with { $0.ignoresCase = true }
+  ).with {
+    $0.ignoresCase = true
+    $0.repeatedWithSecrets = []
+  }
 
   private static let ldapGroup = ObjectKind(
     "ldap_group", at: "auth/{mount}/groups/{name}", of: .authMethod(["ldap"]), "declared policies")
@@ -276,7 +284,10 @@ package enum ObjectKinds {
     declared disable_automated_rotation
     without plugin_version rotation_policy skip_static_role_import_rotation
     """
-  ).with { $0.hasOtherFields = true }
+  ).with {
+    $0.hasOtherFields = true
+    $0.repeatedWithSecrets = []
+  }
 
   private static let databaseRole = ObjectKind(
     "database_role", at: "{mount}/roles/{name}", of: .secretsEngine(["database"]),

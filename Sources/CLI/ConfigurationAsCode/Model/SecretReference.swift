@@ -1,3 +1,4 @@
+package import FieldCopies
 internal import Primitives
 
 /// Where a secret is. Files contain references in place of secrets.
@@ -28,6 +29,15 @@ package enum SecretReference: Sendable, Equatable {
     } else {
       return nil
     }
+  }
+
+  /// Whether the reference leads to a field of a KV secret.
+  /// - Parameters:
+  ///   - owner: the namespace of the secret.
+  ///   - namespace: that of the object with the reference.
+  package func names(_ address: FieldAddress, of owner: String, from namespace: String) -> Bool {
+    guard case .secret(let path, let key) = self else { return false }
+    return key == address.field && namespace + path.trimming("/") == owner + address.secret
   }
 
   package var text: String {

@@ -52,7 +52,10 @@ package struct ChangeWriter {
       case "pki_issuer": try IssuerWriter(client).write(object, fields, isNew: !isUpdate)
       case "pki_default_issuer": try IssuerWriter(client).writeDefault(object, fields)
       default:
-        try client.accepted(APIRequest("POST", path, body: ServerFormat.body(fields, object.kind, isUpdate: isUpdate)))
+        let body = ServerFormat.body(fields, object.kind, isUpdate: isUpdate)
+        let warnings = try client.accepted(APIRequest("POST", path, body: body))?.warnings ?? []
+        // A secret cannot be read back, so only a warning tells that it may be wrong.
+        if change.sendsSecrets, !warnings.isEmpty { client.warn(warnings) }
       }
       if change.sendsSecrets, let store { try record(object, store) }
     } catch { throw .server(error) }

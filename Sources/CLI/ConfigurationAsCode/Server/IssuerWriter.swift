@@ -15,6 +15,10 @@ struct IssuerWriter {
     var reference = object.name
     if let bundle = fields["pem_bundle"] {
       reference = try imported(bundle, "bundle", object)
+      // The name passes to the issuer of a new bundle. The earlier one stays, because its certificates need its CRL.
+      if !isNew, let earlier = try client.stored(object.path)?.data?["issuer_id"]?.stringValue, earlier != reference {
+        try client.accepted(.patch("\(object.mount)/issuer/\(earlier)", ["issuer_name": ""]))
+      }
       settings["issuer_name"] = .string(object.name)
     } else if isNew, let certificate = fields["certificate"] {
       reference = try imported(certificate, "cert", object)

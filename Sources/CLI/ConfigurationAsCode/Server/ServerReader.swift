@@ -54,6 +54,12 @@ package struct ServerReader {
     return state
   }
 
+  /// Returns the server's form of a declared object, or nil if it has none.
+  func stored(_ object: ConfigurationObject) throws(APIError) -> ConfigurationObject? {
+    if object.kind.isPlain { return try one(object.kind, mount: object.mount, name: object.name) }
+    return try read([object.kind], of: object.ownerPath.map { [$0] }).objects.first { $0.path == object.path }
+  }
+
   private func mounts(
     _ name: String, isNeeded kinds: [ObjectKind], by owner: (ObjectKind.Owner) -> Bool
   ) throws(APIError) -> [ConfigurationObject] {

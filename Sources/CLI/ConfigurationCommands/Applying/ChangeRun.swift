@@ -5,6 +5,9 @@ internal import FieldCopies
 internal import Primitives
 
 /// Makes the changes of a comparison, and confirms them with the server.
+///
+/// After a failure, it goes on with all changes that do not need the failed one. The system that is down, such as an
+/// identity provider, may need a role and a secret from the same files before it can start.
 struct ChangeRun {
   struct Failure {
     /// The title of what could not be changed, or the step that failed.
@@ -18,53 +21,59 @@ struct ChangeRun {
   private(set) var stillDifferent: StringSet = []
   private(set) var failures: [Failure] = []
   private(set) var warnings: [String] = []
+  /// Whether the run has stopped, because each further request would only wait.
+  private(set) var isServerAway: Bool = false
   private let comparison: ServerComparison
-  private var goesOn: Bool
+  private var failed: [Change] = []
 
-  /// - Parameter goesOn: whether changes are made after a failure, as far as they do not need the failed one.
   /// - Throws: if a secret cannot be read. Then nothing was changed.
-  init(_ comparison: ServerComparison, _ environment: CommandEnvironment, goesOn: Bool) throws(CommandFailure) {
+  init(_ comparison: ServerComparison, _ environment: CommandEnvironment) throws(CommandFailure) {
     self.comparison = comparison
-    self.goesOn = goesOn
     var writers: StringMap<ChangeWriter> = [:]
     for part in comparison.namespaces {
       // With the client of the block, so that a reference cannot hand a tenant a secret from above.
       let resolver = SecretResolver(environment: environment, client: part.client.withUntrustedPaths)
-      let secrets = try resolver.secrets(of: part.changes)
+      let secrets = try resolver.secrets(of: part.changes) { comparison.generates($0, for: part.declared.namespace) }
       func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
-        guard let secret = secrets[reference.text] else {
-          throw ConfigurationFileError("\(reference.text) was not read")
-        }
-        return secret
+        if let secret = secrets[reference.text] { return secret }
+        return try resolver.secret(reference)
       }
       writers[part.declared.namespace] = ChangeWriter(part.client, store: part.declared.versionStore, resolve: resolve)
     }
-    changeObjects(writers)
-    if !isStopped, !made.isEmpty { confirm() }
-    addValues(environment.random)
-    reportGeneratedValues()
-    if !isStopped { releaseCopies() }
-  }
-
-  private var isStopped: Bool { !failures.isEmpty && !goesOn }
-
-  /// - Parameter writers: one for each namespace.
-  private mutating func changeObjects(_ writers: StringMap<ChangeWriter>) {
-    var failed: [Change] = []
-    for change in comparison.changes where !isStopped && !failed.contains(where: change.waits) {
-      do throws(ChangeWriter.Failure) {
-        try writers[change.object.namespace]?.make(change)
-        made.append(change)
-      } catch {
-        failed.append(change)
-        let earlier = goesOn ? "" : ", after \(made.count) other change\(made.count == 1 ? "" : "s")"
-        fail(change.object.title, "Error changing \(change.object.title)\(earlier): \(error)")
-        if case .server(.needsApproval) = error { continue }
-        // The server is away, so each further request would only wait.
-        if case .server(let cause) = error, !cause.isFromServer { goesOn = false }
+    var postponed: [Change] = []
+    for change in comparison.changes {
+      let object = change.object
+      let needsValue =
+        change.sendsSecrets && object.references.contains { comparison.generates($0.reference, for: object.namespace) }
+      if needsValue || postponed.contains(where: change.waits) {
+        postponed.append(change)
+      } else {
+        make(change, writers)
       }
     }
-    if isStopped { return }
+    addValues(environment.random)
+    reportGeneratedValues()
+    for change in postponed { make(change, writers) }
+    if !isServerAway { complete(writers) }
+    if !isServerAway, !made.isEmpty { confirm() }
+    if !isServerAway { releaseCopies() }
+  }
+
+  /// - Parameter writers: one for each namespace.
+  private mutating func make(_ change: Change, _ writers: StringMap<ChangeWriter>) {
+    if isServerAway || failed.contains(where: change.waits) { return }
+    do throws(ChangeWriter.Failure) {
+      try writers[change.object.namespace]?.make(change)
+      made.append(change)
+    } catch {
+      failed.append(change)
+      fail(change.object.title, "Error changing \(change.object.title): \(error)")
+      if case .server(.needsApproval) = error { return }
+      if case .server(let cause) = error, !cause.isFromServer { isServerAway = true }
+    }
+  }
+
+  private mutating func complete(_ writers: StringMap<ChangeWriter>) {
     do throws(ChangeWriter.Failure) {
       for (namespace, writer) in writers { try writer.complete(made.filter { $0.object.namespace == namespace }) }
     } catch {
@@ -97,7 +106,7 @@ struct ChangeRun {
   }
 
   private mutating func addValues(_ random: RandomSource) {
-    for change in comparison.secretChanges where !isStopped {
+    for change in comparison.secretChanges where !isServerAway {
       let title = change.secret.title
       if let refusal = change.refusal {
         fail(title, "No values were added to \(title): \(refusal)")
@@ -108,7 +117,7 @@ struct ChangeRun {
         madeSecrets.append(change)
       } catch {
         fail(title, "Error adding values to \(title): \(error)")
-        if !error.isFromServer { goesOn = false }
+        if !error.isFromServer { isServerAway = true }
       }
     }
   }
@@ -142,5 +151,18 @@ struct ChangeRun {
 
   private mutating func fail(_ subject: String, _ text: String) {
     failures.append(Failure(subject: subject, text: text))
+  }
+}
+
+extension ServerComparison {
+  /// Whether a reference of an object in `namespace` leads to a value that these changes add.
+  fileprivate func generates(_ reference: SecretReference, for namespace: String) -> Bool {
+    secretChanges.contains { change in
+      change.refusal == nil
+        && change.keys.contains { key in
+          reference.names(
+            FieldAddress(secret: change.secret.address, field: key), of: change.secret.namespace, from: namespace)
+        }
+    }
   }
 }

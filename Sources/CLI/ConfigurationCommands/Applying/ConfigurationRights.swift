@@ -57,7 +57,7 @@ struct ConfigurationRights {
     }
   }
 
-  private func require(_ kind: ObjectKind, _ policy: inout RequiredPolicy) {
+  fileprivate func require(_ kind: ObjectKind, _ policy: inout RequiredPolicy) {
     switch kind.owner {
     case .server: break
     case .secretsEngine: policy.allow(.read, path: "sys/mounts")
@@ -73,7 +73,7 @@ struct ConfigurationRights {
       let path = kind.path(mount: mount, name: "*")
       if !isTable { policy.allow(.read, path: kind.path(mount: mount, name: "*", template: kind.readPath)) }
       if !isTable, kind.hasName { policy.allow(.list, path: kind.listPath(mount: mount) + "/*") }
-      if ["snapshot_schedule", "access_role"].contains(kind.name) { policy.allow(.sudo, path: path) }
+      if kind.isReadWithSudo { policy.allow(.sudo, path: path) }
       guard makesChanges else { continue }
       policy.allow(.create, .update, path: path)
       if kind.hasName, comparison.deletesObjects { policy.allow(.delete, path: path) }
@@ -127,10 +127,20 @@ struct ConfigurationRights {
   private func requireReferences(_ policy: inout RequiredPolicy) {
     let objects = declared.tree.flatMap(\.objects)
     for (namespace, reference) in objects.flatMap({ object in object.references.map { (object.namespace, $0.1) } }) {
-      if case .secret(let path, _) = reference { policy.allow(.read, path: declared.dataPath(path, in: namespace)) }
+      guard case .secret(let address, _) = reference else { continue }
+      let path = declared.dataPath(address, in: namespace)
+      policy.allow(.read, path: path)
+      // This rule hides the one for the whole mount.
+      if declared.tree.flatMap(\.secrets).contains(where: { $0.title == namespace + address }) {
+        policy.allow(.create, .update, .patch, path: path)
+      }
     }
     for rotation in declared.tree.flatMap(\.rotations) { declared.require(for: rotation, &policy) }
   }
+}
+
+extension ObjectKind {
+  fileprivate var isReadWithSudo: Bool { ["snapshot_schedule", "access_role"].contains(name) }
 }
 
 extension DeclaredConfiguration {
@@ -139,6 +149,26 @@ extension DeclaredConfiguration {
     policy.allow(.read, .update, path: dataPath(rotation.secret, in: rotation.namespace, area: "rotation-journal"))
     for input in rotation.inputs { policy.allow(.read, path: dataPath(input.path, in: rotation.namespace)) }
     require(forCopiesIn: secrets(copying: rotation), makesChanges: true, &policy)
+  }
+
+  /// For an object that gets a rotated value. `config apply` has wider rules, which these would hide.
+  func require(forUpdating object: ConfigurationObject, _ policy: inout RequiredPolicy) {
+    let kind = object.kind
+    var own = RequiredPolicy()
+    if kind.isPlain {
+      own.allow(.read, path: kind.path(mount: object.mount, name: object.name, template: kind.readPath))
+      own.allow(.update, path: object.path)
+      if RouteAccess.needsSudo(method: "POST", path: object.path, isList: false) || kind.isReadWithSudo {
+        own.allow(.sudo, path: object.path)
+      }
+    } else if let part = tree.first(where: { $0.namespace == object.namespace }) {
+      ConfigurationRights(declared: part, comparison: Comparison(), makesChanges: true).require(kind, &own)
+    }
+    policy.include(own, in: object.namespace)
+    guard kind.updateClearsSecrets else { return }
+    for case (let field, .secret(let path, _)) in object.references where kind.field(field)?.isSecret == true {
+      policy.allow(.read, path: dataPath(path, in: object.namespace))
+    }
   }
 
   fileprivate func require(forCopiesIn secrets: [ApplicationSecret], makesChanges: Bool, _ policy: inout RequiredPolicy)

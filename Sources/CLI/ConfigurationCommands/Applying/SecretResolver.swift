@@ -10,10 +10,13 @@ struct SecretResolver {
   let client: APIClient
 
   /// All secrets that changes send, by the text of their references. A missing one is noticed before anything changes.
-  func secrets(of changes: [Change]) throws(CommandFailure) -> StringMap<String> {
+  /// - Parameter isLeftOut: for the references to values that do not exist yet, because the same run generates them.
+  func secrets(of changes: [Change], except isLeftOut: (SecretReference) -> Bool) throws(CommandFailure)
+    -> StringMap<String>
+  {
     var secrets: StringMap<String> = [:]
     for change in changes where change.sendsSecrets {
-      for (field, reference) in change.object.references {
+      for (field, reference) in change.object.references where !isLeftOut(reference) {
         do throws(ConfigurationFileError) { secrets[reference.text] = try secret(reference) } catch {
           throw .local("Error reading \(field) of \(change.object.title): \(error). Nothing was changed.")
         }

@@ -85,25 +85,33 @@ package struct ServerComparison {
 
   /// A rotation that is only due is no difference.
   private var changedRotations: [RotationChange] { rotationChanges.filter { $0.difference != .none } }
+  private var unfinishedRotations: [UnfinishedRotation] { rotationChanges.compactMap(\.unfinished) }
 
   /// Nil if all declared namespaces were compared.
   var omission: String? { skipped.list.map { "Skipped the contents of these namespaces: \($0)" } }
 
-  /// Makes all changes, or none if one is refused. Stops at the first failure.
-  package func apply(_ environment: CommandEnvironment) throws(CommandFailure) {
+  /// Makes no change if one is refused, and otherwise all that do not need a failed one.
+  /// - Parameter call: the command, which also finishes rotations.
+  package func apply(_ environment: CommandEnvironment, for call: Invocation? = nil) throws(CommandFailure) {
     try checkRefusals()
-    let run = try ChangeRun(self, environment, goesOn: false)
-    if let failure = run.failures.first {
-      throw .remote(
-        "\(failure.text)\n\nChanges that were made stay. Correct the cause and repeat the command: it makes those "
-          + "that are left.")
+    let run = try ChangeRun(self, environment)
+    var left: [String] = [omission].compactMap { $0 }
+    if !run.isServerAway {
+      for text in run.warnings + recordRotations() { environment.writeErrorBytes(Array("\(text)\n".utf8)) }
+      let failures = CopyRun(declared.secretsWithCopies, client).failures
+      // A sandbox lacks the sources that people enter.
+      if options.fillsPlaceholders { for text in failures { environment.writeErrorBytes(Array("\(text)\n".utf8)) } }
+      if !options.fillsPlaceholders { left += failures }
+      if let call { left += unfinishedRotations.compactMap { $0.finish(call, client, in: declared) } }
     }
-    for text in run.warnings + recordRotations() { environment.writeErrorBytes(Array("\(text)\n".utf8)) }
-    let failures = CopyRun(declared.secretsWithCopies, client).failures
-    // A sandbox lacks the sources that people enter.
-    if options.fillsPlaceholders { for text in failures { environment.writeErrorBytes(Array("\(text)\n".utf8)) } }
-    let left: [String] = [omission].compactMap { $0 } + (options.fillsPlaceholders ? [] : failures)
-    if !left.isEmpty { throw .remote("\(left.joined(separator: ".\n")). All other changes were made.") }
+    if !run.failures.isEmpty {
+      let advice =
+        "Changes that were made stay. Correct the cause and repeat the command: it makes those that are left."
+      throw .remote((run.failures.map(\.text) + left + [advice]).joined(separator: "\n\n"))
+    }
+    if !left.isEmpty {
+      throw .remote("\(left.map { $0.trimming(".") }.joined(separator: ".\n")). All other changes were made.")
+    }
   }
 
   /// Returns warnings. Only the rotation itself needs its journal, so a token without that right can still apply.
@@ -119,6 +127,7 @@ package struct ServerComparison {
 
   var count: Int {
     changes.count + secretChanges.count + copyChanges.count + endedCopies.count + changedRotations.count
+      + unfinishedRotations.count
   }
   var isEmpty: Bool { count == 0 }
 
@@ -138,7 +147,7 @@ package struct ServerComparison {
     let added = values == 0 ? "" : ", \(values) value\(values == 1 ? "" : "s") to add"
     let others: [(count: Int, text: String)] = [
       (copyChanges.count, "to copy"), (endedCopies.count, "to stop copying"),
-      (changedRotations.count, "to rotate regularly"),
+      (changedRotations.count, "to rotate regularly"), (unfinishedRotations.count, "to finish rotating"),
     ]
     let rest = others.filter { $0.count > 0 }.map { ", \($0.count) \($0.text)" }.joined()
     output.line("\nPlan: \(ChangeText.summary(changes))\(added)\(rest).")

@@ -4,6 +4,7 @@ internal import Commands
 internal import ConfigurationAsCode
 internal import Cryptography
 internal import JSONText
+internal import KVRotation
 internal import Primitives
 
 extension DeclaredRotation {
@@ -19,14 +20,22 @@ extension DeclaredRotation {
   /// The paths in a file are untrusted, so that a tenant's rotation cannot reach a secret of a parent namespace.
   func client(_ client: APIClient) -> APIClient { client.entering(namespace).withUntrustedPaths }
 
-  /// - Parameter copies: the secrets that copy the rotated one.
-  func session(_ call: Invocation, _ client: APIClient, copies: [ApplicationSecret]) throws(CommandFailure) -> (
+  /// - Parameter declared: the files, with the copies and the objects that need the rotated value.
+  func session(_ call: Invocation, _ client: APIClient, in declared: DeclaredConfiguration) throws(CommandFailure) -> (
     RotationSession, HTTPVendor
   ) {
     let own = self.client(client)
     var session = RotationSession(target: try KVPath(rotating: secret, call, own), client: own, call: call)
     session.declaration = declaration
-    session.updateCopies = { CopyRun(copies, client).failures }
+    session.updateCopies = { CopyRun(declared.secrets(copying: self), client).failures }
+    session.referringObjects = declared.references(to: self).map { ReferringObject($0, call, client) }
     return (session, HTTPVendor(self, call, own, runID: session.runID))
+  }
+
+  /// The mode of `config apply`, with or without `-watch`.
+  func unattendedMode(_ client: APIClient, beginsRotations: Bool) -> RotationMode {
+    .watch(
+      RotationMode.Watch(
+        grace: grace, verifies: verifies, restoreID: client.lastRestoreID() ?? "", beginsRotations: beginsRotations))
   }
 }

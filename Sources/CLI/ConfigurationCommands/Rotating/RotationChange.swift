@@ -6,7 +6,7 @@ internal import JSONText
 internal import KVRotation
 internal import Primitives
 
-/// An entry in the plan of `config apply` for a rotation that is new, has changed, or is due.
+/// An entry in the plan of `config apply` for a rotation that is new, has changed, is due, or is unfinished.
 struct RotationChange {
   enum Difference: String { case new, changed, none }
 
@@ -14,14 +14,17 @@ struct RotationChange {
   let difference: Difference
   /// Whether a watch would replace the value at once.
   let isDue: Bool
+  private(set) var unfinished: UnfinishedRotation?
 
   static func all(_ declared: DeclaredConfiguration, _ client: APIClient, now: Timestamp, warn: (String) -> Void)
     -> [RotationChange]
   {
     declared.tree.flatMap(\.rotations).compactMap { rotation in
       do throws(APIError) {
-        let change = RotationChange(rotation, status: try status(of: rotation, client), now: now)
-        return change.difference == .none && !change.isDue ? nil : change
+        let status = try status(of: rotation, client)
+        var change = RotationChange(rotation, status: status, now: now)
+        change.unfinished = UnfinishedRotation(rotation, status: status, declared, client, warn: warn)
+        return change.difference == .none && !change.isDue && change.unfinished == nil ? nil : change
       } catch {
         // The same run can create the engine, or the namespace.
         if !declared.declaresMount(of: rotation) {
@@ -63,17 +66,18 @@ struct RotationChange {
   }
 
   var lines: [String] {
-    let sign: String = difference == .new ? "+" : difference == .changed ? "~" : " "
+    let sign: String = difference == .new ? "+" : difference == .changed || unfinished != nil ? "~" : " "
     return [
       "\(sign) rotation \(rotation.title)", "    of \(rotation.secret) at \(rotation.host), every \(rotation.interval)",
     ]
-      + (isDue ? ["    is due: config apply -watch rotates it at once"] : [])
+      + (isDue ? ["    is due: config apply -watch rotates it at once"] : []) + (unfinished?.lines ?? [])
   }
 
   var json: JSONValue {
     [
       "name": .string(rotation.title), "secret": .string(rotation.namespace + rotation.secret),
       "change": .string(difference.rawValue), "due": .bool(isDue),
+      "stale_objects": .strings(unfinished?.objects ?? []),
     ]
   }
 }

@@ -9,7 +9,7 @@ internal import Primitives
 struct RotationWatch {
   private struct Visit {
     let rotation: DeclaredRotation
-    let copies: [ApplicationSecret]
+    let declared: DeclaredConfiguration
     var next: Deadline = Deadline(after: .zero)
     var failures: Int = 0
     var unrecorded: String?
@@ -37,7 +37,7 @@ struct RotationWatch {
   mutating func follow(_ declared: DeclaredConfiguration, in files: [SourceFile]) {
     if files != self.files {
       self.files = files
-      visits = declared.tree.flatMap(\.rotations).map { Visit(rotation: $0, copies: declared.secrets(copying: $0)) }
+      visits = declared.tree.flatMap(\.rotations).map { Visit(rotation: $0, declared: declared) }
     }
     for index in visits.indices where visits[index].failures == 0 { visits[index].next = Deadline(after: .zero) }
   }
@@ -57,12 +57,12 @@ struct RotationWatch {
         if try call.attempt("", { () throws(APIError) in try client.withholdsWork() }) {
           return (call.environment.clock.now() + Self.pauseWhileBusy, nil)
         }
-        var (session, vendor) = try rotation.session(call, client, copies: visits[index].copies)
+        var client = client
+        client.warn = { [log = reporter.log] in for text in $0 { log.warn(text) } }
+        var (session, vendor) = try rotation.session(call, client, in: visits[index].declared)
         session.warn = { warnings.append($0) }
-        let watch = RotationMode.Watch(
-          grace: rotation.grace, verifies: rotation.verifies, restoreID: client.lastRestoreID() ?? "")
         do throws(RotationSession.Failure) {
-          let run = try session.run(with: vendor, .watch(watch))
+          let run = try session.run(with: vendor, rotation.unattendedMode(client, beginsRotations: true))
           return (run.nextRun, run.publishedVersion)
         } catch {
           if error.error == .busy { return (call.environment.clock.now() + Self.pauseWhileBusy, nil) }

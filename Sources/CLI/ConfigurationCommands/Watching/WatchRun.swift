@@ -40,7 +40,7 @@ struct WatchRun {
       return change.refusal.map { .init(subject: title, text: "Nothing was changed, because of \(title): \($0)") }
     }
     guard outcome.failures.isEmpty else { return }
-    let run = try ChangeRun(comparison, call.environment, goesOn: true)
+    let run = try ChangeRun(comparison, call.environment)
     outcome.made = run.made.map(Self.item) + run.madeSecrets.map(Self.item)
     outcome.failures = run.failures
     outcome.secretsWithCopies = comparison.declared.secretsWithCopies

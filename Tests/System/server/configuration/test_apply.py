@@ -1,6 +1,11 @@
 """Files as people write them, and changes of objects that exist."""
 
 import concurrent.futures
+import contextlib
+
+import pytest
+
+from harness.issuer import Issuer
 
 from .objects import PASSWORD
 
@@ -57,6 +62,18 @@ auth_method "kubernetes" { type = "kubernetes" }
 app "billing" {
   generate "key" { format = "hex" }
   value "smtp_port" { kind = "port" }
+}
+"""
+COLD_START = """
+auth_method "oidc" { type = "oidc" }
+jwt_config "oidc" {
+  oidc_discovery_url = "%s"
+  oidc_client_id     = "coffer"
+  oidc_client_secret = "%s"
+}
+jwt_role "oidc" "people" {
+  user_claim            = "sub"
+  allowed_redirect_uris = ["http://localhost:8250/oidc/callback"]
 }
 """
 SHARED_ROLE = """
@@ -154,6 +171,29 @@ def test_values_of_an_application_are_generated_once(admin):
     admin.run("config apply apps", status=1, says=["version 2 still has", "-versions=1,2 "])
     admin.run("kv delete -versions=1,2 kvv2/billing/config")
     admin.run("config apply apps", says=["key: generated"])
+
+
+@pytest.mark.parametrize("secret", ["${env.PASSWORD}", "${kv.kvv2/billing/config#key}"])
+def test_a_provider_that_is_down_gets_the_secret_and_the_role_that_it_needs_to_start(admin, tmp_path, secret):
+    variables = {"PASSWORD": PASSWORD}
+    with contextlib.closing(Issuer(tmp_path)) as provider:
+        provider.documents["/.well-known/openid-configuration"] = b"starting"
+        admin.save("cold/a.hcl", APPLICATION + COLD_START % (provider.url, secret))
+        admin.run("config apply cold", status=2, says=['Error changing jwt_config "oidc"'], variables=variables)
+        generated = admin.read("kvv2/data/billing/config")["data"]
+        assert generated["key"] and admin.read("auth/kubernetes/role/billing")
+        assert admin.answer("GET", "auth/oidc/role/people").status == 404
+        provider.documents.clear()
+        admin.run("config apply cold", says=["2 to create"], variables=variables)
+    assert admin.read("kvv2/data/billing/config")["data"] == generated
+
+
+def test_an_object_gets_a_value_that_the_same_run_generates(admin):
+    user = 'userpass_user "userpass" "ann" { password = "${kv.kvv2/billing/config#key}" }'
+    admin.save("apps/a.hcl", APPLICATION + 'auth_method "userpass" { type = "userpass" }\n' + user)
+    admin.write("sys/policies/acl/git", policy=admin.run("config apply -output-policy apps").stdout)
+    admin.run("config apply apps", variables={"VAULT_TOKEN": admin.login("auth/token/create", policies=["git"]).token})
+    admin.login("auth/userpass/login/ann", password=admin.read("kvv2/data/billing/config")["data"]["key"])
 
 
 def test_two_declarations_for_one_policy_are_refused(admin):

@@ -28,7 +28,11 @@ final class RotationWorld: Vendor, RotationStore {
   var checks: [String] = []
   var acceptsAnyKey = false
   var hasUnreadableHistory = false
+  /// The key that each referring object has, by its path.
+  var objects: StringMap<String> = [:]
+  var deniedObjects: StringSet = []
   var faults: [Int: Fault] = [:]
+  private(set) var keysOfObjectsAtRevocation: [String] = []
   private var calls = 0
   private var created = 0
   private var hasCrashed = false
@@ -110,6 +114,7 @@ final class RotationWorld: Vendor, RotationStore {
   func revoke(_ data: JSONObject, secret: JSONObject) -> ChangeResult {
     let id = data["id"]?.stringValue ?? ""
     let result = call { () -> ChangeResult in
+      keysOfObjectsAtRevocation = objects.values.sorted()
       if id == "foreign" { violations.append("a foreign key was revoked") }
       if keys[id] != nil, keys[id] == self.data["key"]?.stringValue { violations.append("the key in use was revoked") }
       return keys.removeValue(forKey: id) == nil ? .notFound("404") : .accepted
@@ -155,4 +160,13 @@ final class RotationWorld: Vendor, RotationStore {
   func objection(toRotating fields: [String], of secret: SecretVersion) -> String? { nil }
   func updateCopies() -> String? { nil }
   func awaitCopies(of secret: SecretVersion, replaced: JSONObject) -> String? { nil }
+
+  var referringObjects: [ReferringObject] {
+    objects.keys.sorted().map { path in
+      ReferringObject(path: path, title: "object \(path)") { [self] data in
+        if deniedObjects.contains(path) { return "403" }
+        return call { objects[path] = data["key"]?.stringValue } == nil ? "502" : nil
+      }
+    }
+  }
 }

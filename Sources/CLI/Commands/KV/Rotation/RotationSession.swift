@@ -15,6 +15,7 @@ package struct RotationSession {
   package var declaration: JSONObject = [:]
   /// Updates the copies that the files declare, and returns error messages. By default, that is left to the watch.
   package var updateCopies: () -> [String] = { [] }
+  package var referringObjects: [ReferringObject] = []
   package var warn: (String) -> Void
 
   package struct Failure: Error {

@@ -22,6 +22,7 @@ final class ServerRotationStore: RotationStore {
   }
 
   var title: String { session.target.address }
+  var referringObjects: [ReferringObject] { session.referringObjects }
   private var client: APIClient { session.client }
   private var dataPath: String { session.target.api("data") }
 

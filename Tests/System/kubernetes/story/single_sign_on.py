@@ -1,10 +1,12 @@
 """A company's OpenID provider, which is another Coffer server, and logins with it."""
 
+import base64
 import os
 import subprocess
 import urllib.parse
 
 from harness.client import Client
+from harness.http_mock import MockHandler, MockServer
 from harness.ports import free_port
 from harness.program import Connection
 from harness.waiting import HANG_LIMIT
@@ -12,11 +14,28 @@ from harness.waiting import HANG_LIMIT
 PASSWORD = "correct-horse"
 
 
+class Front(MockHandler):
+    """Lets the client's secret be replaced, as other providers do. Coffer chooses that of its clients itself."""
+
+    def do_GET(self):
+        self.relay(self.server.provider.server.url)
+
+    def do_POST(self):
+        provider = self.server.provider
+        credentials = base64.b64decode(self.headers.get("Authorization", "").removeprefix("Basic ")).decode()
+        if credentials.partition(":")[2] not in provider.client_secrets.values():
+            self.read_body()
+            return self.reply(401, '{"error":"invalid_client"}')
+        self.headers.replace_header("Authorization", "Basic " + base64.b64encode(provider.client.encode()).decode())
+        return self.relay(provider.server.url)
+
+
 class Provider:
-    def __init__(self, team):
-        address = f"{team.installation.host}:{free_port()}"
-        server = self.server = team.start(extra=f'listener "tcp" {{\n  address = "{address}"\n  tls_disable = true\n}}')
-        self.url = "http://" + address
+    def __init__(self, team, client_secrets):
+        """The values of `client_secrets` are those that the provider accepts."""
+        server = self.server = team.start()
+        self.client_secrets = client_secrets
+        self.url = team.closing.enter_context(MockServer(Front, team.installation.host, provider=self)).url
         self.root = Client(server, server.root)
         self.root.write("sys/auth/userpass", type="userpass")
         self.accessor = self.root.read("sys/auth/userpass")["accessor"]
@@ -38,15 +57,15 @@ class Provider:
             auth_method_accessors=[self.accessor])
 
     def register(self, redirect_uri):
-        """The configuration of the auth method that uses this provider."""
+        """The variables for the auth method that uses this provider."""
         self.root.write("identity/oidc/key/company", allowed_client_ids=["*"], algorithm="RS256")
         self.root.write("identity/oidc/scope/groups", template='{"groups": {{identity.entity.groups.names}}}')
         self.root.write(
             "identity/oidc/client/coffer", key="company", redirect_uris=[redirect_uri], assignments=["allow_all"])
         self.root.write("identity/oidc/provider/company", issuer=self.url, allowed_client_ids=["*"], scopes_supported=["groups"])
         client = self.root.read("identity/oidc/client/coffer")
-        return {"oidc_discovery_url": f"{self.url}/v1/identity/oidc/provider/company",
-                "oidc_client_id": client["client_id"], "oidc_client_secret": client["client_secret"]}
+        self.client = f"{client['client_id']}:{client['client_secret']}"
+        return {"provider": f"{self.url}/v1/identity/oidc/provider/company", "client_id": client["client_id"]}
 
     def session(self, name, passcode=True):
         """The person after a login at the provider; None if the provider wants more."""

@@ -129,16 +129,17 @@ def test_a_pipeline_logs_in_with_the_token_of_its_job(team):
         refused(other_forge.token(**job, iss=forge.url), "error validating token")
 
 
-def test_ann_logs_in_with_single_sign_on(team):
-    with step("the company's OpenID provider knows Ann and Bob, who need a one-time password"):
-        provider = Provider(team)
+def test_ann_logs_in_with_single_sign_on(team, tmp_path):
+    api = team.closing.enter_context(Vendor(tmp_path))
+    with step("the company's OpenID provider knows Ann, Bob and Cleo, who need a one-time password"):
+        provider = Provider(team, api.keys)
         provider.add("ann", group="billing")
+        provider.add("cleo", group="shop")
         provider.add("bob", group="marketing")
         provider.require_second_factor()
     with step("the administrator admits the people of billing"):
-        client = provider.register("http://localhost:8250/oidc/callback")
-        variables = {"provider": client["oidc_discovery_url"], "client_id": client["oidc_client_id"]}
-        team.add("people.hcl", variables, OIDC_CLIENT_SECRET=client["oidc_client_secret"])
+        team.administrator.write("secret/data/coffer/oidc", data={"client_secret": "sk-first"})
+        team.add("people.hcl", provider.register("http://localhost:8250/oidc/callback"))
 
     with step("without the one-time password, Ann does not get past the provider"):
         assert provider.session("ann", passcode=False) is None
@@ -149,6 +150,16 @@ def test_ann_logs_in_with_single_sign_on(team):
         assert team.run_on_files("config", "plan") == "No changes.\n"
     with step("Bob of marketing cannot log in"), pytest.raises(AssertionError, match='claim "groups" does not match'):
         login(team, provider, "bob")
+
+    with step("Coffer's own client secret is rotated, which ends the old one"):
+        team.administrator.write("secret/data/rotators/authentik", data={"token": "admin-token"})
+        rotation = example("authentik", api.server_port, api.certificate.authority, {"shop/authentik": "coffer/oidc"})
+        (tmp_path / "rotation.hcl").write_text(rotation)
+        flags = [f"-var={name}={value}" for name, value in team.variables.items()]
+        team.run("config", "rotate", *flags, "authentik", tmp_path / "rotation.hcl", *team.files)
+        assert "sk-first" not in api.keys.values()
+    with step("Cleo logs in afterwards"):
+        assert Client(team.coffer, login(team, provider, "cleo")).read("auth/token/lookup-self")["entity_id"]
 
 
 @pytest.fixture(scope="module")

@@ -7,7 +7,7 @@ auth_method "oidc" { type = "oidc" }
 jwt_config "oidc" {
   oidc_discovery_url = "${var.provider}"
   oidc_client_id     = "${var.client_id}"
-  oidc_client_secret = "${env.OIDC_CLIENT_SECRET}"
+  oidc_client_secret = "${kv.secret/coffer/oidc#client_secret}"
   default_role       = "people"
 }
 

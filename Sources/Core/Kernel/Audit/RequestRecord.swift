@@ -45,7 +45,8 @@ final class RequestRecord {
       request.clientTokenAccessor = token.principal.accessor
       request.clientID = token.principal.clientID
     }
-    request.data = exchange.fields
+    // A route with a raw body gets no fields, but the query of a read still says what was read.
+    request.data = exchange.traits.contains(.rawBody) && exchange.operation == .read ? inbound.query : exchange.fields
     if refusal == nil, exchange.traits.contains(.auditedInClear) {
       request.clearKeys = exchange.route?.fields.map(\.name)
     }

@@ -14,6 +14,8 @@ private enum Fields {
   static let key = Field.string("leader_client_key", "The key of the client certificate, in PEM.", secret: true)
   static let retry = Field.bool("retry", "Keep trying until that node answers.")
   static let nonVoter = Field.bool("non_voter", "Not supported: all nodes vote.")
+  static let schedule: Field<String> = .string("schedule", "For a read: the schedule that has stored `file`.")
+  static let file: Field<String> = .string("file", "For a read: the name of a stored snapshot.")
 }
 
 extension SystemEngine {
@@ -53,10 +55,13 @@ extension SystemEngine {
       summary: "Admit a node that knows the root key",
       [.update: { .data(try $1.session.node.clusterRole.admit($1.fields)) }]),
     Route(
-      "storage/raft/snapshot", traits: [.rawBody], summary: "Take or restore a snapshot of the storage",
+      "storage/raft/snapshot", traits: [.rawBody, .auditedInClear],
+      fields: [Fields.schedule.description, Fields.file.description],
+      summary: "Take or restore a snapshot of the storage",
       help: """
         A read with the query `schedule=NAME&file=FILE` sends a stored snapshot instead of a new one. FILE must be \
-        a `name` that `snapshot-auto/files/NAME` lists, and the caller must be allowed to read that list, too.
+        a `name` that `snapshot-auto/files/NAME` lists, and the caller must be allowed to read that list, too. \
+        The audit log contains both names in plain text.
 
         While a snapshot is downloaded, the database cannot reuse the space of changed and deleted values, so \
         every write grows `state/data.mdb`. Save the snapshot on the server's machine or over a fast connection, \

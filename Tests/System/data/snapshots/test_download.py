@@ -1,5 +1,7 @@
 """Downloading a snapshot that a schedule has stored."""
 
+import json
+from pathlib import Path
 from urllib.parse import urlencode
 
 from harness.client import Client
@@ -9,7 +11,7 @@ RAFT = "sys/storage/raft/"
 
 
 def test_sends_only_listed_snapshots_to_those_who_may_save_and_list(servers, tmp_path):
-    server = servers.start()
+    server = servers.start(audit=True)
     root = Client(server, server.root)
     folder = tmp_path / "stored"
     folder.mkdir()
@@ -22,6 +24,9 @@ def test_sends_only_listed_snapshots_to_those_who_may_save_and_list(servers, tmp
         return client.answer("GET", f"{RAFT}snapshot?{urlencode(query)}")
 
     assert download(schedule="disk", file=name).body == content
+    entries = [json.loads(line) for line in Path(server.folder, "audit.log").read_text().splitlines()]
+    requests = [entry["request"] for entry in entries if entry["request"].get("path") == RAFT + "snapshot"]
+    assert [request.get("data") for request in requests] == [{"schedule": "disk", "file": name}] * 2
     (tmp_path / name).write_bytes(content)
     (folder / "unlisted.snap").write_bytes(content)
     for other in (f"../{name}", str(tmp_path / name), "unlisted.snap", ""):

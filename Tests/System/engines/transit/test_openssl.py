@@ -235,3 +235,12 @@ def test_an_oaep_ciphertext_never_decrypts_to_other_bytes_with_the_wrong_padding
     for route, field in (("decrypt", "padding_scheme"), ("rewrap", "decrypt_padding_scheme")):
         answer = transit.ask("POST", f"t/{route}/twofold", {"ciphertext": ciphertext, field: "pkcs1v15"}, expected=None)
         assert answer.status in (400, 500) and b"decryption error" in answer.body, answer
+
+
+@pytest.mark.parametrize("parameters", ["", "-pkeyopt rsa_pss_keygen_md:sha256 -pkeyopt rsa_pss_keygen_mgf1_md:sha256"])
+def test_imported_pss_keys_sign(transit, parameters):
+    name = f"pss-{len(parameters)}"
+    pem = transit.import_pair(name, f"RSA-PSS -pkeyopt rsa_keygen_bits:2048 {parameters}".split(), type="rsa-2048")
+    signature = transit.write(f"t/sign/{name}", input=encode(MESSAGE), salt_length="hash")["signature"]
+    files = [transit.file("signature", from_engine(signature)), transit.file("message", MESSAGE)]
+    assert openssl_accepts("dgst", "-sha256", "-sigopt", "rsa_pss_saltlen:32", "-prverify", pem, "-signature", *files)

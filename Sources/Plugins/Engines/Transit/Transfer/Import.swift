@@ -189,6 +189,7 @@ extension TransitMount {
 
   private func parsedPrivateKey(_ der: SecretBytes, context: String) throws -> AsymmetricKey {
     do throws(CryptographyError) { return try AsymmetricKey(pkcs8: der) } catch {
+      if let key = PSSKey.rsaKey(inPKCS8: der) { return key }
       throw EngineError.invalid("\(context)error parsing asymmetric key: asn1: \(Self.reason(der))")
     }
   }

@@ -81,6 +81,12 @@ struct FlagParser {
       } else if !flag.takesValue {
         text = "true"
       } else if let next = rest.popFirst() {
+        // After `-field $UNSET`, the flag would take the next pair, and the request would lack it.
+        if flag.name == OutputFlags.field.name, dashedWords == .flagsOrData, next.utf8.contains(UInt8(ascii: "=")),
+          !result.arguments.isEmpty || next.hasPrefix("-")
+        {
+          throw .local("flag needs an argument: -\(name). If the name of the field contains \"=\", use -\(name)=NAME")
+        }
         text = next
       } else {
         throw .local("flag needs an argument: -\(name)")

@@ -149,6 +149,9 @@ package struct Invocation {
 
   package func warn(_ line: String) { environment.writeError(line, color: .yellow) }
 
+  /// A warning about a call that is silent in Vault. Scripts that run this program as `vault` or `bao` do not get it.
+  package func advise(_ line: String) { if environment.mayAddToErrors(as: programName) { warn(line) } }
+
   /// For a command that has a format of its own.
   package func asksFor(format: String) -> Bool { self[OutputFlags.format].lowercased() == format }
 

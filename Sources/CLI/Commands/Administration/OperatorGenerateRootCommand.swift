@@ -66,6 +66,7 @@ struct OperatorGenerateRootCommand: Command {
       }
       return show(state, output)
     }
+    OperatorFlags.warnWithoutInit(of: pgpKey, call)
     if call[status] { return show(try rootGeneration.status(), output) }
     // With the nonce, an unseal key can be entered without permission to read the attempt.
     var currentNonce = call[nonce]

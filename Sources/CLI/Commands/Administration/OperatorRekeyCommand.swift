@@ -79,6 +79,9 @@ struct OperatorRekeyCommand: Command {
       return output.data(backup)
     }
     if call[initiate] { return try begin(call, output, base, attempt) }
+    OperatorFlags.warnWithoutInit(of: pgpKeys, call)
+    OperatorFlags.warnWithoutInit(of: backup, call)
+    OperatorFlags.warnWithoutInit(of: recoveryUnseal, call)
     if call[cancel] {
       var request = APIRequest("DELETE", "\(base)/\(area)")
       if call.isSet(nonce) { request.body = JSONText(["nonce": .string(call[nonce])] as JSONObject).bytes }

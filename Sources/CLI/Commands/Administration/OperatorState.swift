@@ -34,6 +34,12 @@ enum OperatorFlags {
     }
     return keys
   }
+
+  /// For a flag that protects the result of an operation, in a step after its start.
+  static func warnWithoutInit<Value>(of flag: Flag<Value>, _ call: Invocation) {
+    guard call.isSet(flag) else { return }
+    call.warn("WARNING! -\(flag.name) has no effect without -init: the operation keeps the settings of its start.")
+  }
 }
 
 extension APIClient {

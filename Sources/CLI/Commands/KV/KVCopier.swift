@@ -83,6 +83,9 @@ package struct KVCopier {
       if !overwrites, try get(path) != nil { return false }
       try put(path, data)
       try confirm(data, at: path)
+      if let names = content.settings?.names, !names.isEmpty {
+        call.warn("WARNING! KV Version 1 has no settings, so \(path) lacks these: \(names.joined(separator: ", "))")
+      }
       return true
     }
     // Check-and-set: the first write fails if the secret exists, and each later write fails if another client wrote in
@@ -113,7 +116,10 @@ package struct KVCopier {
   /// Removes the source with all its versions, unless it has changed since it was read.
   func remove(_ key: String, _ content: Content) throws(CommandFailure) {
     let data = source.api("data", key)
-    if source.isVersioned, Self.version(try get(data)) != content.newest {
+    let current = try get(data)
+    let isUnchanged =
+      source.isVersioned ? Self.version(current) == content.newest : current?.data == content.versions.last
+    guard isUnchanged else {
       throw .remote("\(data) was copied, but not removed, because it has changed since")
     }
     let path = source.api("metadata", key)

@@ -31,7 +31,12 @@ struct KVGetCommand: Command {
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0), isExact: true)
     let path = target.api("data")
     var query: [(name: String, value: String)] = []
-    if target.isVersioned && call[version] > 0 { query.append(("version", String(call[version]))) }
+    if target.isVersioned && call[version] > 0 {
+      query.append(("version", String(call[version])))
+    } else if call[version] != 0 {
+      let cause = target.isVersioned ? "is negative" : "has no effect on KV Version 1"
+      call.advise("WARNING! -version \(cause), so the current value is read.")
+    }
     let secret = try call.attempt("Error reading \(path)") { () throws(APIError) in
       try client.read(path, query: query)
     }

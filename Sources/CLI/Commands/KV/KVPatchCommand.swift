@@ -53,7 +53,7 @@ struct KVPatchCommand: Command {
   private func patch(
     _ call: Invocation, _ client: APIClient, _ path: String, _ data: JSONObject, allowsRewrite: Bool
   ) throws(CommandFailure) -> Secret? {
-    let options: JSONObject = call[cas] >= 0 ? ["cas": .int(call[cas])] : [:]
+    let options = KVFlags.options(cas, call)
     var needsRewrite = false
     var wasDenied = false
     var isMissing = false
@@ -91,6 +91,9 @@ struct KVPatchCommand: Command {
     guard let current else { throw .remote("No value found at \(path)") }
     guard let version = current.data?["metadata"]?["version"] else {
       throw .remote("Patch data cannot be applied: the version of \(path) is unknown")
+    }
+    if call[cas] >= 0, version.int64Value != call[cas] {
+      throw .remote("Error writing data to \(path): check-and-set parameter did not match the current version")
     }
     guard var data = current.data?["data"]?.objectValue else { throw .remote("No data found at \(path)") }
     for change in changes.members { data[change.name] = change.value.isNull ? JSONValue?.none : change.value }

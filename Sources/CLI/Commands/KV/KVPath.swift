@@ -111,6 +111,13 @@ package enum KVFlags {
   package static var mount: Flag<String> { .kvMount }
   package static var versions: Flag<[String]> { Flag("versions", "Version numbers, separated by commas. Repeatable.") }
 
+  /// The `options` of a write to a versioned engine.
+  static func options(_ cas: Flag<Int64>, _ call: Invocation) -> JSONObject {
+    if call[cas] >= 0 { return ["cas": .int(call[cas])] }
+    if call[cas] != cas.defaultValue { call.warn("WARNING! A negative -cas has no effect: the write is not checked.") }
+    return [:]
+  }
+
   /// Accepts `1,2` and repeated flags.
   package static func numbers(_ texts: [String]) -> [String] {
     texts.flatMap { $0.split(separator: ",") }.map { Invocation.trimmed(String($0)) }.filter { !$0.isEmpty }

@@ -13,6 +13,10 @@ struct KVPutCommand: Command {
 
         $ coffer kv put secret/app user=app password=@password.txt
         $ coffer kv put -cas=1 -mount=secret app user=app2
+
+    Version 1 of the engine has no check-and-set. There, -cas=0 reads the secret first, and writes
+    only if it does not exist. That is not atomic, and needs the "read" capability. Other versions
+    in -cas are refused.
     """
   let arity = Arity.custom(
     1...Int.max, few: "Not enough arguments (expected >1, got %)", many: "")
@@ -33,8 +37,9 @@ struct KVPutCommand: Command {
     let path = target.api("data")
     var body = data
     if target.isVersioned {
-      let options: JSONObject = call[cas] >= 0 ? ["cas": .int(call[cas])] : [:]
-      body = ["data": .object(data), "options": .object(options)]
+      body = ["data": .object(data), "options": .object(KVFlags.options(cas, call))]
+    } else if call[cas] != cas.defaultValue {
+      try requireAbsence(of: path, call, client)
     }
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
       try client.put(path, body)
@@ -44,5 +49,20 @@ struct KVPutCommand: Command {
     } else {
       try output.written(secret, path)
     }
+  }
+
+  /// The part of check-and-set that a client can do for an engine without versions.
+  private func requireAbsence(of path: String, _ call: Invocation, _ client: APIClient) throws(CommandFailure) {
+    guard call[cas] == 0 else { throw .local("-cas=\(call[cas]) is not supported on KV Version 1") }
+    try call.showPolicy { $0.allow(.read, .create, .update, path: path) }
+    let existing = try call.attempt("Error doing pre-read at \(path) for -cas=0") { () throws(APIError) in
+      try client.read(path)
+    }
+    guard existing == nil else {
+      throw .remote(
+        "Error writing data to \(path): check-and-set parameter did not match the current version: the secret exists")
+    }
+    call.warn(
+      "WARNING! -cas=0 is not atomic on KV Version 1: it can overwrite a secret that is created at the same time.")
   }
 }

@@ -37,15 +37,11 @@ struct KVRollbackCommand: Command {
       try client.read(path, query: [("version", String(requestedVersion))])
     }
     guard let old else { throw .remote("No value found at \(path)") }
-    if let metadata = old.data?["metadata"] {
-      if metadata["destroyed"]?.boolValue == true {
-        throw .remote("Cannot roll back to a version that has been destroyed")
-      }
-      if let time = metadata["deletion_time"]?.stringValue, !time.isEmpty {
-        throw .remote("Cannot roll back to a version that has been deleted")
-      }
+    // With `delete_version_after`, readable versions have a deletion time, too.
+    guard let data = old.data?["data"]?.objectValue else {
+      let fate = old.data?["metadata"]?["destroyed"] == true ? "destroyed" : "deleted"
+      throw .remote("Cannot roll back to a version that has been \(fate)")
     }
-    guard let data = old.data?["data"]?.objectValue else { throw .remote("No data found at \(path)") }
     let body: JSONObject = ["data": .object(data), "options": ["cas": cas]]
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
       try client.put(path, body)

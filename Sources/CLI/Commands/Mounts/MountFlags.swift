@@ -51,7 +51,7 @@ struct MountFlags {
   // Only for mounting.
   let path = Flag<String>("path", "Mount path. The type by default.")
   let local = Flag<Bool>("local", "Do not replicate the mount to other clusters.")
-  let sealWrap = Flag<Bool>("seal-wrap", "Encrypt critical values with the seal as well.")
+  let sealWrap = Flag<Bool>("seal-wrap", "No effect: the barrier encrypts all data, and the seal only its key.")
   let entropy = Flag<Bool>("external-entropy-access", "Let the mount use external entropy.")
   let pluginName = Flag<String>("plugin-name", "Plugin to run, if the type is \"plugin\".")
 

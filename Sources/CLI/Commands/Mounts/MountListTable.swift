@@ -84,8 +84,9 @@ enum MountMove {
         return call.print("Success! Finished moving \(what) \(from)/ to \(to)/, with migration ID \(id)")
       case "in-progress": call.environment.sleep(.milliseconds(200))
       case let other:
+        let cause = status?.data?["migration_info"]?["error"]?.stringValue.map { ": " + PlainText.oneLine($0) } ?? ""
         throw .remote(
-          "Failure! Moving \(what) \(from)/ to \(to)/ ended as \"\(other ?? "unknown")\", migration ID \(id)")
+          "Failure! Moving \(what) \(from)/ to \(to)/ ended as \"\(other ?? "unknown")\", migration ID \(id)\(cause)")
       }
     }
   }

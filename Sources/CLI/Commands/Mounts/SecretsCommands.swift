@@ -101,9 +101,10 @@ struct SecretsTuneCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let path = call.path()
     let client = try call.client()
-    _ = try call.attempt("Error tuning secrets engine \(path)/") { () throws(APIError) in
+    let secret = try call.attempt("Error tuning secrets engine \(path)/") { () throws(APIError) in
       try client.post("sys/mounts/\(path)/tune", mount.tuning(call))
     }
+    for warning in secret?.warnings ?? [] { call.advise("WARNING! " + PlainText.oneLine(warning)) }
     call.print("Success! Tuned the secrets engine at: \(path)/")
   }
 }

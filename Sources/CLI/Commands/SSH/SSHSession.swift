@@ -64,16 +64,12 @@ struct SSHSession {
 
     let certificate = try temporary("cert.pub", signed)
     defer { remove(certificate) }
-    var options = [
+    let options = [
       "-i", call.environment.expanded(call[command.privateKeyPath]), "-o", "CertificateFile=\(certificate)",
     ]
-    guard !call[command.hostKeyMountPoint].isEmpty else {
-      return try connect(options + hostOptions(checking: call[command.hostKeyChecking]))
-    }
-    let knownHosts = try temporary("known_hosts", try authorityLine(client))
-    defer { remove(knownHosts) }
-    options += ["-o", "UserKnownHostsFile=\(knownHosts)", "-o", "StrictHostKeyChecking=yes"]
-    try connect(options)
+    let knownHosts = try authorityFile(client)
+    defer { knownHosts.map(remove) }
+    try connect(options + hostOptions(authorityFile: knownHosts))
   }
 
   private static let extensions: JSONValue = [
@@ -99,8 +95,9 @@ struct SSHSession {
     return response
   }
 
-  /// A line for `known_hosts` that trusts host keys signed by the engine.
-  private func authorityLine(_ client: APIClient) throws(CommandFailure) -> String {
+  /// A temporary `known_hosts` that trusts host keys signed by the engine in `-host-key-mount-point`, if that is set.
+  private func authorityFile(_ client: APIClient) throws(CommandFailure) -> String? {
+    if call[command.hostKeyMountPoint].isEmpty { return nil }
     let path = Invocation.trimmed(call[command.hostKeyMountPoint]) + "/public_key"
     let response = try call.attempt("failed to get host signing key") { () throws(APIError) in
       try client.raw(APIRequest("GET", path))
@@ -111,7 +108,7 @@ struct SSHSession {
     guard !names.contains(where: \.isWhitespace) else {
       throw .local("-host-key-hostnames must be names separated by commas.")
     }
-    return "@cert-authority \(names) \(key)\n"
+    return try temporary("known_hosts", "@cert-authority \(names) \(key)\n")
   }
 
   // MARK: Passwords
@@ -129,7 +126,9 @@ struct SSHSession {
     }
     if call[command.noExec] { return try call.output().secret(secret) }
 
-    var options = hostOptions(checking: call[command.hostKeyChecking])
+    let knownHosts = try authorityFile(client)
+    defer { knownHosts.map(remove) }
+    var options = hostOptions(authorityFile: knownHosts)
     // ssh uses the first port that it is given.
     if let port = secret.data?["port"]?.int64Value, port != 22, !arguments.hasPort {
       options += ["-p", "\(port)"]
@@ -150,8 +149,10 @@ struct SSHSession {
 
   // MARK: Calling ssh
 
-  private func hostOptions(checking: String) -> [String] {
+  private func hostOptions(authorityFile: String?) -> [String] {
+    if let authorityFile { return ["-o", "UserKnownHostsFile=\(authorityFile)", "-o", "StrictHostKeyChecking=yes"] }
     var options: [String] = []
+    let checking = call[command.hostKeyChecking]
     let file = call[command.knownHostsFile]
     if !file.isEmpty { options += ["-o", "UserKnownHostsFile=\(call.environment.expanded(file))"] }
     if !checking.isEmpty { options += ["-o", "StrictHostKeyChecking=\(checking)"] }

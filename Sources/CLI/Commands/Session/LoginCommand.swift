@@ -44,7 +44,10 @@ struct LoginCommand: Command {
       ? try Self.token(call, verifies: !call[tokenOnly])
       : try login(call, method)
     guard var secret = found else { throw .remote("Vault returned an empty secret") }
-    if secret.wrapInfo != nil { return try output.secret(secret) }
+    if secret.wrapInfo != nil {
+      if call[noPrint] { return call.warn("WARNING! The response is wrapped, so no token was stored.") }
+      return try output.secret(secret)
+    }
     // As in Vault, the output of a login does not contain the mount type.
     secret.mountType = ""
     if secret.auth?.multiFactor != nil {

@@ -21,7 +21,7 @@ struct TokenCreateCommand: Command {
   private let period = Flag<TimeSpan>(
     "period", "Create a periodic token, which never expires if it is renewed within this time.")
   private let renewable = Flag<Bool>("renewable", default: true, "Whether the token can be renewed.")
-  private let orphan = Flag<Bool>("orphan", "Create the token without a parent.")
+  private let orphan = Flag<Bool>("orphan", "Create the token without a parent. With -role, the role decides.")
   private let noDefault = Flag<Bool>("no-default-policy", "Do not add the policy \"default\".")
   private let uses = Flag<Int64>(
     "use-limit", default: 0, "Number of requests that the token can be used for; 0 for no limit.")
@@ -59,6 +59,7 @@ struct TokenCreateCommand: Command {
     if call[orphan] { body["no_parent"] = true }
     if call[noDefault] { body["no_default_policy"] = true }
     if call[uses] > 0 { body["num_uses"] = .int(call[uses]) }
+    if call[uses] < 0 { call.warn("WARNING! A negative -use-limit has no effect: it does not limit the token.") }
     // Batch tokens cannot be renewed, so the default of `-renewable` does not apply to them.
     if call.isSet(renewable) || call[type] != "batch" { body["renewable"] = .bool(call[renewable]) }
     body["type"] = .string(call[type])

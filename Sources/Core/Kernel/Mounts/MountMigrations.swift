@@ -6,12 +6,13 @@ package final class MountMigrations: Sendable {
   package struct Migration: Sendable {
     package let source: String
     package let target: String
-    package let status: String
+    /// Why the move has failed. Nil after a success.
+    package let error: String?
 
-    package init(source: String, target: String, status: String) {
+    package init(source: String, target: String, error: String?) {
       self.source = source
       self.target = target
-      self.status = status
+      self.error = error
     }
   }
 

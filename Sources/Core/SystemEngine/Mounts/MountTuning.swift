@@ -45,6 +45,20 @@ enum MountTuning {
     }
   }
 
+  /// Warnings about limits among a mount's options. The mount stores and returns them, but no engine reads them.
+  static func ignoredOptions(of entry: MountEntry) -> [String] {
+    let kvPlace =
+      entry.type == "kv" && entry.options?["version"] == "2" ? "write it to \(entry.requestPath)config" : nil
+    let cures: [(names: [String], text: String)] = [
+      (["cas_required", "max_versions", "delete_version_after"], kvPlace ?? "only KV version 2 has this setting"),
+      ([defaultTTL.name, maxTTL.name], "tune the setting of this name"),
+    ]
+    return cures.flatMap { cure in
+      cure.names.filter { !["", "0", "0s", "false"].contains(entry.options?[$0] ?? "") }
+        .map { "the mount option \($0) has no effect: \(cure.text)" }
+    }
+  }
+
   /// Applies the `config` of a mount that is being enabled.
   static func enable(with config: JSONObject, _ entry: inout MountEntry) throws(EngineError) {
     let isAuth = entry.mountClass == .auth

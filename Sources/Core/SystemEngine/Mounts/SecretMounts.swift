@@ -55,7 +55,8 @@ extension SystemEngine {
       fields: [Fields.from.description, Fields.to.description],
       summary: "Move a mount to another path", otherPaths: { try movedPaths($1) }, [.update: { try remount($1) }]),
     Route(
-      "remount/status/{id}", summary: "The status of a mount's move", [.read: { try migration($1) }]),
+      "remount/status/{id}", summary: "The status of a mount's move",
+      help: "After a failure, `migration_info` has the cause in `error`.", [.read: { try migration($1) }]),
   ]
 
   /// A read finds a mount by any path below it, and auth methods are also below `mounts/auth/`.
@@ -177,7 +178,7 @@ extension SystemEngine {
       try namespace.configure(entry.requestPath + "config/auto-tidy", tidy, for: call)
     }
     session.node.log.info("enabled", [("path", entry.requestPath), ("type", entry.type)])
-    return .none
+    return Reply(.none, warnings: try ignoredSettings(of: entry, call), status: 204)
   }
 
   // MARK: Tune
@@ -195,6 +196,7 @@ extension SystemEngine {
     let config = call.fields[Fields.config.name]?.objectValue ?? [:]
     try MountTuning.refuseLimits(in: config, belonging: "outside of \"config\" when a mount is tuned")
     var upgrade: String?
+    var warnings: [String] = []
     let changedOptions = try call[MountTuning.options]
     try namespace.mounts.change(mount) { entry in
       try MountTuning.tune(with: call.fields, &entry)
@@ -208,9 +210,17 @@ extension SystemEngine {
       }
       // An empty object does not change null options.
       if let changedOptions, !changedOptions.isEmpty { upgrade = try Self.changeOptions(of: &entry, changedOptions) }
+      warnings = try ignoredSettings(of: entry, call)
     }
-    guard let upgrade else { return .none }
-    return .warning(upgrade)
+    guard let upgrade else { return Reply(.none, warnings: warnings, status: 204) }
+    return .warnings([upgrade] + warnings)
+  }
+
+  /// Warnings about what seems to protect a mount, but does not.
+  private static func ignoredSettings(of entry: MountEntry, _ call: Call) throws -> [String] {
+    let isSealWrapped = try call[Fields.sealWrap] == true
+    return MountTuning.ignoredOptions(of: entry)
+      + (isSealWrapped ? ["seal_wrap has no effect: the barrier encrypts all data, and the seal only its key"] : [])
   }
 
   /// - Returns: a warning if the change starts an upgrade of the mount.
@@ -305,11 +315,11 @@ extension SystemEngine {
     let id = state.random.uuid()
     let details = [("from", from), ("to", to), ("migration_id", id)]
     // If leases cannot be revoked, the request succeeds, and the status of the migration reports the failure.
-    var revocationError: EngineError?
+    var revocationError: String?
     do {
       try namespace.mounts.move(mount, to: MountPath.auth(to) ?? to) {
         do { try call.leases.revokePrefix(from, now: state.clock.now()) } catch {
-          revocationError = error as? EngineError
+          revocationError = (error as? EngineError)?.messages.joined(separator: "; ")
           throw error
         }
       }
@@ -317,11 +327,9 @@ extension SystemEngine {
       session.node.log.info("moved a mount", details)
     } catch {
       guard let revocationError else { throw error }
-      session.node.log.error(
-        "failed to move a mount", details + [("error", revocationError.messages.joined(separator: "; "))])
+      session.node.log.error("failed to move a mount", details + [("error", revocationError)])
     }
-    let status = revocationError == nil ? "success" : "failure"
-    namespace.migrations.record(id, .init(source: from, target: to, status: status))
+    namespace.migrations.record(id, .init(source: from, target: to, error: revocationError))
     return .data(
       ["migration_id": .string(id)],
       warnings: [
@@ -332,13 +340,12 @@ extension SystemEngine {
   private static func migration(_ call: Call) throws -> Reply {
     let id = call.capture("id")
     guard let migration = try call.namespace.migrations[id] else { return .none }
-    return .data([
-      "migration_id": .string(id),
-      "migration_info": [
-        "source_mount": .string(migration.source), "target_mount": .string(migration.target),
-        "status": .string(migration.status),
-      ],
-    ])
+    var info: JSONObject = [
+      "source_mount": .string(migration.source), "target_mount": .string(migration.target),
+      "status": migration.error == nil ? "success" : "failure",
+    ]
+    if let error = migration.error { info["error"] = .string(error) }
+    return .data(["migration_id": .string(id), "migration_info": .object(info)])
   }
 }
 

@@ -180,7 +180,7 @@ export const ENGINE_KINDS = {
         'key_type',
         {
           otp: 'cidr_list exclude_cidr_list port',
-          ca: `default_user_template allowed_users_template allowed_domains allowed_domains_template ttl max_ttl
+          ca: `default_user_template allowed_users_template allowed_domains allowed_domains_template
             allowed_critical_options allowed_extensions default_critical_options default_extensions key_id_format
             default_extensions_template allow_user_certificates allow_host_certificates allow_bare_domains
             allow_subdomains allow_user_key_ids allowed_user_key_lengths algorithm_signer not_before_duration

@@ -84,7 +84,7 @@ enum EngineSettings {
       if record["key_type"] == "otp" {
         role = APIFields(record)
         role.copy("key_type", "default_user", "default_user_template", "cidr_list", "exclude_cidr_list", "port")
-        role.copy("allowed_users", "allowed_users_template")
+        role.copy("allowed_users", "allowed_users_template", "allow_commas_in_identity_templates")
       }
       try calls.write("roles/" + name, role.fields)
       converted.count("SSH roles")

@@ -87,16 +87,19 @@ extension SSHMount {
 
     let password = context.random.uuid()
     let digest = OneTimePassword.digest(password)
-    let record = OneTimePassword(
-      username: username, address: address, roleName: name, expires: call.now + context.settings().defaultTTL)
+    let ttl = role.lifetime(context.settings())
+    let record = OneTimePassword(username: username, address: address, roleName: name, expires: call.now + ttl)
     try storage.put(Self.passwordKey(digest), record.encoded)
     var reply = Reply.data([
       "ip": .string(address), "key": .string(password), "key_type": "otp", "port": .int(role.port),
       "username": .string(username),
     ])
     reply.lease = LeaseRequest(
-      kind: OneTimePassword.leaseKind, internalData: ["digest": .string(digest)], ttl: .zero, maxTTL: .zero,
+      kind: OneTimePassword.leaseKind, internalData: ["digest": .string(digest)], ttl: ttl, maxTTL: .zero,
       renewable: false)
+    if role.machines.exclude(address) {
+      reply.warnings.append("exclude_cidr_list has no effect while config/zeroaddress lists the role")
+    }
     return reply
   }
 
@@ -107,7 +110,8 @@ extension SSHMount {
   }
 
   private static func username(_ call: Call, _ role: PasswordRole) throws(EngineError) -> String {
-    let defaultUser = try NameList.name(role.users.defaultName, isTemplate: role.users.defaultIsTemplate, call)
+    let defaultUser = try NameList.rendered(
+      role.users.defaultName, isTemplate: role.users.defaultIsTemplate, allowsCommas: false, call)
     let requested = try call[Fields.username] ?? ""
     if requested.isEmpty || NameList.areSame(requested, defaultUser) { return defaultUser }
     guard requested.utf8.count <= 256, requested.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
@@ -118,7 +122,8 @@ extension SSHMount {
       throw .invalid("Username has to be either in allowed users list or has to be a default username")
     }
     if list == "*" { return requested }
-    let allowed = try NameList.allowed(list, isTemplate: role.users.allowedIsTemplate, call)
+    let allowed = try NameList.allowed(
+      list, isTemplate: role.users.allowedIsTemplate, allowsCommas: role.users.allowsCommas, call)
     guard allowed.contains(where: { NameList.areSame($0, requested) }) else {
       throw .invalid("Username is not present is allowed users list")
     }

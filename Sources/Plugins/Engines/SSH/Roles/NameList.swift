@@ -17,36 +17,39 @@ enum NameList {
   }
 
   /// The names that a role's list allows for the caller. The list is split before its templates are rendered, so that
-  /// the name of an entity cannot add another name or a `*`.
-  static func allowed(_ list: String, isTemplate: Bool, _ call: Call) throws(EngineError) -> [String] {
-    let names = split(list)
-    if !isTemplate { return names }
-    var rendered: [String] = []
-    for name in names {
-      guard let template = TextTemplate(name), template.hasPlaceholders else {
-        rendered.append(name)
-        continue
-      }
-      // A caller without an entity has no values for templates.
-      if call.principal?.entityID.isEmpty ?? true { continue }
-      rendered.append(try render(template, name, call))
+  /// the name of an entity cannot add a `*`, or another name unless the role allows commas.
+  static func allowed(
+    _ list: String, isTemplate: Bool, allowsCommas: Bool, _ call: Call
+  ) throws(EngineError) -> [String] {
+    let hasEntity = call.principal?.entityID.isEmpty == false
+    var allowed: [String] = []
+    // A caller without an entity has no values for templates.
+    for name in split(list) where hasEntity || !isTemplate || TextTemplate(name)?.hasPlaceholders != true {
+      allowed += try names(name, isTemplate: isTemplate, allowsCommas: allowsCommas, call)
     }
-    return rendered
+    return allowed
   }
 
-  /// Renders a single name, which may be a template.
-  static func name(_ text: String, isTemplate: Bool, _ call: Call) throws(EngineError) -> String {
+  /// Renders one item of a list, which may be a template.
+  static func names(
+    _ text: String, isTemplate: Bool, allowsCommas: Bool, _ call: Call
+  ) throws(EngineError) -> [String] {
+    split(try rendered(text, isTemplate: isTemplate, allowsCommas: allowsCommas, call))
+  }
+
+  /// The text with the caller's values. Without `allowsCommas`, they add no names to it.
+  static func rendered(
+    _ text: String, isTemplate: Bool, allowsCommas: Bool, _ call: Call
+  ) throws(EngineError) -> String {
     guard isTemplate, let template = TextTemplate(text), template.hasPlaceholders else { return text }
-    return try render(template, text, call)
-  }
-
-  private static func render(_ template: TextTemplate, _ text: String, _ call: Call) throws(EngineError) -> String {
     var isValid = true
     let name = template.filled { selector in
       guard let value = call.identity(selector), !value.isEmpty else { return nil }
+      // Without names, a certificate could be valid for everybody.
+      let names = allowsCommas ? split(value) : [value]
       // Special characters have a meaning in lists of principals, here or in programs that read the certificate.
-      isValid = isValid && value.unicodeScalars.allSatisfy { !isSpecial($0) }
-      return value
+      isValid = isValid && !names.isEmpty && !names.contains { $0.unicodeScalars.contains(where: isSpecial) }
+      return names.joined(separator: ",")
     }
     guard let name else {
       throw .invalid("template '\(text)' could not be rendered -> the caller's entity does not have all of its values")

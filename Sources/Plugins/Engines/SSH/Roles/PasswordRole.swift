@@ -8,8 +8,10 @@ struct PasswordRole: Record {
   var users: RoleUsers = RoleUsers()
   var machines: Machines = Machines()
   var port: Int64 = defaultPort
+  var ttl: TimeSpan = .zero
+  var maxTTL: TimeSpan = .zero
 
-  static let schema: RecordSchema<PasswordRole> = RecordSchema("an SSH role") { role in
+  static let schema: RecordSchema<PasswordRole> = RecordSchema("an SSH role", durations: .seconds) { role in
     // Clients do not expect the flags in roles without templates.
     role.include(\.users, RoleUsers.schema(templateFlags: .unlessDefault))
     role.rule { role, _ in
@@ -19,7 +21,16 @@ struct PasswordRole: Record {
     // Clients that always send all fields send 0 for the default.
     role.field(\.port, "port", "otp: the SSH port that responses contain. 22 by default.")
       .adjusted { $0 == 0 ? defaultPort : $0 }.checked("port must be from 1 to 65535") { (1...65535).contains($0) }
+    role.field(\.ttl, "ttl", "The TTL of one-time passwords, and of certificates if the request contains none.")
+      .stored(.unlessDefault).shown(.unlessDefault)
+    role.field(\.maxTTL, "max_ttl", "The maximum TTL of certificates and one-time passwords.")
+      .stored(.unlessDefault).shown(.unlessDefault)
     role.rule { role, _ in try role.checkTemplates() }
+  }
+
+  /// How long a new password is valid.
+  func lifetime(_ settings: MountSettings) -> TimeSpan {
+    min(ttl > .zero ? ttl : settings.defaultTTL, maxTTL > .zero ? maxTTL : settings.maxTTL, settings.maxTTL)
   }
 
   private func checkTemplates() throws(EngineError) {
@@ -54,8 +65,10 @@ struct Machines: Record {
 
   /// Whether the role's CIDR lists allow passwords for the address.
   func include(_ address: String) -> Bool {
-    Self.contain(blocks, address) && !Self.contain(excludedBlocks, address)
+    Self.contain(blocks, address) && !exclude(address)
   }
+
+  func exclude(_ address: String) -> Bool { Self.contain(excludedBlocks, address) }
 
   private static func contain(_ list: String, _ address: String) -> Bool {
     NameList.split(list).contains { AddressBlock($0)?.contains(address) ?? false }

@@ -46,8 +46,9 @@ extension SSHMount {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let name = try Self.roleName(call)
-    try storage.put(Self.roleKey(name), Role(from: call).encoded)
-    return .none
+    let role = try Role(from: call)
+    try storage.put(Self.roleKey(name), role.encoded)
+    return Reply(.none, warnings: role.ignoredRestrictions(in: call), status: 204)
   }
 
   private func deleteRole(_ call: Call) throws -> Reply {

@@ -7,6 +7,8 @@ struct RoleUsers: Record {
   var defaultIsTemplate: Bool = false
   var allowed: String = ""
   var allowedIsTemplate: Bool = false
+  /// Also applies to the domains of host certificates.
+  var allowsCommas: Bool = false
 
   static let schema: RecordSchema<RoleUsers> = schema(templateFlags: .always)
 
@@ -23,6 +25,11 @@ struct RoleUsers: Record {
         "The allowed users, separated by commas, or * for all. If empty, ca allows no user and otp the default user.")
       users.field(\.allowedIsTemplate, "allowed_users_template", "Whether allowed_users contains identity templates.")
         .stored(templateFlags).shown(templateFlags)
+      users.field(
+        \.allowsCommas, "allow_commas_in_identity_templates",
+        "Whether a value of an identity template can contain several names, separated by commas. Whoever can set "
+          + "such a value can then get any user or domain."
+      ).stored(.unlessDefault).shown(.unlessDefault)
     }
   }
 }

@@ -10,11 +10,11 @@ enum Principals {
     var names = try validated(NameList.split(requested ?? ""))
     if names.isEmpty, !role.users.defaultName.isEmpty {
       // Split the list before rendering its templates, so that the name of an entity cannot add another name.
-      for name in NameList.split(role.users.defaultName) {
-        let name = try NameList.name(name, isTemplate: role.users.defaultIsTemplate, call)
-        if !names.contains(name) { names.append(name) }
+      for item in NameList.split(role.users.defaultName) {
+        names += try NameList.names(
+          item, isTemplate: role.users.defaultIsTemplate, allowsCommas: role.users.allowsCommas, call)
       }
-      names = try validated(names)
+      names = try validated(names.withoutDuplicates())
     }
     return try allowed(
       names, by: role.users.allowed, isTemplate: role.users.allowedIsTemplate, role, call, NameList.areSame)
@@ -40,7 +40,7 @@ enum Principals {
     }
     if list.trimmingASCIIWhitespace() == "*" { return names }
     if NameList.split(list).isEmpty { throw .invalid("role is not configured to allow any principals") }
-    let allowed = try NameList.allowed(list, isTemplate: isTemplate, call)
+    let allowed = try NameList.allowed(list, isTemplate: isTemplate, allowsCommas: role.users.allowsCommas, call)
     for name in names where !allowed.contains(where: { matches(name, $0) }) {
       throw .invalid("\(name) is not a valid value for valid_principals")
     }

@@ -15,7 +15,8 @@ extension TokenEndpoints {
       [.read: { engine, call in try engine.role(call.capture("role_name")).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles) { engine, role, call in
       let warnings = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
-      return warnings.isEmpty ? .none : Reply(.data(.null), warnings: warnings)
+      if warnings.isEmpty { return Reply(.none, warnings: role.ignoredSettings, status: 204) }
+      return .warnings(warnings + role.ignoredSettings)
     },
   ]
 

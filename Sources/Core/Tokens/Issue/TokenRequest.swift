@@ -136,6 +136,22 @@ extension TokenRequest {
     return TokenDraft(entry: entry, isOrphan: isOrphan, warnings: warnings)
   }
 
+  /// Warnings about what the request or the role has asked for, and the new token lacks.
+  package func ignoredSettings(in token: TokenEntry, role: TokenRole?) -> [String] {
+    var warnings: [String] = []
+    if noParent, !token.orphan {
+      warnings.append("no_parent has no effect with a role that lacks orphan=true: the token ends with its parent")
+    }
+    if type == "batch", token.type != .batch {
+      warnings.append("type=batch has no effect with a role that has token_type=service")
+    }
+    if ttl > .zero, token.type == .service, RenewalTerms(of: token, role: role).period > .zero, token.ttl > ttl {
+      warnings.append("ttl has no effect on a periodic token: limit its lifetime with explicit_max_ttl")
+    }
+    if token.policies.contains("default") { warnings += role?.ignoredSettings ?? [] }
+    return warnings
+  }
+
   private func checkForTenant() throws(EngineError) {
     // A refused duplicate would tell about the tokens of other namespaces.
     if id?.isEmpty == false { throw .invalid("token IDs can only be manually specified in the root namespace") }

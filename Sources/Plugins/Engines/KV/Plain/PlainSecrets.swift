@@ -74,7 +74,11 @@ struct PlainSecrets: Engine {
     var batch = WriteBatch()
     batch.put(Self.folder + key, PlainRecord.encode(call.fields))
     try commit(batch)
-    return .none.reporting(ChangeEvent("kv-v1/write", path: key))
+    var warnings = KV.ignoredCASOption(context.settings())
+    if call.fields["data"]?.objectValue != nil, call.fields["options"]?["cas"] != nil {
+      warnings.append("KV version 1 has no check-and-set: options.cas was stored as a part of the secret")
+    }
+    return Reply(.none, warnings: warnings, status: 204).reporting(ChangeEvent("kv-v1/write", path: key))
   }
 
   private func delete(_ call: Call) throws -> Reply {

@@ -48,11 +48,12 @@ extension VersionedSecrets {
     let value = try Self.value(call)
     let cas = try Self.checkAndSet(call)
     let json = JSONText(sorting: value).bytes
+    let warnings = cas == nil ? KV.ignoredCASOption(context.settings()) : []
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
       var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
       try Self.check(cas, against: metadata, mount: mount)
-      return try addVersion(json, to: &metadata, key: key, mount: mount, call, &transaction)
+      return try addVersion(json, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
     }
   }
 
@@ -60,6 +61,7 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     let patch = try Self.value(call)
     let cas = try Self.checkAndSet(call)
+    let warnings = cas == nil ? KV.ignoredCASOption(context.settings()) : []
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
       guard var metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
@@ -74,7 +76,7 @@ extension VersionedSecrets {
       }
       let target = try JSONText(trusted: Array(json)).parsed()
       let merged = JSONText(sorting: MergePatch.apply(patch, to: target)).bytes
-      return try addVersion(merged, to: &metadata, key: key, mount: mount, call, &transaction)
+      return try addVersion(merged, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
     }
   }
 
@@ -111,8 +113,8 @@ extension VersionedSecrets {
   }
 
   private func addVersion(
-    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration, _ call: Call,
-    _ transaction: inout Transaction
+    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration, warnings: [String],
+    _ call: Call, _ transaction: inout Transaction
   ) throws -> Reply {
     if metadata.hasRotationState || metadata.customMetadata.containsText(RotationSchedule.commonName) {
       try noteOrigin(ofNext: json, key: key, &metadata, now: call.now, &transaction)
@@ -124,7 +126,7 @@ extension VersionedSecrets {
     transaction.put(Self.versionKey(key, metadata.current), VersionRecord.encode(created: call.now, json: json))
     transaction.put(Self.metadataKey(key), metadata.encoded)
     let state = VersionState(created: call.now, deletion: deletion)
-    return .data(Self.description(of: metadata.current, state, metadata))
+    return .data(Self.description(of: metadata.current, state, metadata), warnings: warnings)
       .reporting(Self.event(call.operation == .patch ? "data-patch" : "data-write", "data", key, metadata))
   }
 

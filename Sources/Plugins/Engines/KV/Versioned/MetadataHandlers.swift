@@ -166,8 +166,18 @@ extension VersionedSecrets {
   }
 
   private func reply(to settings: Settings, _ transaction: inout Transaction) throws -> Reply {
-    guard settings.casRequired == false, try configuration(&transaction).casRequired else { return .none }
-    return .warning("\"cas_required\" set to false, but is mandated by backend config. This value will be ignored.")
+    guard settings.isAnyPresent else { return .none }
+    let mount = try configuration(&transaction)
+    var warnings: [String] = []
+    if let limit = settings.maxVersions, limit > 0, limit < mount.maxVersions {
+      warnings.append("max_versions has no effect while the mount's config keeps more: \(mount.maxVersions) versions")
+    }
+    if let age = settings.deleteVersionAfter, age > .zero, mount.deleteVersionAfter < .zero {
+      warnings.append("delete_version_after has no effect while the mount's config disables deletion by time")
+    }
+    guard settings.casRequired == false, mount.casRequired else { return Reply(.none, warnings: warnings, status: 204) }
+    return .warnings(
+      ["\"cas_required\" set to false, but is mandated by backend config. This value will be ignored."] + warnings)
   }
 
   private static func validated(maxVersions limit: Int64?) throws -> Int64? {

@@ -28,6 +28,6 @@ extension TransitMount {
     }
     var data: JSONObject = ["ciphertext": .string(ciphertext), "key_version": .int(version)]
     if kind == "plaintext" { data["plaintext"] = .string(Base64.encode(fresh)) }
-    return .data(data)
+    return Reply.data(data).warningOfIgnoredFields(in: call, for: key)
   }
 }

@@ -135,12 +135,14 @@ extension TransitMount {
       for item in batch {
         results.add(item.reference) { writer throws(OperationError) in try encrypt(item, with: key, into: &writer) }
       }
-      return results.reply(partialFailure: try call[Fields.partialFailure])
+      return results.reply(partialFailure: try call[Fields.partialFailure]).warningOfIgnoredFields(
+        in: call, for: key, itemFields: [EncryptionFields.associatedData.name, Fields.keyVersion.name])
     }
     let item = try request(call, EncryptionFields.plaintext)
     try check(base64: [item.context, item.nonce, try call[EncryptionFields.iv] ?? ""])
     let key = try keyForEncryption(call, hasContext: !item.context.isEmpty)
     return try response { writer throws(OperationError) in try encrypt(item, with: key, into: &writer) }
+      .warningOfIgnoredFields(in: call, for: key)
   }
 
   /// Checks these fields before a key is created for the request.
@@ -194,6 +196,7 @@ extension TransitMount {
     guard let key = try load(call.capture("name")) else { throw EngineError.invalid("encryption key not found") }
     if let singleItem {
       return try response { writer throws(OperationError) in try decrypt(singleItem, with: key, into: &writer) }
+        .warningOfIgnoredFields(in: call, for: key)
     }
     let items = batch ?? []
     var results = BatchResults(reserving: items.count)
@@ -207,6 +210,7 @@ extension TransitMount {
         { writer throws(OperationError) in try decrypt(item, with: key, into: &writer) })
     }
     return results.reply(partialFailure: try call[Fields.partialFailure])
+      .warningOfIgnoredFields(in: call, for: key, itemFields: [EncryptionFields.associatedData.name])
   }
 
   private func decrypt(_ item: Item, with key: LoadedKey, into writer: inout JSONWriter) throws(OperationError) {

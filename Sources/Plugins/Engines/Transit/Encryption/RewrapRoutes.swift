@@ -27,7 +27,8 @@ extension TransitMount {
     if item.ciphertext.isEmpty { throw EngineError.invalid(Self.missingCiphertext.text) }
     let key = try keyForRewrapping(call)
     let (ciphertext, version) = try asEngineError { () throws(OperationError) in try rewrapped(item, with: key) }
-    return .data(["ciphertext": .string(ciphertext), "key_version": .int(version)])
+    return Reply.data(["ciphertext": .string(ciphertext), "key_version": .int(version)])
+      .warningOfIgnoredFields(in: call, for: key)
   }
 
   private func rewrap(_ batch: [BatchItem], _ call: Call) throws -> Reply {
@@ -54,7 +55,7 @@ extension TransitMount {
         writer.int(version)
       }
     }
-    return results.lenientReply()
+    return results.lenientReply().warningOfIgnoredFields(in: call, for: key, itemFields: [Fields.keyVersion.name])
   }
 
   private func keyForRewrapping(_ call: Call) throws -> LoadedKey {

@@ -129,6 +129,14 @@ struct KeyRecord: Sendable, Equatable {
     return warnings
   }
 
+  /// Warnings about permissions that the settings turn off. The key may already have left the server, so they stay.
+  func lastingPermissions(despite settings: Settings) -> [String] {
+    var names: [String] = []
+    if isExportable, settings.isExportable == false { names.append(Fields.exportable.name) }
+    if allowsPlaintextBackup, settings.allowsPlaintextBackup == false { names.append(Fields.plaintextBackup.name) }
+    return names.map { "\($0) cannot be disabled, so it stays true" }
+  }
+
   static func checked(_ period: TimeSpan) throws(EngineError) -> TimeSpan {
     if period != .zero && period < .hours(1) {
       throw .invalid("auto rotate period must be 0 to disable or at least an hour")

@@ -83,7 +83,16 @@ extension TransitMount {
     if type == .hmac && size != 0 && !(32...512).contains(size) {
       throw EngineError.invalid("invalid key_size \(size)")
     }
-    if let existing = try load(name) { return .data(try existing.response(context: [])) }
+    if let existing = try load(name) {
+      let settings = KeyRecord.Settings(
+        isExportable: try call[Fields.exportable], allowsPlaintextBackup: try call[Fields.plaintextBackup])
+      var warnings = existing.record.lastingPermissions(despite: settings)
+      if derived, !existing.record.isDerived { warnings.append("derived has no effect, because the key exists") }
+      if period != .zero, period != existing.record.rotationPeriod {
+        warnings.append("auto_rotate_period has no effect, because the key exists: write it to the key's config")
+      }
+      return Reply.data(try existing.response(context: [])).warningInHeaders(warnings)
+    }
     var record = try Self.newRecord(type, derived: derived, convergent: convergent, size: Int(size))
     record.isExportable = try call[Fields.exportable] ?? false
     record.allowsPlaintextBackup = try call[Fields.plaintextBackup] ?? false
@@ -138,7 +147,8 @@ extension TransitMount {
     settings.rotationPeriod = try call[Fields.rotationPeriod]
     let changed = try change(name) { try $0.configure(settings) }
     guard let changed else { throw EngineError.invalid("no existing key named \(name) could be found") }
-    return .data(try changed.key.response(context: []), warnings: changed.result)
+    return Reply.data(try changed.key.response(context: []), warnings: changed.result)
+      .warningInHeaders(changed.key.record.lastingPermissions(despite: settings))
   }
 
   private func rotateKey(_ call: Call) throws -> Reply {

@@ -98,7 +98,7 @@ extension TransitMount {
       }
       var data: JSONObject = ["signature": .string(result.signature), "key_version": .int(result.version)]
       if let publicKey = result.publicKey { data["public_key"] = .string(Base64.encode(publicKey)) }
-      return .data(data)
+      return Reply.data(data).warningOfIgnoredFields(in: call, for: key)
     }
     let items = try readItems(batch)
     var results = BatchResults(reserving: items.count)
@@ -124,7 +124,7 @@ extension TransitMount {
           }
         })
     }
-    return results.lenientReply()
+    return results.lenientReply().warningOfIgnoredFields(in: call, for: key)
   }
 
   private struct Item {

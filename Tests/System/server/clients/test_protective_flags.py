@@ -1,0 +1,248 @@
+"""A flag or field that protects is enforced in every mode, or else the caller gets a warning."""
+
+import base64
+import json
+
+import pytest
+
+from harness.http_mock import MockHandler, MockServer
+
+MISMATCH = "check-and-set parameter did not match the current version"
+TEXT = base64.b64encode(b"text").decode()
+
+
+@pytest.fixture(scope="module")
+def root(root):
+    root.write("sys/mounts/plain", type="kv")
+    root.write("sys/mounts/transit", type="transit")
+    root.write("sys/mounts/ssh", type="ssh")
+    root.write("ssh/config/ca", key_type="ed25519")
+    return root
+
+
+def holder(root, name, path, *capabilities):
+    root.write(f"sys/policies/acl/{name}", policy=f'path "{path}" {{ capabilities = {json.dumps(capabilities)} }}')
+    return root.login("auth/token/create", policies=[name])
+
+
+def warnings(client, path, status, /, **fields):
+    """Those of the header and of the body, as one text."""
+    answer = client.answer("POST", path, fields)
+    assert answer.status == status, answer
+    return " ".join([answer.headers.get("x-coffer-warning", ""), *((answer.json or {}).get("warnings") or [])]).strip()
+
+
+def test_cas_on_version_1_only_creates(root, terminal):
+    assert "not atomic" in terminal.run("kv", "put", "-cas=0", "plain/db", "v=first").stderr
+    assert MISMATCH in terminal.run("kv", "put", "-cas=0", "plain/db", "v=second", status=2).stderr
+    terminal.run("kv", "put", "-cas=0", "-wrap-ttl=1m", "plain/db", "v=second", status=2)
+    assert "not supported" in terminal.run("kv", "put", "-cas=1", "plain/db", "v=second", status=1).stderr
+    blind = holder(root, "blind", "plain/*", "create", "update")
+    assert "permission denied" in terminal.run("kv", "put", "-cas=0", "plain/db", "v=b", who=blind, status=2).stderr
+    assert root.read("plain/db") == {"v": "first"}
+    assert '"read"' in terminal.run("kv", "put", "-cas=0", "-output-policy", "plain/db", "v=second").stdout
+    assert terminal.run("kv", "put", "-cas=-1", "plain/db", "v=last").stderr == ""
+
+
+def test_patch_keeps_cas_without_the_capability_patch(root, terminal):
+    for value in ("one", "two"):
+        root.write("secret/data/patched", data={"v": value})
+    writer = holder(root, "writer", "secret/data/*", "read", "update")
+    assert MISMATCH in terminal.run("kv", "patch", "-cas=1", "secret/patched", "v=old", who=writer, status=2).stderr
+    terminal.run("kv", "patch", "-cas=2", "secret/patched", "v=three", who=writer)
+    assert root.read("secret/data/patched")["metadata"]["version"] == 3
+
+
+def test_rollback_accepts_a_version_whose_deletion_is_only_planned(root, terminal):
+    root.write("secret/metadata/aging", delete_version_after="720h")
+    for value in ("good", "bad"):
+        root.write("secret/data/aging", data={"v": value})
+    terminal.run("kv", "rollback", "-version=1", "secret/aging")
+    assert root.read("secret/data/aging")["data"] == {"v": "good"}
+    for area, fate in (("delete", "deleted"), ("destroy", "destroyed")):
+        root.write(f"secret/{area}/aging", versions=[2])
+        assert f"has been {fate}" in terminal.run("kv", "rollback", "-version=2", "secret/aging", status=2).stderr
+
+
+def test_move_from_version_1_keeps_a_source_that_has_changed(root, terminal):
+    class Interfering(MockHandler):
+        def relay_all(self):
+            if self.command == "PUT":
+                root.write("plain/busy", v="newer")
+            self.relay(root.server.url)
+
+        do_GET = do_PUT = do_DELETE = relay_all
+
+    root.write("plain/busy", v="older")
+    with MockServer(Interfering) as proxy:
+        done = terminal.run("kv", "mv", "plain/busy", "secret/busy", VAULT_ADDR=proxy.url, status=2)
+    assert "has changed since" in done.stderr and root.read("plain/busy") == {"v": "newer"}
+    terminal.run("kv", "mv", "-force", "plain/busy", "secret/busy")
+    assert root.answer("GET", "plain/busy").status == 404
+
+
+def test_field_does_not_swallow_data_or_flags(root, terminal):
+    for words in (["write", "plain/f", "a=1", "-field", "b=2"], ["kv", "put", "-field", "-cas=0", "plain/f", "a=1"]):
+        assert "flag needs an argument: -field" in terminal.run(*words, status=1).stderr
+    assert root.answer("GET", "plain/f").status == 404
+    root.write("plain/f", **{"b=2": "odd"})
+    assert terminal.run("read", "plain/f", "-field=b=2").stdout == "odd"
+    assert terminal.run("read", "-field", "b=2", "plain/f").stdout == "odd"
+
+
+@pytest.mark.parametrize(
+    ("line", "status", "warning"),
+    [
+        ("kv get -version=1 plain/warned", 0, "-version has no effect"),
+        ("kv put -cas=-2 secret/unchecked v=1", 0, "negative -cas"),
+        ("kv cp secret/guarded plain/unguarded", 0, "lacks these: cas_required"),
+        ("token create -use-limit=-1", 0, "negative -use-limit"),
+        ("token create -orphan -role=child", 0, "no_parent has no effect"),
+        ("secrets enable -path=sealed -seal-wrap kv", 0, "seal_wrap has no effect"),
+        ("secrets enable -path=old -options=max_versions=3 kv", 0, "max_versions has no effect"),
+        ("auth tune -options=max_lease_ttl=1h userpass", 0, "max_lease_ttl has no effect"),
+        ("operator generate-root -status -pgp-key=a.asc", 0, "-pgp-key has no effect"),
+        ("operator rekey -pgp-keys=a.asc KEY", 1, "-pgp-keys has no effect"),
+    ],
+)
+def test_commands_warn_of_flags_without_effect(root, terminal, line, status, warning):
+    root.write("plain/warned", v="1")
+    root.write("auth/token/roles/child", orphan=False)
+    root.write("secret/metadata/guarded", cas_required=True)
+    root.answer("POST", "secret/data/guarded", {"data": {"v": "1"}, "options": {"cas": 0}})
+    assert warning in terminal.run(*line.split(), status=status).stderr
+
+
+def test_a_wrapped_login_prints_nothing_with_no_print(root, terminal):
+    root.write("auth/userpass/users/quiet", password="word")
+    words = ["-method=userpass", "-no-print", "-wrap-ttl=1m", "username=quiet", "password=word"]
+    done = terminal.run("login", *words, HOME=str(terminal.folder))
+    assert done.stdout == "" and "no token was stored" in done.stderr
+
+
+def test_cas_required_as_a_mount_option_warns_at_each_unchecked_write(root, terminal):
+    assert "cas_required has no effect" in warnings(
+        root, "sys/mounts/loose", 204, type="kv", options={"cas_required": "true"}
+    )
+    assert "no check-and-set" in warnings(root, "loose/a", 204, v="1")
+    assert "write it to loose/config" in terminal.run("secrets", "tune", "-version=2", "loose").stderr
+    assert "no check-and-set" in warnings(root, "loose/data/a", 200, data={"v": "2"})
+    assert warnings(root, "loose/data/a", 200, data={"v": "3"}, options={"cas": 2}) == ""
+    assert warnings(root, "sys/mounts/loose/tune", 204, options={"cas_required": ""}) == ""
+
+
+def test_kv_warns_of_settings_that_the_mount_overrides(root):
+    assert "no check-and-set" in warnings(root, "plain/data/a", 204, data={"v": "1"}, options={"cas": 0})
+    root.write("sys/mounts/keeping", type="kv-v2")
+    root.write("keeping/config", max_versions=5, delete_version_after="-1s")
+    assert "max_versions has no effect" in warnings(root, "keeping/metadata/a", 204, max_versions=1)
+    assert "delete_version_after has no" in warnings(root, "keeping/metadata/a", 204, delete_version_after="1h")
+    assert warnings(root, "keeping/metadata/a", 204, max_versions=5) == ""
+
+
+def test_tokens_warn_of_what_the_role_overrides(root):
+    assert "token_no_default_policy" in warnings(root, "auth/token/roles/bare", 204, token_no_default_policy=True)
+    assert "token_no_default_policy" in warnings(root, "auth/token/create/bare", 200, policies=["default"])
+    root.write("auth/token/roles/lasting", token_type="service", token_period="1h", orphan=True)
+    assert "type=batch has no effect" in warnings(root, "auth/token/create/lasting", 200, type="batch")
+    assert "ttl has no effect" in warnings(root, "auth/token/create/lasting", 200, ttl="1m")
+    assert warnings(root, "auth/token/create/lasting", 200, no_parent=True) == ""
+
+
+def test_transit_warns_of_settings_that_a_key_keeps(root):
+    root.write("transit/keys/open", exportable=True, allow_plaintext_backup=True)
+    for field in ("exportable", "allow_plaintext_backup"):
+        for path in ("transit/keys/open", "transit/keys/open/config"):
+            assert f"{field} cannot be disabled" in warnings(root, path, 200, **{field: False})
+    assert "derived has no effect" in warnings(root, "transit/keys/open", 200, derived=True)
+    assert "auto_rotate_period has no effect" in warnings(root, "transit/keys/open", 200, auto_rotate_period="2h")
+    assert warnings(root, "transit/keys/open", 200, exportable=True) == ""
+
+
+def test_transit_warns_of_results_that_are_not_bound_to_their_use(root):
+    root.write("transit/keys/flat")
+    root.write("transit/keys/signer", type="ed25519")
+    sealed = {"ciphertext": root.write("transit/encrypt/flat", plaintext=TEXT)["ciphertext"]}
+    items = {"encrypt/flat": {"plaintext": TEXT}, "decrypt/flat": sealed, "rewrap/flat": sealed}
+    for path, item in {**items, "sign/signer": {"input": TEXT}}.items():
+        assert warnings(root, f"transit/{path}", 200, **item) == ""
+        for fields in ({**item, "context": TEXT}, {"batch_input": [{**item, "context": TEXT}]}):
+            assert "context has no effect" in warnings(root, f"transit/{path}", 200, **fields), path
+    assert "context has no effect" in warnings(root, "transit/datakey/wrapped/flat", 200, context=TEXT)
+    beside = [("encrypt", "associated_data", TEXT), ("decrypt", "associated_data", TEXT), ("rewrap", "key_version", 1)]
+    for verb, field, value in beside:
+        batch = [items[f"{verb}/flat"]]
+        assert "set it in each item" in warnings(root, f"transit/{verb}/flat", 200, batch_input=batch, **{field: value})
+
+
+def test_one_time_passwords_have_the_ttl_of_their_role(root):
+    role = {"key_type": "otp", "default_user": "ann", "cidr_list": "127.0.0.0/8"}
+    for limits, seconds in (({"ttl": "1m"}, 60), ({"max_ttl": "2m"}, 120), ({"ttl": "1h", "max_ttl": "3m"}, 180)):
+        root.write("ssh/roles/brief", **role, **limits)
+        assert root.request("POST", "ssh/creds/brief", {"ip": "127.0.0.1"})["lease_duration"] == seconds
+    assert root.read("ssh/roles/brief").items() >= {"ttl": 3600, "max_ttl": 180}.items()
+
+
+def test_ssh_roles_warn_of_restrictions_that_do_not_apply(root):
+    signing = {"key_type": "ca", "allow_user_certificates": True}
+    assert "cidr_list has no effect" in warnings(root, "ssh/roles/ca", 204, **signing, cidr_list="127.0.0.0/8")
+    assert warnings(root, "ssh/roles/ca", 204, **signing, cidr_list="") == ""
+    role = {"key_type": "otp", "default_user": "ann", "exclude_cidr_list": "127.0.0.2/32"}
+    forced = {"force-command": "true"}
+    assert "default_critical_options" in warnings(root, "ssh/roles/any", 204, **role, default_critical_options=forced)
+    root.write("ssh/config/zeroaddress", roles="any")
+    assert "exclude_cidr_list has no effect" in warnings(root, "ssh/creds/any", 200, ip="127.0.0.2")
+
+
+def test_ssh_with_a_password_trusts_only_signed_hosts(root, terminal):
+    root.write("ssh/roles/otp", key_type="otp", default_user="ann", cidr_list="127.0.0.0/8")
+    terminal.put("ssh", '#!/bin/sh\necho "$@"\n/bin/cat "${2#UserKnownHostsFile=}"\n')
+    (terminal.folder / "ssh").chmod(0o700)
+    flags = ["-mode=otp", "-role=otp", "-host-key-mount-point=ssh", f"-ssh-executable={terminal.folder}/ssh"]
+    shown = terminal.run("ssh", *flags, "ann@127.0.0.1", TMPDIR=str(terminal.folder)).stdout
+    assert "StrictHostKeyChecking=yes" in shown and "@cert-authority * ssh-ed25519" in shown
+
+
+def test_commas_give_several_principals_only_if_the_role_allows_them(root, terminal):
+    policy = 'path "ssh/*" { capabilities = ["update"] }'
+    root.write("sys/policies/acl/signing", policy=policy)
+    root.write("auth/userpass/users/ann", password="word", token_policies="signing")
+    ann = root.login("auth/userpass/login/ann", password="word")
+    entity = "identity/entity/id/" + ann.read("auth/token/lookup-self")["entity_id"]
+    template = "{{identity.entity.metadata.logins}}"
+    role = {"key_type": "ca", "allow_user_certificates": True, "allow_empty_principals": True}
+    role |= {"allowed_users": template, "allowed_users_template": True}
+    role |= {"default_user": template, "default_user_template": True}
+    root.write("ssh/roles/one", **role)
+    root.write("ssh/roles/several", **role, allow_commas_in_identity_templates=True)
+
+    def issue(role, logins, **fields):
+        root.write(entity, metadata={"logins": logins})
+        return ann.answer("POST", f"ssh/issue/{role}", {"key_type": "ed25519", **fields})
+
+    answer = issue("several", "ann, backup")
+    assert answer.status == 200, answer
+    assert b"\0\0\0\3ann\0\0\0\6backup" in base64.b64decode(answer.json["data"]["signed_key"].split()[1])
+    assert issue("several", "ann,backup", valid_principals="backup").status == 200
+    assert issue("several", "ann,backup", valid_principals="root").status == 400
+    assert [issue("several", logins).status for logins in ("ann,*", ",", "ann,a b")] == [400] * 3
+    assert issue("one", "ann,backup").status == 400
+
+
+@pytest.mark.logs("failed to move a mount")
+def test_a_failed_move_prints_its_cause(root, terminal):
+    class Broker(MockHandler):
+        def respond(self):
+            self.read_body()
+            self.reply({"GET": 404, "PUT": 204, "DELETE": 500}[self.command])
+
+        do_GET = do_PUT = do_DELETE = respond
+
+    with MockServer(Broker) as broker:
+        root.write("sys/mounts/queue", type="rabbitmq")
+        login = {"username": "admin", "password": "word", "verify_connection": False}
+        root.write("queue/config/connection", connection_uri=broker.url, **login)
+        root.write("queue/roles/r", tags="monitoring")
+        lease = root.request("GET", "queue/creds/r")["lease_id"]
+        assert lease in terminal.run("secrets", "move", "queue", "moved", status=2).stderr
+        root.write("sys/leases/revoke-force/queue")

@@ -36,6 +36,7 @@ package struct HTTPClientError: Error, Sendable, Equatable, CustomStringConverti
     case unreachable
     /// The server's certificate is not trusted, or it refuses ours.
     case tls
+    /// If the request had a connection, later ones use none of those that were open to its server.
     case timeout
     /// The response has more bytes than `OutboundLimits.responseBytes`.
     case tooLarge

@@ -22,6 +22,8 @@ package struct OutboundRequest: Sendable {
   /// Called about twice a second while the request waits, on the client's thread, so it must not wait itself. If it
   /// returns true, the request ends as `interrupted`.
   package var isObsolete: (@Sendable () -> Bool)?
+  /// Like `isObsolete`, for a caller that knows when more of the response is overdue. The request ends as `timeout`.
+  package var isStalled: (@Sendable () -> Bool)?
   /// Only `TenantHTTPClient` sets it, so the sender of a request has no say.
   package internal(set) var access: OutboundAccess = .unrestricted
 

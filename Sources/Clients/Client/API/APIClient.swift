@@ -16,6 +16,8 @@ package struct APIRequest: Sendable {
   package var intent: [UInt8]?
   /// See `OutboundRequest.isObsolete`.
   package var isObsolete: (@Sendable () -> Bool)?
+  /// See `OutboundRequest.isStalled`.
+  package var isStalled: (@Sendable () -> Bool)?
   /// For routes that may respond with a JSON object without the envelope. Anybody can have sent one, so the caller must
   /// show it instead of reporting a success.
   package var acceptsBareObject: Bool = false
@@ -186,6 +188,7 @@ package struct APIClient {
     if sink != nil { outbound.limits.total = nil }
     let start = StreamStart(warn: request.warnOfSilentStart)
     outbound.isObsolete = start.watching(request.isObsolete)
+    outbound.isStalled = request.isStalled
     let sink = sink.map { sink -> BodySink in { start.admits($0) && sink($0) } }
     var response = try attempt(outbound, intent: request.intent, sink: sink)
     // A redirect out of the API leads to a page such as a login, which must not get the token.

@@ -5,8 +5,8 @@ internal import Primitives
 internal import SecretMemory
 
 extension EasyHandle {
-  /// The system closes a connection when sent bytes are not confirmed for so long. Otherwise HTTP/2 connections to a
-  /// host that is gone would take new requests for many minutes.
+  /// The system closes a connection when sent bytes are not confirmed for so long. So requests to a host that is gone
+  /// fail early, even if their own limits are long.
   private static let unconfirmedLimit = TimeSpan.seconds(20)
   private static let methodsWithBody: StringSet = ["POST", "PUT", "PATCH"]
 

@@ -6,6 +6,10 @@ internal import Primitives
 
 /// Runs all transfers on one thread: libcurl's multi interface over epoll(7). Its cost depends on what happens, not on
 /// how many transfers wait.
+///
+/// All transfers share one `ConnectionCache` until one of them times out. A peer or a proxy that hangs still confirms
+/// the bytes that it gets, so nothing else reveals a dead connection. That cache then retires its connections to the
+/// server, and later transfers to this server use the next cache. Those that have begun go on where they are.
 final class TransferLoop: @unchecked Sendable {
   // Unchecked because the thread alone uses what changes, and the mail is behind a lock.
 
@@ -21,28 +25,23 @@ final class TransferLoop: @unchecked Sendable {
     var isStopping = false
   }
 
-  /// Idle connections that are kept.
-  private static let keptConnections = 256
   private static let eventsAtATime = 64
-  /// Nanoseconds between calls of `OutboundRequest.isObsolete`.
+  /// Nanoseconds between calls of `OutboundRequest.isObsolete` and `isStalled`.
   private static let pollInterval: UInt64 = 500_000_000
 
-  private let multi: UnsafeMutableRawPointer
   private let epoll: Int32
   private let bell: Int32
   private let clock: MonotonicClock
   private let mail = Locked(Mail())
   private let thread = Locked<BackgroundThread?>(nil)
-  private var transfers: [UnsafeMutableRawPointer: Transfer] = [:]
-  /// When libcurl wants to be called (nanoseconds of the system's monotonic clock, which it reads itself).
-  private var timer = UInt64.max
+  /// The oldest comes first.
+  private var caches: [ConnectionCache] = []
+  private var lastCacheNumber: UInt32 = 0
   /// No deadline ends earlier, by `clock`.
   private var nextDeadline = UInt64.max
 
   /// Nil where there is no memory, no descriptor or no thread.
   init?(clock: MonotonicClock) {
-    guard let multi = coffer_curl_multi_make() else { return nil }
-    self.multi = multi
     self.clock = clock
     epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
     bell = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
@@ -53,18 +52,10 @@ final class TransferLoop: @unchecked Sendable {
   }
 
   private func start() -> Bool {
-    coffer_curl_multi_set_callbacks(
-      multi,
-      { _, socket, interest, context, _ in
-        if let context { TransferLoop.at(context).watch(socket, interest) }
-        return 0
-      },
-      { _, milliseconds, context in
-        if let context { TransferLoop.at(context).setTimer(milliseconds) }
-        return 0
-      }, Unmanaged.passUnretained(self).toOpaque())
-    _ = coffer_curl_multi_set_number(multi, CURLMOPT_MAXCONNECTS, Self.keptConnections)
-    watch(bell, CURL_POLL_IN)
+    // The event's data are zero, which belongs to no cache.
+    var event = epoll_event()
+    event.events = EPOLLIN.rawValue
+    guard epoll_ctl(epoll, EPOLL_CTL_ADD, bell, &event) == 0 else { return false }
     let thread = BackgroundThread { [self] in run() }
     self.thread.withLock { $0 = thread }
     return thread != nil
@@ -99,27 +90,31 @@ final class TransferLoop: @unchecked Sendable {
 
     var events = [epoll_event](repeating: epoll_event(), count: Self.eventsAtATime)
     while takeMail() {
+      closeDrainedCaches()
       let count = epoll_wait(epoll, &events, Int32(events.count), pause)
-      for event in events.prefix(Int(max(0, count))) where event.data.fd != bell {
-        // libcurl looks itself at what the socket is ready for.
-        _ = coffer_curl_multi_act(multi, event.data.fd, 0)
+      for cache in caches {
+        for event in events.prefix(Int(max(0, count))) { cache.act(on: event) }
+        cache.actOnTimerIfDue()
+        while let (transfer, code) = cache.nextCompleted() {
+          remove(transfer, from: cache, TransferFailure.error(code, transfer))
+        }
       }
-      if WallClock.monotonicNanoseconds() >= timer {
-        timer = .max
-        _ = coffer_curl_multi_act(multi, CURL_SOCKET_BAD, 0)
-      }
-      endCompleted()
       let now = clock.now()
       if now >= nextDeadline { endOverdue(now) }
     }
-    for transfer in Array(transfers.values) {
-      remove(transfer, HTTPClientError(.interrupted, "the HTTP client was stopped"))
+    for cache in caches {
+      for transfer in Array(cache.transfers.values) {
+        remove(transfer, from: cache, HTTPClientError(.interrupted, "the HTTP client was stopped"))
+      }
+      cache.close()
     }
+    caches = []
     release()
   }
 
   /// Milliseconds to wait for events.
   private var pause: Int32 {
+    let timer = caches.reduce(UInt64.max) { min($0, $1.timer) }
     if timer == .max && nextDeadline == .max { return -1 }
     func milliseconds(from now: UInt64, to end: UInt64) -> Int32 {
       end <= now ? 0 : Int32(clamping: (end - now - 1) / 1_000_000 + 1)
@@ -139,17 +134,30 @@ final class TransferLoop: @unchecked Sendable {
     for command in mail.commands {
       switch command {
       case .start(let transfer): start(transfer)
-      case .resume(let transfer): if transfers[transfer.handle.pointer] === transfer { resume(transfer) }
-      case .abandon(let transfer):
-        if transfers[transfer.handle.pointer] === transfer { remove(transfer, nil) }
+      case .resume(let transfer): if cache(of: transfer) != nil { resume(transfer) }
+      case .abandon(let transfer): if let cache = cache(of: transfer) { remove(transfer, from: cache, nil) }
       }
     }
     return !mail.isStopping
   }
 
-  private func release() {
-    coffer_curl_multi_free(multi)
-    for descriptor in [epoll, bell] where descriptor >= 0 { close(descriptor) }
+  private func release() { for descriptor in [epoll, bell] where descriptor >= 0 { close(descriptor) } }
+
+  // MARK: Caches
+
+  private func cache(of transfer: Transfer) -> ConnectionCache? { caches.first { $0.contains(transfer) } }
+
+  /// The cache for a new transfer. Nil if one is needed and cannot be made.
+  private func cache(for origin: Origin) -> ConnectionCache? {
+    if let cache = caches.first(where: { $0.accepts(origin) }) { return cache }
+    lastCacheNumber = max(1, lastCacheNumber &+ 1)
+    guard let cache = ConnectionCache(number: lastCacheNumber, epoll: epoll) else { return nil }
+    caches.append(cache)
+    return cache
+  }
+
+  private func closeDrainedCaches() {
+    while let index = caches.firstIndex(where: \.isDrained) { caches.remove(at: index).close() }
   }
 
   // MARK: Transfers
@@ -179,11 +187,10 @@ final class TransferLoop: @unchecked Sendable {
         guard let context, Transfer.at(context).beginSending() else { return CURL_PREREQFUNC_ABORT }
         return CURL_PREREQFUNC_OK
       }, context)
-    transfers[easy] = transfer
-    nextDeadline = min(nextDeadline, nextCheck(of: transfer, clock.now()))
-    if code != CURLE_OK || coffer_curl_multi_add(multi, easy) != CURLM_OK {
-      remove(transfer, HTTPClientError(.unreachable, "the request cannot be started"))
+    guard code == CURLE_OK, cache(for: Origin(of: transfer))?.add(transfer) == true else {
+      return transfer.end(HTTPClientError(.unreachable, "the request cannot be started"))
     }
+    nextDeadline = min(nextDeadline, nextCheck(of: transfer, clock.now()))
   }
 
   private func resume(_ transfer: Transfer) {
@@ -193,60 +200,38 @@ final class TransferLoop: @unchecked Sendable {
     _ = coffer_curl_resume(transfer.handle.pointer)
   }
 
-  private func remove(_ transfer: Transfer, _ failure: HTTPClientError?) {
-    transfers[transfer.handle.pointer] = nil
-    _ = coffer_curl_multi_remove(multi, transfer.handle.pointer)
+  private func remove(_ transfer: Transfer, from cache: ConnectionCache, _ failure: HTTPClientError?) {
+    // A transfer that could not connect says nothing about the connections that exist.
+    if failure?.kind == .timeout, transfer.deadlines.isConnected { cache.retireConnections(to: Origin(of: transfer)) }
+    cache.remove(transfer)
     transfer.end(failure)
-  }
-
-  private func endCompleted() {
-    var code = CURLE_OK
-    while let easy = coffer_curl_multi_ended(multi, &code) {
-      if let transfer = transfers[easy] { remove(transfer, TransferFailure.error(code, transfer)) }
-    }
   }
 
   private func endOverdue(_ now: UInt64) {
     var next = UInt64.max
-    for transfer in Array(transfers.values) {
-      transfer.lookAtProgress(now)
-      if let expired = transfer.deadlines.expired(now) {
-        remove(transfer, TransferFailure.timeout(expired, transfer))
-      } else if transfer.request.isObsolete?() == true {
-        remove(transfer, HTTPClientError(.interrupted, "the response is no longer needed"))
-      } else {
-        next = min(next, nextCheck(of: transfer, now))
+    for cache in caches {
+      for transfer in Array(cache.transfers.values) {
+        transfer.lookAtProgress(now)
+        if let failure = reasonToEnd(transfer, now) {
+          remove(transfer, from: cache, failure)
+        } else {
+          next = min(next, nextCheck(of: transfer, now))
+        }
       }
     }
     nextDeadline = next
   }
 
+  private func reasonToEnd(_ transfer: Transfer, _ now: UInt64) -> HTTPClientError? {
+    if let expired = transfer.deadlines.expired(now) { return TransferFailure.timeout(expired, transfer) }
+    if transfer.request.isStalled?() == true { return HTTPClientError(.timeout, "the response has stalled") }
+    guard transfer.request.isObsolete?() == true else { return nil }
+    return HTTPClientError(.interrupted, "the response is no longer needed")
+  }
+
   private func nextCheck(of transfer: Transfer, _ now: UInt64) -> UInt64 {
-    min(transfer.deadlines.next, transfer.request.isObsolete == nil ? .max : now + Self.pollInterval)
-  }
-
-  // MARK: libcurl's callbacks
-
-  private static func at(_ context: UnsafeMutableRawPointer) -> TransferLoop {
-    Unmanaged<TransferLoop>.fromOpaque(context).takeUnretainedValue()
-  }
-
-  private func setTimer(_ milliseconds: Int) {
-    timer =
-      milliseconds < 0 ? .max : WallClock.monotonicNanoseconds() &+ UInt64(clamping: milliseconds) &* 1_000_000
-  }
-
-  private func watch(_ descriptor: Int32, _ interest: Int32) {
-    var event = epoll_event()
-    event.data.fd = descriptor
-    if interest == CURL_POLL_IN || interest == CURL_POLL_INOUT { event.events |= EPOLLIN.rawValue }
-    if interest == CURL_POLL_OUT || interest == CURL_POLL_INOUT { event.events |= EPOLLOUT.rawValue }
-    if event.events == 0 {
-      // epoll would go on to report that the peer has closed the connection.
-      epoll_ctl(epoll, EPOLL_CTL_DEL, descriptor, &event)
-    } else if epoll_ctl(epoll, EPOLL_CTL_MOD, descriptor, &event) != 0 {
-      epoll_ctl(epoll, EPOLL_CTL_ADD, descriptor, &event)
-    }
+    let isPolled = transfer.request.isObsolete != nil || transfer.request.isStalled != nil
+    return min(transfer.deadlines.next, isPolled ? now + Self.pollInterval : .max)
   }
 }
 

@@ -58,10 +58,12 @@ package final class OpenWatch: Sendable {
 
   package func stop() { state.withLock { $0.isStopped = true } }
 
-  /// Whether the stream was stopped, or the server's reports are overdue, which means a silently lost connection.
-  package var isOver: Bool {
+  package var isStopped: Bool { state.withLock { $0.isStopped } }
+
+  /// Whether the server's reports are overdue, which means a silently lost connection.
+  package var isStalled: Bool {
     let since = clock.now() - interval - interval - .seconds(3)
-    return state.withLock { $0.isStopped || $0.lastReport.map { $0 < since } == true }
+    return state.withLock { $0.lastReport.map { $0 < since } == true }
   }
 
   package func receive(_ bytes: ArraySlice<UInt8>) -> [Notice] {

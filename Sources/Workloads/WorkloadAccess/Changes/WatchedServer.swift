@@ -57,11 +57,12 @@ extension APIClient {
     _ watch: OpenWatch, report: @escaping (OpenWatch.Notice) -> Void, failed: (APIError) -> Void = { _ in }
   ) -> WatchRetry.End {
     var request = APIRequest("GET", OpenWatch.path, query: watch.query)
-    request.isObsolete = { watch.isOver }
+    request.isObsolete = { watch.isStopped }
+    request.isStalled = { watch.isStalled }
     do throws(APIError) {
       _ = try raw(request) { bytes in
         for notice in watch.receive(bytes) { report(notice) }
-        return !watch.isOver
+        return !watch.isStopped
       }
       return .interrupted
     } catch {

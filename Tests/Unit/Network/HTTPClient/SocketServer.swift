@@ -30,7 +30,8 @@ final class SocketServer: Sendable {
     }
 
     /// Passes bytes on in both directions until one side closes.
-    func relay(toPort port: Int) {
+    /// - Parameter isLost: asked for each piece, which is dropped if it returns true.
+    func relay(toPort port: Int, isLost: () -> Bool = { false }) {
       let other = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
       defer { close(other) }
       var place = SocketServer.loopback(port)
@@ -44,6 +45,7 @@ final class SocketServer: Sendable {
         for (place, side) in sides.enumerated() where side.revents != 0 {
           let count = read(side.fd, &buffer, buffer.count)
           if count <= 0 { return }
+          if isLost() { continue }
           _ = Glibc.send(sides[1 - place].fd, buffer, count, Int32(MSG_NOSIGNAL))
         }
       }

@@ -8,7 +8,8 @@ final class ModelWatches {
     let token: String
     let paths: [String]
     let interval: TimeSpan
-    let isObsolete: () -> Bool
+    /// Whether the client gives the watch up.
+    let isOver: () -> Bool
     let gate = Lockstep.Gate(false)
     var unread: [UInt8] = [UInt8(ascii: "\n")]
     var lastReport: Timestamp?
@@ -27,7 +28,7 @@ final class ModelWatches {
       self.token = token
       paths = values("path")
       interval = values("watch").first.flatMap { TimeSpan(go: $0) } ?? .hours(1)
-      isObsolete = request.isObsolete ?? { false }
+      isOver = { request.isObsolete?() == true || request.isStalled?() == true }
     }
 
     func report(changed: [String] = [], leases: [String] = []) {
@@ -81,7 +82,7 @@ final class ModelWatches {
 
   /// Runs each stream that has unread data or has ended, and returns whether there was such a stream.
   func deliver() -> Bool {
-    let due = open.filter { !$0.unread.isEmpty || $0.isCut || $0.isObsolete() }
+    let due = open.filter { !$0.unread.isEmpty || $0.isCut || $0.isOver() }
     for watch in due { threads.resume(watch.gate) }
     return !due.isEmpty
   }
@@ -93,7 +94,7 @@ final class ModelWatches {
     watch.report()
     open.append(watch)
     defer { open.removeAll { $0 === watch } }
-    while !watch.isCut, !watch.isObsolete() {
+    while !watch.isCut, !watch.isOver() {
       let bytes = watch.unread
       watch.unread = []
       if bytes.isEmpty { threads.park(at: watch.gate) } else if !receive(bytes[...]) { return }

@@ -36,9 +36,10 @@ struct OperatorWatch: WatchedServer {
     request.limits.total = nil
     request.limits.idle = OpenWatch.longestSilence
     // The stream of an earlier token knows nothing about the leases of the next one.
-    let isOver: @Sendable () -> Bool = { watch.isOver || session.current?.id != token.id }
+    let isOver: @Sendable () -> Bool = { watch.isStopped || session.current?.id != token.id }
     let start = StreamStart(warn: nil)
     request.isObsolete = isOver
+    request.isStalled = { watch.isStalled }
     for _ in 0..<2 {
       let response = try? http.stream(request) { bytes in
         guard start.admits(bytes) else { return false }

@@ -108,8 +108,9 @@ package final class MetricsRegistry: Sendable {
     return instruments.withLock { Self.entry(Key(name, labels), in: &$0.summaries) { Summary(clock: clock) } }
   }
 
-  /// The value of the label `cluster`. Empty until the node knows it.
-  package func setClusterName(_ name: String) { clusterName.withLock { $0 = name } }
+  /// The value of the label `cluster`.
+  /// - Parameter name: empty if the node does not know it. Published alerts ignore series whose label is empty.
+  package func setClusterName(_ name: String) { clusterName.withLock { $0 = name.isEmpty ? "unknown" : name } }
 
   /// A summary that replaces an earlier one with this name. `removeSummary` removes it.
   package func newSummary(_ name: String) -> Summary {

@@ -42,7 +42,7 @@ enum MetricCatalog {
     "vault.raft.commitTime": "Summary: writes to the disk and to the other nodes.",
     "vault.raft.fsync": "Summary: how long this node's disk takes to make its log durable, also on standbys.",
     "vault.raft.peers": "Gauge: members of the cluster.",
-    "vault.raft.leader.lastContact": "Gauge: on a standby, the milliseconds since it heard from the leader.",
+    "vault.raft.leader.lastContact": "Gauge: the milliseconds since a standby heard from the leader. 0 on the leader.",
     "vault.raft.volume.size_bytes": "Gauge: the size of the data volume.",
     "vault.raft.volume.free_bytes": "Gauge: the free space of the data volume, without its reserve.",
     "vault.raft_storage.stats.applied_index": "Gauge: the last log entry that the node `peer_id` has applied.",
@@ -64,11 +64,11 @@ enum MetricCatalog {
 
   private static let secrets: StringMap<String> = [
     "vault.token.count": """
-    Gauge: stored tokens, without root and wrapping tokens. The server counts tokens, entities and secrets once a \
+    Gauge: stored tokens, including root and wrapping tokens. The server counts tokens, entities and secrets once a \
     minute, or less often if there are many.
     """,
     "vault.token.count.by_auth": "Gauge: tokens by `auth_method`.",
-    "vault.token.count.by_policy": "Gauge: tokens by `policy`, without `default`.",
+    "vault.token.count.by_policy": "Gauge: tokens by `policy`.",
     "vault.token.count.by_ttl": "Gauge: tokens by `creation_ttl`.",
     "vault.token.creation": "Counter: new tokens, by `auth_method`, `mount_point`, `creation_ttl` and `token_type`.",
     "vault.token.create": "Summary: creations of tokens.",

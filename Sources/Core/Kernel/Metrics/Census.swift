@@ -81,18 +81,15 @@ struct Census {
     for mount in engines where mount.type == "pki" { try countIssuers(of: mount, in: namespace) }
   }
 
-  /// As in Vault, root tokens and the policy `default` do not count.
   mutating func countTokens() throws {
     var tallies: [NamespaceID: (total: Int, methods: Tally, ttls: Tally)] = [.root: (0, Tally(), Tally())]
     var policies = Tally()
     try active.tokens.forEachStored { entry in
-      guard !entry.isRoot, !entry.isWrapping, let namespace = try? active.namespace(of: entry) else {
-        return
-      }
+      guard let namespace = try? active.namespace(of: entry) else { return }
       tallies[namespace.id, default: (0, Tally(), Tally())].total += 1
       tallies[namespace.id]?.methods.add(namespace.mounts.resolve(entry.path)?.mount.snapshot.entry.type ?? "")
       tallies[namespace.id]?.ttls.add(TTLBucket.name(entry.creationTTL))
-      for policy in entry.policies where namespace.id.isRoot && policy != "default" { policies.add(policy) }
+      for policy in entry.policies where namespace.id.isRoot { policies.add(policy) }
     }
     for (name, count) in policies.counts {
       add(count, to: .tokensByPolicy, [("policy", name)] + namespaces.labels(.root))

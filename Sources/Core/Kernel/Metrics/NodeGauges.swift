@@ -8,6 +8,20 @@ struct NodeGauges: NodePart {
   let lifecycle: Lifecycle
   let collection: GaugeCollection = GaugeCollection()
 
+  /// Publishes as 0 what only an event would set. An alert that compares a missing series with 0 stays silent, and so
+  /// does one that waits for an increase, because the first event creates the series.
+  func publishInitialValues() {
+    let metrics = composition.metrics
+    for name in ["vault.core.unsealed", "vault.core.active", "vault.core.unseal_keys.waiting"] {
+      metrics.gauge(name).set(0)
+    }
+    for name in [
+      "vault.core.emergency_access.used", "vault.core.emergency_access.refused", "vault.audit.log_request_failure",
+      "vault.audit.log_response_failure", "vault.autosnapshots.save.errors",
+    ] { _ = metrics.counter(name) }
+    _ = metrics.summary("vault.core.leadership_lost")
+  }
+
   /// Updates the metrics that only change slowly. Call this every few seconds.
   func update() {
     let metrics = composition.metrics
@@ -27,8 +41,9 @@ struct NodeGauges: NodePart {
     guard let cluster = composition.cluster else { return }
     let view = cluster.status
     metrics.gauge("vault.raft.peers").set(Double(max(1, view.members.count)))
+    let silence = lifecycle.state == nil ? view.leader?.age : nil
+    metrics.gauge("vault.raft.leader.lastContact").set(Double(silence?.nanoseconds ?? 0) / 1_000_000)
     guard let state = lifecycle.state else {
-      metrics.gauge("vault.raft.leader.lastContact").set(Double(view.leader?.age.nanoseconds ?? 0) / 1_000_000)
       // Only the leader knows how healthy the others are.
       for name in ["vault.autopilot.healthy", "vault.autopilot.failure_tolerance", "vault.autopilot.node.healthy"] {
         metrics.setGauges(name, [])

@@ -87,12 +87,7 @@ package final class Node: Sendable {
     requests = composition.metrics.summary("vault.core.handle_request")
     logins = composition.metrics.summary("vault.core.handle_login_request")
     composition.metrics.setClusterName(settings.clusterName)
-    composition.metrics.gauge("vault.core.unsealed").set(0)
-    // Alerts compare the counts of rare events with 0.
-    _ = composition.metrics.summary("vault.core.leadership_lost")
-    _ = composition.metrics.counter("vault.core.emergency_access.used")
-    _ = composition.metrics.counter("vault.audit.log_request_failure")
-    _ = composition.metrics.counter("vault.audit.log_response_failure")
+    gauges.publishInitialValues()
     systemEngine = try Self.sealedSystemEngine(composition)
     probePaths = StringSet(
       systemEngine.routes.filter { $0.traits.contains(.probe) }.map { "sys/" + $0.pattern.description })

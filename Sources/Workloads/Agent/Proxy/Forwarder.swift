@@ -4,6 +4,7 @@ internal import HTTPServer
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
+internal import ServerMetrics
 
 /// Passes requests on to the server, with the agent's token if the configuration says so.
 struct Forwarder: Sendable {
@@ -18,11 +19,13 @@ struct Forwarder: Sendable {
   private let configuration: ProxyConfiguration
   private let cache: LeaseCache?
   private let environment: ProxyEnvironment
+  private let errors: Counter
 
   init(_ configuration: ProxyConfiguration, cache: LeaseCache?, environment: ProxyEnvironment) {
     self.configuration = configuration
     self.cache = cache
     self.environment = environment
+    errors = environment.metrics.counter("vault.proxy.error")
   }
 
   /// - Parameter duration: how long the server may take. Zero for the client's usual limit.
@@ -73,7 +76,7 @@ struct Forwarder: Sendable {
   {
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try environment.server.http.send(outbound) } catch {
-      environment.metrics.counter("vault.proxy.error").increment()
+      errors.increment()
       environment.log.warn("a request could not be passed on", [("path", request.path), ("error", error.description)])
       return .errors(error.kind == .timeout ? 504 : 502, error.description)
     }

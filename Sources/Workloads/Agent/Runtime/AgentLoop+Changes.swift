@@ -23,6 +23,8 @@ extension AgentLoop {
     case .warnOfPolling: log.warn(WatchFallback.warning)
     case .rescheduled: break
     }
-    environment.metrics.gauge("vault.agent.watch.down").set(watch.isPolling ? 1 : 0)
+    publishWatchState()
   }
+
+  func publishWatchState() { environment.metrics.gauge("vault.agent.watch.down").set(watch.isPolling ? 1 : 0) }
 }

@@ -65,6 +65,7 @@ final class AgentLoop {
       background: environment.background
     ) { events.post(.changes($0)) }
     runner = Self.makeRunner(configuration, environment)
+    publishWatchState()
   }
 
   var now: Timestamp { environment.clock.now() }

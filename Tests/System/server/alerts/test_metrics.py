@@ -1,14 +1,19 @@
 """Compares the server's metrics with those of Vault, and with those that the alert rules and the dashboard use."""
 
+import contextlib
 import json
 import re
 from pathlib import Path
 
 import pytest
 
+from harness import server_logs
 from harness.alerts import firing
 from harness.client import Client
 from harness.paths import ROOT
+from harness.ports import free_port
+from harness.program import Connection
+from harness.server_process import launch
 from harness.waiting import eventually
 
 NAME = re.compile(r"\b(?:vault|process)_[a-zA-Z_]+")
@@ -20,6 +25,10 @@ ELSEWHERE = re.compile(
 # What `load` causes.
 COUNTED = [
     'vault_token_count_by_auth{auth_method="userpass"',
+    # The root token, and that of a login, which lasts more than 30 days.
+    'vault_token_count_by_ttl{cluster="c1",creation_ttl="+Inf",namespace="root"} 2\n',
+    'vault_token_count_by_policy{cluster="c1",namespace="root",policy="root"} 1\n',
+    'vault_token_count_by_policy{cluster="c1",namespace="root",policy="default"} 1\n',
     'vault_secret_pki_expiring_issuers{mount_point="pki/",namespace="root"} 1\n',
 ]
 
@@ -106,6 +115,56 @@ def test_a_server_that_is_gone_or_short_of_memory_has_an_alert(metrics, tmp_path
     used = re.search(r"^process_resident_memory_bytes (\S+)", metrics, re.M)[1]
     unlimited = re.sub(r"^vault_runtime_memory_limit_bytes .*", "", metrics, flags=re.M)
     assert ("CofferMemory", "") in firing(f"{unlimited}\nvault_runtime_memory_limit_bytes {used}", tmp_path)
+
+
+def test_a_node_that_was_never_unsealed_has_the_series_that_alerts_compare_with_0(servers):
+    def lines():
+        return Client(server).answer("GET", "sys/metrics?format=prometheus").body.decode().splitlines()
+
+    server = servers.prepare(listener="telemetry { unauthenticated_metrics_access = true }")
+    server.start(wait=False)
+    assert set(eventually(lines, "it has metrics", tolerate=OSError)) >= {
+        'vault_core_active{cluster="unknown"} 0',
+        'vault_core_unsealed{cluster="unknown"} 0',
+        "vault_core_unseal_keys_waiting 0",
+        "vault_core_emergency_access_refused 0",
+        "vault_autosnapshots_save_errors 0",
+    }
+
+
+def test_the_size_of_the_last_snapshot_outlasts_a_restart(servers, tmp_path):
+    def size():
+        text = root.answer("GET", "sys/metrics?format=prometheus").body.decode()
+        return re.findall(r'^vault_autosnapshots_snapshot_size{name="daily"} ([1-9]\d*)', text, re.M)
+
+    server = servers.start()
+    root = Client(server, server.root)
+    settings = {"interval": "24h", "storage_type": "local", "path_prefix": str(tmp_path), "local_max_space": 1 << 30}
+    root.write("sys/storage/raft/snapshot-auto/config/daily", **settings)
+    before = eventually(size, "the first snapshot is stored")
+    server.stop()
+    server.start()
+    assert eventually(size, "the size is known") == before
+
+
+def test_an_agent_has_the_series_of_its_alerts_before_their_first_event(binary, tmp_path):
+    def lines():
+        with contextlib.closing(Connection(port)) as connection:
+            return connection.request("GET", "/agent/v1/metrics?format=prometheus").body.decode().splitlines()
+
+    port, configuration = free_port(), tmp_path / "agent.hcl"
+    configuration.write_text(
+        f'vault {{ address = "http://127.0.0.1:{port + 1}" }}\napi_proxy {{}}\n'
+        f'listener "tcp" {{\n  address = "127.0.0.1:{port}"\n  tls_disable = true\n}}'
+    )
+    agent = launch([binary, "agent", f"-config={configuration}"], tmp_path / "agent.log")
+    try:
+        wanted = {"vault_agent_watch_down 0", "vault_proxy_error 0"}
+        eventually(lambda: set(lines()) >= wanted, f"the metrics have {wanted}", tolerate=OSError)
+    finally:
+        agent.kill()
+        agent.wait()
+        server_logs.release(tmp_path / "agent.log")
 
 
 def test_syncs_of_the_log_are_measured(metrics):

@@ -20,7 +20,7 @@ struct NodeMetricsTests {
     let cluster = try #require(server.node.state?.cluster.name)
     for line in [
       #"vault_core_unsealed{cluster="\#(cluster)"} 1"#,
-      #"vault_token_count{cluster="\#(cluster)",namespace="root"} 1"#,
+      #"vault_token_count{cluster="\#(cluster)",namespace="root"} 2"#,
       #"vault_token_count_by_auth{auth_method="badge",cluster="\#(cluster)",namespace="root"} 1"#,
       #"vault_identity_entity_count{cluster="\#(cluster)",namespace="root"} 1"#,
       #"vault_secret_kv_count{cluster="\#(cluster)",mount_point="secret/",namespace="root"} 1"#,

@@ -120,7 +120,10 @@ package final class SnapshotScheduler: NodePart {
 
   // MARK: Taking snapshots
 
-  private static let snapshotGauges = ["vault.autosnapshots.last.success.time", "vault.autosnapshots.last.success.age"]
+  private static let snapshotGauges = [
+    "vault.autosnapshots.last.success.time", "vault.autosnapshots.last.success.age",
+    "vault.autosnapshots.snapshot.size",
+  ]
   static let unsavedGauge: String = "vault.autosnapshots.unsaved.age"
 
   /// When the last good snapshot of a schedule was taken.
@@ -219,7 +222,8 @@ package final class SnapshotScheduler: NodePart {
     guard (try? schedule(name)) != nil else { return }
     successes.withLock { $0[name] = status.last?.start }
     let age = composition.clock.now() - (status.last?.start ?? status.created ?? started)
-    for (gauge, value) in zip(Self.snapshotGauges, [status.last?.start.seconds ?? 0, age.seconds]) {
+    let values = [status.last?.start.seconds ?? 0, age.seconds, Int64(status.last?.bytes ?? 0)]
+    for (gauge, value) in zip(Self.snapshotGauges, values) {
       composition.metrics.gauge(gauge, [("name", name)]).set(Double(value))
     }
   }
@@ -254,7 +258,6 @@ package final class SnapshotScheduler: NodePart {
       status.last = success
       status.error = ""
       status.consecutiveErrors = 0
-      composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(success.bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
       if upload.permitsDeleting(in: storage) {
         deleteExpired(schedule, newest: newest, after: previous, in: storage, &status)

@@ -105,6 +105,7 @@ package final class LeaseStore: Sendable {
       committed: { [weak self] entry in
         if entry.hasLeases { self?.work.update { $0.expectOrphaned() } }
       })
+    tokens.onLeaseCountChanged { [gauge = meters.leases] in gauge.add(Double($0)) }
   }
 
   // MARK: Creating

@@ -19,6 +19,17 @@ package struct HourlyIndex: Sendable {
     return prefix + folder + name
   }
 
+  /// How many more entries the batch adds than it deletes.
+  func growth(by batch: WriteBatch) -> Int {
+    batch.writes.reduce(0) { sum, write in
+      switch write {
+      case .put(let key, _) where key.hasPrefix(prefix): sum + 1
+      case .delete(let key) where key.hasPrefix(prefix): sum - 1
+      default: sum
+      }
+    }
+  }
+
   /// Calls `body` for every entry whose hour is greater than `after` and at most `last`.
   package func forEachEntry(
     in store: any LogicalStore, after: Int64 = -1, through last: Int64 = .max,

@@ -25,6 +25,8 @@ package final class TokenStore: Sendable {
     let committed: @Sendable (TokenEntry) -> Void
   }
   private let listeners = Locked<[Listener]>([])
+  private struct CountListener { let changed: @Sendable (Int) -> Void }
+  private let leaseCountListener: Locked<CountListener?> = Locked(nil)
   /// Called before a token is stored. It can return a closure that is called afterwards with the new token, or with nil
   /// if storing failed.
   package typealias Admission = @Sendable (TokenEntry) throws -> (@Sendable (TokenEntry?) -> Void)?
@@ -56,6 +58,11 @@ package final class TokenStore: Sendable {
     committed: @escaping @Sendable (TokenEntry) -> Void = { _ in }
   ) {
     listeners.withLock { $0.append(Listener(writes: body, committed: committed)) }
+  }
+
+  /// Calls `body` with the difference after each commit that changes the number of tokens with a lease.
+  package func onLeaseCountChanged(_ body: @escaping @Sendable (_ difference: Int) -> Void) {
+    leaseCountListener.withLock { $0 = CountListener(changed: body) }
   }
 
   /// Calls `body` before each new token is stored. An error that it throws goes to the caller that creates the token.
@@ -297,6 +304,8 @@ package final class TokenStore: Sendable {
     defer { for token in tokens { cache.invalidate(token.entry.key) } }
     do {
       _ = try store.commit(batch)
+      let growth = TokenPaths.expiry.growth(by: batch)
+      if growth != 0 { leaseCountListener.withLock { $0 }?.changed(growth) }
       return true
     } catch {
       if error == .conflict { return false }

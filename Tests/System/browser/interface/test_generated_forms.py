@@ -96,6 +96,7 @@ IMMUTABLE = ("ssh-ca", "totp-key", "cert-crl")
 NO_KINDS = {
     "*/acme/* *oidc/callback */authorize auth/token/lookup* aws/creds/* aws/sts/* totp/code/* */generate": "actions",
     "sys/generate-* sys/init sys/internal/specs/* sys/loggers* sys/rekey* sys/wrapping/*": "actions",
+    "sys/storage/raft/snapshot": "a download and a restore",
     "auth/token/inherited-entities sys/emergency-access/* sys/verify-seal/key-copy": "actions",
     "sys/internal/counters/* sys/plugins/* sys/config/group-policy-application": "only for Vault's clients",
     "sys/config/owners/*": "a report of config apply",

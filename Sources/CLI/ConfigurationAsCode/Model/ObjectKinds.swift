@@ -376,6 +376,7 @@ package enum ObjectKinds {
     declared allowed_user_key_lengths ttl max_ttl not_before_duration allow_user_certificates allow_host_certificates
     declared allow_bare_domains allow_subdomains allow_user_key_ids allowed_users_template allowed_domains_template
     declared default_user_template default_extensions_template allow_empty_principals
+    declared allow_commas_in_identity_templates
     computed number port
     """)
 

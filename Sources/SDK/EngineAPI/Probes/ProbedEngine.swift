@@ -2,10 +2,10 @@ package import Primitives
 
 /// An engine or auth method that depends on other systems, and can find out whether they work for it.
 ///
-/// A failure needs two witnesses: a real request, whose client may be at fault, and a probe, which may ask for something
-/// that no client needs. A probe that fails alone gives a warning. Probes are repeated while either problem lasts.
+/// A failure needs both a real request, whose client may be at fault, and a probe, which may ask for something that no
+/// client needs. A probe that fails alone gives a warning. Probes are repeated while either problem lasts.
 ///
-/// Routes that issue credentials are watched without the engine's help, and so are logins, renewals and revocations that
+/// Routes that issue credentials are watched without the engine's help. So are logins, renewals and revocations that
 /// use `MountContext.http`. Other work reports its results to `MountContext.probes`.
 ///
 /// Checks run beside `Engine.work`, on other threads. They only read, and send no password that was refused.

@@ -43,7 +43,7 @@ extension JWTMethod {
       brake.clear()
       return .works
     case .refused(let reason):
-      brake.noteRefusal(reason, .checks)
+      brake.noteRefusal(reason)
       return .fails("client: " + (brake.objectionToCheck ?? reason))
     }
   }

@@ -32,7 +32,7 @@ extension LeaseStore {
       }
       let granted: LeaseRequest
       do { granted = try mount.engine.renew(stored.lease.request, increment) } catch {
-        if (error as? EngineError)?.code == .secretIsGone { try revoke(id, sync: false, now: now) }
+        if (error as? EngineError)?.code == .secretIsGone { try endClaimed(id, now: now) }
         throw EngineError.invalid("failed to renew entry: \(Self.response(error))")
       }
       var limits = EffectiveTTL.Limits(defaultTTL: mount.settings.defaultTTL, maxTTL: mount.settings.maxTTL)
@@ -56,6 +56,13 @@ extension LeaseStore {
       dependencies.changed(.renewed, lease)
       return (lease, effective.warnings)
     }
+  }
+
+  /// Revokes a lease before its client learns of the failed renewal, because the client's next step is a lookup. If the
+  /// engine fails, workers retry.
+  private func endClaimed(_ id: String, now: Timestamp) throws {
+    try markRevoked([id], now: now)
+    if let marked = try read(id) { _ = try? finishClaimed(marked, force: false, now: now) }
   }
 
   /// Runs `body` while no other caller can renew or revoke the lease.

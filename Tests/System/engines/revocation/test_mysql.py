@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import re
 
 import pytest
 
@@ -70,9 +71,7 @@ class Mount(API):
         return session
 
     def waiting(self):
-        return self.sql(
-            f"select id from information_schema.processlist where info like '%get_lock(_{self.name}_,%' and id <> connection_id()"
-        )
+        return self.sql(f"select id from information_schema.processlist where state = 'User lock' and db = '{self.name}'")
 
     def wait_at_the_gate(self, user, statement):
         session = self.session(user)
@@ -143,7 +142,7 @@ def test_a_revocation_does_not_wait_for_a_backup(mount):
     session = mount.session(user)
     mount.keeper.ask("flush tables with read lock; select 1")
     refusal = mount.ask("PUT", "sys/leases/revoke", {"lease_id": user.lease}, expected=[400])
-    assert "Lock wait timeout" in refusal.json["errors"][0] and not session.works()
+    assert re.search("Lock wait timeout|max_statement_time", refusal.json["errors"][0]) and not session.works()
     mount.keeper.ask("unlock tables; select 1")
     assert mount.end(user) == ""
 

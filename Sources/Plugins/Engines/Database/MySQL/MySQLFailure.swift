@@ -30,7 +30,7 @@ extension MySQLError {
     var failure = DatabaseError(
       description, isUnavailable: isUnavailable, isOutcomeUnknown: breaksConnection || hasChanged,
       isRefusal: code != 0 && !isUnavailable && !hasChanged)
-    failure.isBlockedByLock = code == 1205
+    failure.isBlockedByLock = [1205, 1969].contains(code)
     return failure
   }
 }

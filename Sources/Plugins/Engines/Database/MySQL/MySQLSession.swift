@@ -114,8 +114,10 @@ struct MySQLSession {
 
   /// Forbids logins, as far as the server and the engine's rights allow.
   func lock(_ user: PlaceholderValues) throws(MySQLError) {
+    // MariaDB waits for its table of users without regard to `lock_wait_timeout`.
+    let limit = "/*M! SET STATEMENT max_statement_time = \(UserDeletion.lockTimeout.seconds + 1) FOR */"
     for account in try accounts(of: user) {
-      do throws(MySQLError) { try run("ALTER USER \(account) ACCOUNT LOCK") } catch {
+      do throws(MySQLError) { try run("\(limit) ALTER USER \(account) ACCOUNT LOCK") } catch {
         if error.isUnavailable { throw error }
       }
     }

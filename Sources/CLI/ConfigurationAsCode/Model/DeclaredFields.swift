@@ -386,9 +386,9 @@ let declaredFields: StringMap<String> = [
     """,
   "ssh/roles/{name}": """
     duration max_ttl not_before_duration=30s ttl
-    flag allow_bare_domains allow_empty_principals allow_host_certificates allow_subdomains
-    flag allow_user_certificates allow_user_key_ids allowed_domains_template allowed_users_template
-    flag default_extensions_template default_user_template
+    flag allow_bare_domains allow_commas_in_identity_templates allow_empty_principals allow_host_certificates
+    flag allow_subdomains allow_user_certificates allow_user_key_ids allowed_domains_template
+    flag allowed_users_template default_extensions_template default_user_template
     map allowed_user_key_lengths default_critical_options default_extensions
     number port=22
     text algorithm_signer=default allowed_critical_options allowed_domains allowed_extensions allowed_users

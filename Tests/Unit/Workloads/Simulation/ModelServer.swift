@@ -187,6 +187,7 @@ final class ModelServer: @unchecked Sendable {
     case "sys/leases/lookup": return data(["ttl": .int((grant.end - now).seconds)])
     case "sys/leases/renew":
       // The status is that for a lease that has ended.
+      if !database.refusesRenewals, database.users[id] == nil { revoke(lease: id) }
       guard !database.refusesRenewals, database.users[id] != nil else { return refusal(400, "failed to renew entry") }
       storage.leases[id]?.end = min(now + .seconds(leaseTTL), grant.maximum)
       database.users[id] = storage.leases[id]?.end

@@ -138,6 +138,25 @@ import VaultSecrets
     #expect(team.field("database", "username") != username)
   }
 
+  @Test func aFailedRenewalIsShownAndOneThatEndsTheLeaseReplacesItAtOnce() throws {
+    let team = try SimulatedTeam(leaseDuration: 3600)
+    func renewal() -> Condition.Status? { team.status(.vaultDynamicSecret, "database")?.condition("LeaseRenewal")?.status }
+    try create(team)
+    team.simulation.run(.seconds(5))
+    let username = try #require(team.field("database", "username"))
+    team.vault.proxy = { $0.path == "sys/leases/renew" ? .failure(.refused(status: 400, "")) : nil }
+    team.simulation.run(.seconds(2800))
+    #expect(renewal() == .no)
+    #expect(team.field("database", "username") == username)
+    team.vault.proxy = { [vault = team.vault] request in
+      if request.path == "sys/leases/renew" { vault.revoke(request.body?["lease_id"]?.stringValue ?? "") }
+      return nil
+    }
+    team.simulation.run(.seconds(61))
+    #expect(team.field("database", "username") != username)
+    #expect(renewal() == .yes)
+  }
+
   @Test func aSyncWithNothingToDoClearsTheErrorOfAnOutage() throws {
     let team = try SimulatedTeam(leaseDuration: 3600)
     try create(team)

@@ -33,8 +33,15 @@ struct HSMLibrary: @unchecked Sendable {
 
   /// Some libraries look for tokens only when they are initialised. This repeats it, unless a session would end. The
   /// caller must hold `opening`.
-  func findNewTokens() {
+  func reloadTokens() {
     if sessions.withLock({ $0 }) == 0 { coffer_pkcs11_reset(list) }
+  }
+
+  /// SoftHSM reads the PIN only when it is initialised, so it would accept an old one until the next start.
+  var cachesPIN: Bool {
+    var information = CK_INFO()
+    guard functions.C_GetInfo(&information) == CKR_OK else { return false }
+    return withUnsafeBytes(of: information.manufacturerID) { $0.starts(with: "SoftHSM ".utf8) }
   }
 
   static let wrongPIN = SealError.refused("the HSM refused the PIN: correct it and restart the server")

@@ -26,11 +26,11 @@ package enum HSMMechanism: UInt, Sendable {
     }
   }
 
-  /// Passes the mechanism with its parameters to `body`.
+  /// Passes the mechanism with its parameters to `body`. The module may use them until the operation ends, and may
+  /// replace the nonce by its own.
   func with<R>(
-    nonce: [UInt8], hash: PKCS11Seal.OAEPHash, _ body: (UnsafeMutablePointer<CK_MECHANISM>) -> R
+    nonce: inout [UInt8], hash: PKCS11Seal.OAEPHash, _ body: (UnsafeMutablePointer<CK_MECHANISM>) -> R
   ) -> R {
-    var nonce = nonce
     func call<P>(_ parameters: inout P) -> R {
       withUnsafeMutableBytes(of: &parameters) { bytes in
         var mechanism = CK_MECHANISM(

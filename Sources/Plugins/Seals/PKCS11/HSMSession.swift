@@ -18,9 +18,14 @@ final class HSMSession {
     // Generated keys need a session that can write.
     let flags = CKF_SERIAL_SESSION | (configuration.generatesKey ? CKF_RW_SESSION : 0)
     (slot, handle) = try library.opening.withLock { _ throws(SealError) in
+      if library.cachesPIN { library.reloadTokens() }
       let slot = try Self.slot(configuration, library)
       var handle: CK_SESSION_HANDLE = 0
-      try HSMLibrary.check(functions.C_OpenSession(slot, flags, nil, nil, &handle), "C_OpenSession")
+      let result = functions.C_OpenSession(slot, flags, nil, nil, &handle)
+      // AWS CloudHSM has no read-only sessions.
+      if result != CKR_OK, functions.C_OpenSession(slot, flags | CKF_RW_SESSION, nil, nil, &handle) != CKR_OK {
+        try HSMLibrary.check(result, "C_OpenSession")
+      }
       library.sessions.withLock { $0 += 1 }
       return (slot, handle)
     }
@@ -43,7 +48,7 @@ final class HSMSession {
   ) throws(SealError) -> CK_SLOT_ID {
     if let slot = configuration.slot { return CK_SLOT_ID(slot) }
     if let slot = try slot(ofToken: configuration.tokenLabel, library.functions) { return slot }
-    library.findNewTokens()
+    library.reloadTokens()
     if let slot = try slot(ofToken: configuration.tokenLabel, library.functions) { return slot }
     throw .refused("the HSM has no token with the label \"\(configuration.tokenLabel)\"")
   }

@@ -92,18 +92,30 @@ package struct PKCS11Seal: Seal {
     let mechanism = configuration.mechanism ?? (session.supports(CKM_AES_GCM) ? .aesGCM : .aesCBC)
     let key = try key(mechanism.encryptionKeyClass, in: session, mayGenerate: mechanism != .rsaOAEP)
     let functions = session.functions
-    let nonce = random.bytes(mechanism.nonceBytes)
-    let started = mechanism.with(nonce: nonce, hash: configuration.oaepHash) {
-      functions.C_EncryptInit(session.handle, $0, key)
-    }
-    try HSMLibrary.check(started, "C_EncryptInit")
     var ciphertext = [UInt8](repeating: 0, count: Self.maximumBytes)
     var count = CK_ULONG(ciphertext.count)
-    let result = dataKey.withBytes { bytes in
-      // The HSM only reads the data key.
-      let input = UnsafeMutableRawBufferPointer(mutating: bytes).assumingMemoryBound(to: UInt8.self)
-      return functions.C_Encrypt(session.handle, input.baseAddress, CK_ULONG(input.count), &ciphertext, &count)
+    var result = CKR_OK
+    /// Returns the result of `C_EncryptInit`.
+    func attempt(_ nonce: inout [UInt8]) -> CK_RV {
+      mechanism.with(nonce: &nonce, hash: configuration.oaepHash) { parameters -> CK_RV in
+        let started = functions.C_EncryptInit(session.handle, parameters, key)
+        guard started == CKR_OK else { return started }
+        result = dataKey.withBytes { bytes in
+          // The HSM only reads the data key.
+          let input = UnsafeMutableRawBufferPointer(mutating: bytes).assumingMemoryBound(to: UInt8.self)
+          return functions.C_Encrypt(session.handle, input.baseAddress, CK_ULONG(input.count), &ciphertext, &count)
+        }
+        return started
+      }
     }
+    var nonce = random.bytes(mechanism.nonceBytes)
+    var started = attempt(&nonce)
+    if started != CKR_OK && mechanism == .aesGCM {
+      // AWS CloudHSM accepts only zeros, and writes its own nonce over them. If they stay, the result is not safe.
+      nonce = [UInt8](repeating: 0, count: mechanism.nonceBytes)
+      if attempt(&nonce) == CKR_OK, nonce.contains(where: { $0 != 0 }) { started = CKR_OK }
+    }
+    try HSMLibrary.check(started, "C_EncryptInit")
     try HSMLibrary.check(result, "C_Encrypt")
     let encoded = Base64.encode(Array(ciphertext.prefix(Int(min(count, CK_ULONG(ciphertext.count))))))
     return "\(mechanism.rawValue):\(Base64.encode(nonce)):\(encoded)"
@@ -134,10 +146,11 @@ package struct PKCS11Seal: Seal {
     _ ciphertext: [UInt8], nonce: [UInt8], mechanism: HSMMechanism, in session: HSMSession
   ) throws(SealError) -> SecretBytes {
     var ciphertext = ciphertext
+    var nonce = nonce
     let capacity = max(Self.maximumBytes, ciphertext.count)
     let key = try key(mechanism.decryptionKeyClass, in: session, mayGenerate: false)
     let functions = session.functions
-    let started = mechanism.with(nonce: nonce, hash: configuration.oaepHash) {
+    let started = mechanism.with(nonce: &nonce, hash: configuration.oaepHash) {
       functions.C_DecryptInit(session.handle, $0, key)
     }
     try HSMLibrary.check(started, "C_DecryptInit")

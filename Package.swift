@@ -467,7 +467,8 @@ let program = Folder(
       "coffer", at: "",
       imports: [
         "Agent", "AppRoleMethod", "AuditAPI", "AutoAuth", "AWSClient", "AWSEngine", "AWSKMSSeal", "AWSMethod",
-        "AWSSignature", "AzureKeyVaultSeal", "AzureMethod", "AzureSnapshotStorage", "CCommit", "CertMethod", "Client",
+        "AWSSignature", "AzureKeyVaultSeal", "AzureMethod", "AzureSnapshotStorage", "CCommit", "CertMethod",
+        "ChildPrograms", "Client",
         "CloudCredentials", "ClusterNode", "CommandFramework", "Commands", "CommandTable", "ConfigurationAsCode",
         "ConfigurationCommands", "Cryptography", "CSystem", "CubbyholeEngine", "DatabaseEngine", "EngineAPI",
         "ExternalSecrets", "FileAuditDevice", "Gateway", "GCPCKMSSeal", "GCPMethod", "GCSSnapshotStorage",

@@ -1,5 +1,6 @@
 internal import AWSClient
 internal import AWSSignature
+internal import ChildPrograms
 internal import CommandFramework
 internal import HTTPClientAPI
 internal import Primitives
@@ -21,8 +22,7 @@ struct AWSAddresses {
   }()
 
   func service(_ name: String, region: String) -> String {
-    let usesFIPS = environment["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true"
-    return "https://" + AWSPartition.host(of: name, region: region, usesFIPS: usesFIPS)
+    "https://" + AWSPartition.host(of: name, region: region, environment: environment)
   }
 
   /// That of the environment or the profile.
@@ -34,6 +34,8 @@ struct AWSAddresses {
     CredentialChain(
       environment: environment, region: region, services: .aws(environment: environment), http: http, clock: .system,
       readFile: { path in try? FileAccess.system.read(path).get() },
-      runProgram: { words, limit in Blocking.run { try? HelperProgram.run(words, input: [], limit: limit).get() } })
+      runProgram: { words, limit in
+        try Blocking.run { () throws -> [UInt8] in try ChildProgram(words).run(atMost: limit) }
+      })
   }
 }

@@ -8,6 +8,8 @@ internal import SecretMemory
 /// instance's role. A source that is set up and fails is an error, because the next one would be another identity.
 package struct CredentialChain: Sendable {
   typealias Lease = TemporaryCredentials.Lease
+  /// Returns the output of a program. If it fails, throws a reason that contains no secrets, or else returns nil.
+  package typealias Run = @Sendable (_ words: [String], _ limit: TimeSpan) throws -> [UInt8]?
 
   let environment: StringMap<String>
   let region: String
@@ -16,13 +18,12 @@ package struct CredentialChain: Sendable {
   let clock: WallClock
   /// Nil if the file cannot be read.
   let readFile: @Sendable (_ path: String) -> [UInt8]?
-  /// Returns the output of a program. Nil if it fails, or does not end in time.
-  let runProgram: @Sendable (_ words: [String], _ limit: TimeSpan) -> [UInt8]?
+  let runProgram: Run
 
   package init(
     environment: StringMap<String>, region: String, services: CredentialServices, http: any HTTPClient,
     clock: WallClock, readFile: @escaping @Sendable (_ path: String) -> [UInt8]?,
-    runProgram: @escaping @Sendable (_ words: [String], _ limit: TimeSpan) -> [UInt8]?
+    runProgram: @escaping Run
   ) {
     self.environment = environment
     self.region = region
@@ -69,6 +70,8 @@ package struct CredentialChain: Sendable {
   }
 
   static let defaultSession = "coffer"
+
+  package var hasEnvironmentKeys: Bool { environmentKeys != nil }
 
   var environmentKeys: AWSKeys? {
     guard let id = variable("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"),

@@ -22,10 +22,9 @@ package struct CredentialServices: Sendable {
 
   /// The real ones.
   package static func aws(environment: StringMap<String>) -> CredentialServices {
-    let usesFIPS = environment["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true"
     let usesIPv6 = environment["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"]?.lowercased() == "ipv6"
     return CredentialServices(
-      securityTokens: { "https://\(AWSPartition.host(of: "sts", region: $0, usesFIPS: usesFIPS))/" },
+      securityTokens: { "https://\(AWSPartition.host(of: "sts", region: $0, environment: environment))/" },
       instanceMetadata: usesIPv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254",
       containerMetadata: "http://169.254.170.2")
   }

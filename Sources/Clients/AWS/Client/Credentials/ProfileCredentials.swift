@@ -76,9 +76,12 @@ extension CredentialChain {
     }
     if let command = profile["credential_process"] {
       // Neither the command nor its output is in the message, because both can contain secrets.
-      guard let output = runProgram(["/bin/sh", "-c", command], Self.programLimit) else {
-        throw AWSError(.unavailable, "the credential_process of the AWS profile \"\(name)\" has failed")
+      let failed = "the credential_process of the AWS profile \"\(name)\" has failed"
+      let output: [UInt8]?
+      do { output = try runProgram(["/bin/sh", "-c", command], Self.programLimit) } catch {
+        throw AWSError(.unavailable, "\(failed): \(error)")
       }
+      guard let output else { throw AWSError(.unavailable, failed) }
       guard let lease = Self.lease(printed: output) else {
         throw refusal("has a credential_process that prints no credentials of version 1")
       }

@@ -1,4 +1,5 @@
 import AWSSignature
+import Primitives
 import Testing
 
 @Suite struct AWSPartitionTests {
@@ -21,5 +22,18 @@ import Testing
   ])
   func certifiedHostsCanBeChosen(service: String, region: String, host: String) {
     #expect(AWSPartition.host(of: service, region: region, usesFIPS: true) == host)
+  }
+
+  @Test(arguments: [
+    ("kms", "eu-central-1", false, "kms.eu-central-1.api.aws"),
+    ("kms", "cn-northwest-1", false, "kms.cn-northwest-1.api.amazonwebservices.com.cn"),
+    ("sts", "us-gov-east-1", true, "sts-fips.us-gov-east-1.api.aws"), ("sts", "", false, "sts.us-east-1.api.aws"),
+    ("iam", "eu-central-1", false, "iam.global.api.aws"), ("iam", "us-gov-east-1", true, "iam.us-gov.api.aws"),
+    ("backups.s3", "eu-central-1", false, "backups.s3.dualstack.eu-central-1.amazonaws.com"),
+    ("s3", "us-east-2", true, "s3-fips.dualstack.us-east-2.amazonaws.com"),
+  ])
+  func hostsWithIPv6CanBeChosen(service: String, region: String, usesFIPS: Bool, host: String) {
+    let environment: StringMap<String> = ["AWS_USE_DUALSTACK_ENDPOINT": "true", "AWS_USE_FIPS_ENDPOINT": "\(usesFIPS)"]
+    #expect(AWSPartition.host(of: service, region: region, environment: environment) == host)
   }
 }

@@ -18,6 +18,8 @@ struct VaultKMS: Sendable {
   /// All seals of the configuration, which wrap the new root key.
   let seals: ConfiguredSeals
   private let seal: any Seal
+  /// Vault lets variables override its stanza, so this may be the seal that has its key.
+  private let overridden: (any Seal)?
   private let program: SourceProgram
 
   /// - Parameter type: the one in the Vault's data.
@@ -29,6 +31,7 @@ struct VaultKMS: Sendable {
         "the configuration has no seal of the type \(type), which unseals this \(program)")
     }
     seal = named.seal
+    overridden = named.overridden
   }
 
   /// The seals in the configuration that the command names.
@@ -55,6 +58,13 @@ struct VaultKMS: Sendable {
   }
 
   private func decrypt(_ ciphertext: [UInt8], of wrapped: WrappedKey) throws -> SecretBytes {
+    do { return try decrypt(ciphertext, of: wrapped, with: seal) } catch {
+      guard let overridden, let value = try? decrypt(ciphertext, of: wrapped, with: overridden) else { throw error }
+      return value
+    }
+  }
+
+  private func decrypt(_ ciphertext: [UInt8], of wrapped: WrappedKey, with seal: any Seal) throws -> SecretBytes {
     switch seal {
     case let seal as TransitSeal: return try seal.decrypt(String(decoding: ciphertext, as: UTF8.self))
     case let seal as AWSKMSSeal: return try seal.decrypt(Base64.encode(ciphertext))

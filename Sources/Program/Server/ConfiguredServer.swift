@@ -250,12 +250,12 @@ struct ConfiguredServer {
     var seals = SealParts.shamir
     let factory = SealFactory(environment: environment, http: http)
     for configured in configuration.seals {
-      guard let seal = factory.seal(configured.kind) else { continue }
-      let named = NamedSeal(name: configured.name, seal: seal)
+      guard let named = factory.seal(configured) else { continue }
       if configured.isDisabled { seals.disabled.append(named) } else { seals.automatic.append(named) }
     }
-    let unready = seals.automatic.compactMap { $0.seal as? UnreadySeal }
-    if let first = unready.first, unready.count == seals.automatic.count { throw first.reason }
+    let readings = seals.automatic.flatMap(\.readings)
+    let unready = readings.compactMap { $0.seal as? UnreadySeal }
+    if let first = unready.first, unready.count == readings.count { throw first.reason }
     return seals
   }
 

@@ -23,34 +23,59 @@ struct SealFactory {
   let environment: StringMap<String>
   let http: any HTTPClient
 
+  private typealias Maker = @Sendable () throws(SealError) -> any Seal
+
+  private var references: ValueReferences { ValueReferences(environment: environment) }
+
   /// Nil for Shamir, because people enter its unseal keys.
-  func seal(_ kind: SealStanza.Kind) -> (any Seal)? {
+  func seal(_ stanza: SealStanza) -> NamedSeal? {
+    guard let seal = seal(stanza.kind) else { return nil }
+    var named = NamedSeal(name: stanza.name, seal: seal)
+    named.overridden = stanza.overridden.flatMap { self.seal($0) }
+    if Self.rereadsFiles(stanza.kind), let make = maker(stanza.kind) {
+      named.afterRestart = RereadingSeal(type: seal.type, make: make)
+    }
+    return named
+  }
+
+  private func seal(_ kind: SealStanza.Kind) -> (any Seal)? {
+    guard let make = maker(kind) else { return nil }
+    do throws(SealError) { return try make() } catch { return UnreadySeal(type: kind.name, reason: error, make: make) }
+  }
+
+  private func maker(_ kind: SealStanza.Kind) -> Maker? {
     switch kind {
     case .shamir: return nil
     case .staticKey(let currentID, let current, let previousID, let previous):
       let environment = environment
       let configuration = StaticSeal.Configuration(
         currentKeyID: currentID, currentKey: current, previousKeyID: previousID, previousKey: previous)
-      let makeSeal: @Sendable () throws(SealError) -> any Seal = { [self] () throws(SealError) in
+      return { [self] () throws(SealError) -> any Seal in
         if KeyInSecret(current) != nil || KeyInSecret(previous) != nil { return try staticInSecrets(configuration) }
         return try StaticSeal(configuration, random: .system, environment: { environment[$0] })
       }
-      do throws(SealError) { return try makeSeal() } catch {
-        return UnreadySeal(type: "static", reason: error, make: makeSeal)
-      }
-    case .transit(let stanza): return transit(stanza)
-    case .awsKMS(let stanza): return awsKMS(stanza)
-    case .gcpCKMS(let stanza):
-      let make: @Sendable () throws(SealError) -> any Seal = { [self] () throws(SealError) in try gcpCKMS(stanza) }
-      do throws(SealError) { return try make() } catch {
-        return UnreadySeal(type: "gcpckms", reason: error, make: make)
-      }
-    case .azureKeyVault(let stanza): return azureKeyVault(stanza)
-    case .pkcs11(let stanza):
-      guard let refusal = PKCS11Seal.refusal else { return pkcs11(stanza) }
-      let make: @Sendable () throws(SealError) -> any Seal = { () throws(SealError) in throw refusal }
-      return UnreadySeal(type: "pkcs11", reason: refusal, make: make)
+    case .transit(let stanza): return { [self] () throws(SealError) -> any Seal in try transit(stanza) }
+    case .awsKMS(let stanza): return { [self] () throws(SealError) -> any Seal in try awsKMS(stanza) }
+    case .gcpCKMS(let stanza): return { [self] () throws(SealError) -> any Seal in try gcpCKMS(stanza) }
+    case .azureKeyVault(let stanza): return { [self] () throws(SealError) -> any Seal in try azureKeyVault(stanza) }
+    case .pkcs11(let stanza): return { [self] () throws(SealError) -> any Seal in try pkcs11(stanza) }
     }
+  }
+
+  /// Whether the seal has secrets in files that it reads only at the start.
+  private static func rereadsFiles(_ kind: SealStanza.Kind) -> Bool {
+    if case .gcpCKMS(let stanza) = kind, stanza.credentials.hasPrefix("/") { return true }
+    let values: [String] =
+      switch kind {
+      // A wrong PIN must be tried only once, because the HSM would lock it.
+      case .shamir, .pkcs11: []
+      case .staticKey(_, let current, _, let previous): [current, previous]
+      case .transit(let stanza): [stanza.token, stanza.keyFile]
+      case .awsKMS(let stanza): [stanza.accessKey, stanza.secretKey, stanza.sessionToken]
+      case .gcpCKMS(let stanza): [stanza.credentials]
+      case .azureKeyVault(let stanza): [stanza.tenantID, stanza.clientID, stanza.clientSecret]
+      }
+    return values.contains { $0.hasPrefix(ValueReferences.file) }
   }
 
   private func staticInSecrets(_ configuration: StaticSeal.Configuration) throws(SealError) -> FetchingStaticSeal {
@@ -67,15 +92,21 @@ struct SealFactory {
       })
   }
 
-  private func transit(_ stanza: TransitSealStanza) -> TransitSeal {
+  private func transit(_ stanza: TransitSealStanza) throws(SealError) -> TransitSeal {
+    let token = try references.resolve(stanza.token, of: "token")
     var configuration = TransitSeal.Configuration(
-      address: stanza.address, token: SecretBytes(copying: stanza.token.utf8), mountPath: stanza.mountPath,
+      address: stanza.address, token: SecretBytes(copying: token.utf8), mountPath: stanza.mountPath,
       keyName: stanza.keyName)
     configuration.namespace = stanza.namespace
     configuration.renewsToken = !stanza.disableRenewal
     configuration.tls.authorityFile = stanza.caFile
     configuration.tls.certificateFile = stanza.certificateFile
-    configuration.tls.keyFile = stanza.keyFile
+    let key = try references.resolve(stanza.keyFile, of: "tls_client_key")
+    if key.contains("-----BEGIN") {
+      configuration.tls.key = SecretBytes(copying: key.utf8)
+    } else {
+      configuration.tls.keyFile = key
+    }
     configuration.tls.serverName = stanza.serverName
     configuration.tls.skipsVerification = stanza.skipsVerification
     return TransitSeal(configuration, http: http, clock: .system, random: .system)
@@ -83,9 +114,10 @@ struct SealFactory {
 
   private func gcpCKMS(_ stanza: GCPCKMSSealStanza) throws(SealError) -> GCPCKMSSeal {
     let access = GoogleAccess(environment: environment, http: http)
+    let credentials = try references.resolve(stanza.credentials, of: "credentials")
     let tokens: AccessTokens
     do throws(AccessTokenError) {
-      tokens = try access.ownTokens(configured: stanza.credentials, scope: "cloudkms")
+      tokens = try access.ownTokens(configured: credentials, scope: "cloudkms")
     } catch { throw .refused("\(error)") }
     return GCPCKMSSeal(
       service: CloudKeyService("Google Cloud KMS", tokens: tokens, http: http),
@@ -95,18 +127,22 @@ struct SealFactory {
       random: .system)
   }
 
-  private func azureKeyVault(_ stanza: AzureKeyVaultSealStanza) -> AzureKeyVaultSeal {
+  private func azureKeyVault(_ stanza: AzureKeyVaultSealStanza) throws(SealError) -> AzureKeyVaultSeal {
     let domain = stanza.resource ?? AzureAccess.keyVaultDomain(stanza.cloud)
     let tokens = AzureAccess(environment: environment, http: http).tokens(
-      tenantID: stanza.tenantID, clientID: stanza.clientID, clientSecret: stanza.clientSecret, cloud: stanza.cloud,
+      tenantID: try references.resolve(stanza.tenantID, of: "tenant_id"),
+      clientID: try references.resolve(stanza.clientID, of: "client_id"),
+      clientSecret: try references.resolve(stanza.clientSecret, of: "client_secret"), cloud: stanza.cloud,
       resource: "https://" + domain)
     return AzureKeyVaultSeal(
       service: CloudKeyService("Azure Key Vault", tokens: tokens, http: http),
       endpoint: stanza.endpoint ?? "https://\(stanza.vaultName).\(domain)", keyName: stanza.keyName, random: .system)
   }
 
-  private func pkcs11(_ stanza: PKCS11SealStanza) -> PKCS11Seal {
-    var configuration = PKCS11Seal.Configuration(library: stanza.library, pin: SecretBytes(copying: stanza.pin.utf8))
+  private func pkcs11(_ stanza: PKCS11SealStanza) throws(SealError) -> PKCS11Seal {
+    if let refusal = PKCS11Seal.refusal { throw refusal }
+    let pin = try references.resolve(stanza.pin, of: "pin")
+    var configuration = PKCS11Seal.Configuration(library: stanza.library, pin: SecretBytes(copying: pin.utf8))
     configuration.slot = stanza.slot.map { UInt($0) }
     configuration.tokenLabel = stanza.tokenLabel
     configuration.keyLabel = stanza.keyLabel
@@ -117,19 +153,23 @@ struct SealFactory {
     return PKCS11Seal(configuration, random: .system)
   }
 
-  private func awsKMS(_ stanza: AWSKMSSealStanza) -> AWSKMSSeal {
+  private func awsKMS(_ stanza: AWSKMSSealStanza) throws(SealError) -> AWSKMSSeal {
+    var variables = environment
+    for name in stanza.ignoredVariables { variables[name] = nil }
+    let aws = AWSAddresses(environment: variables)
     var settings = CredentialSettings()
-    if !stanza.accessKey.isEmpty {
+    // Keys in the environment come first, and then a missing file must not keep the server sealed.
+    if !stanza.accessKey.isEmpty, !aws.credentials(region: "", http: http).hasEnvironmentKeys {
       settings.keys = AWSKeys(
-        accessKeyID: stanza.accessKey, secretKey: SecretBytes(copying: stanza.secretKey.utf8),
-        sessionToken: stanza.sessionToken)
+        accessKeyID: try references.resolve(stanza.accessKey, of: "access_key"),
+        secretKey: SecretBytes(copying: try references.resolve(stanza.secretKey, of: "secret_key").utf8),
+        sessionToken: try references.resolve(stanza.sessionToken, of: "session_token"))
     }
     settings.file = stanza.credentialsFile
     settings.profile = stanza.profile
     settings.role = stanza.role
     settings.session = stanza.sessionName
     settings.tokenFile = stanza.tokenFile
-    let aws = AWSAddresses(environment: environment)
     let region = stanza.region ?? aws.region(settings) ?? AWSPartition.commercial.usersRegion
     let service = AWSService(
       "kms", region: region, endpoint: stanza.endpoint ?? aws.service("kms", region: region),

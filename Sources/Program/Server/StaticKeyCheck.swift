@@ -14,7 +14,7 @@ struct StaticKeyCheck {
   let folder: String
 
   func findings() -> [Diagnosis.Finding] {
-    let configured = (seals.automatic + seals.disabled).filter { !($0.seal is UnreadySeal) }
+    let configured = (seals.automatic + seals.disabled).flatMap(\.readings).filter { !($0.seal is UnreadySeal) }
     guard configured.contains(where: { $0.seal.type == Self.sealType }) else { return [] }
     let wrappings: [SealedRootKey]
     do { wrappings = try SealedRootKey.stored { try StateInspection.value($0, in: folder)?.bytes } } catch {
@@ -25,14 +25,13 @@ struct StaticKeyCheck {
     var problems: [String] = []
     var canUnseal = false
     for wrapping in wrappings {
-      let candidates = configured.filter { $0.seal.type == wrapping.type }
-      let recognizing = candidates.filter { $0.seal.recognizes(wrapping.key) }
-      let best = recognizing.isEmpty ? candidates : recognizing
-      guard let owner = best.first(where: { $0.name == wrapping.name }) ?? best.first else { continue }
+      let readings = seals.owner(of: wrapping)?.seal.readings.filter { !($0.seal is UnreadySeal) } ?? []
+      guard let first = readings.first else { continue }
       guard wrapping.type == Self.sealType else {
         canUnseal = true
         continue
       }
+      let owner = readings.first { (try? $0.seal.unwrap(wrapping.key)) != nil } ?? first
       do throws(SealError) {
         _ = try owner.seal.unwrap(wrapping.key)
         canUnseal = true

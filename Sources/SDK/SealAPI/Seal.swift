@@ -29,6 +29,9 @@ package protocol Seal: Sendable {
 
   /// The ID of an older key that is configured only to unwrap; nil if there is none.
   var previousKeyID: String? { get }
+
+  /// Equal for two seals with the same key, for seals whose key IDs are chosen freely. Never store or print it.
+  var keyFingerprint: [UInt8]? { get }
 }
 
 extension Seal {
@@ -38,6 +41,7 @@ extension Seal {
   package func recognizes(_ sealed: SealedKey) -> Bool { true }
   package func isRewrapDue(_ sealed: SealedKey) -> Bool { false }
   package var previousKeyID: String? { nil }
+  package var keyFingerprint: [UInt8]? { nil }
 }
 
 /// Why a seal failed. Messages are for operators and contain no secrets.

@@ -44,9 +44,8 @@ extension RemoteSealReader {
       region: try required(stanza, "region", "GOOGLE_REGION", keys),
       keyRing: try required(stanza, "key_ring", "VAULT_GCPCKMS_SEAL_KEY_RING", keys),
       key: try required(stanza, "crypto_key", "VAULT_GCPCKMS_SEAL_CRYPTO_KEY", keys))
-    let configured = try text(stanza, "credentials")
     seal.credentials =
-      variable("GOOGLE_CREDENTIALS") ?? configured ?? variable("GOOGLE_APPLICATION_CREDENTIALS") ?? ""
+      try overridden(stanza, "credentials", "GOOGLE_CREDENTIALS") ?? variable("GOOGLE_APPLICATION_CREDENTIALS") ?? ""
     seal.endpoint = try endpoint(stanza)
     return seal
   }

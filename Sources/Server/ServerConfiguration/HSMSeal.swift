@@ -20,7 +20,7 @@ package struct PKCS11SealStanza: Sendable, Equatable {
 extension RemoteSealReader {
   /// The mechanisms that the seal can use.
   private static let mechanisms: [(number: UInt64, name: String)] = [
-    (0x1087, "AES-GCM"), (0x1085, "AES-CBC"), (0x9, "RSA-OAEP"),
+    (0x1087, "CKM_AES_GCM"), (0x1085, "CKM_AES_CBC_PAD"), (0x9, "CKM_RSA_PKCS_OAEP"),
   ]
 
   func pkcs11(_ stanza: Stanza) throws(ConfigurationError) -> PKCS11SealStanza {
@@ -33,6 +33,13 @@ extension RemoteSealReader {
       seal.slot = slot
     }
     seal.tokenLabel = try overridden(stanza, "token_label", "VAULT_HSM_TOKEN_LABEL") ?? ""
+    if prefersStanza {
+      // A variable must not name the token in the other way than the stanza does.
+      let hasSlot = try text(stanza, "slot") != nil
+      let hasLabel = try text(stanza, "token_label") != nil
+      if hasSlot && !hasLabel { seal.tokenLabel = "" }
+      if hasLabel && !hasSlot { seal.slot = nil }
+    }
     if (seal.slot == nil) == seal.tokenLabel.isEmpty {
       throw stanza.error("set either \"slot\" or \"token_label\"")
     }
@@ -45,7 +52,9 @@ extension RemoteSealReader {
     }
     if seal.keyLabel.isEmpty && seal.keyID.isEmpty { throw stanza.error("\"key_label\" or \"key_id\" is required") }
     if let text = try overridden(stanza, "mechanism", "VAULT_HSM_MECHANISM") {
-      guard let number = Self.number(text), Self.mechanisms.contains(where: { $0.number == number }) else {
+      let named = Self.mechanisms.first { $0.name == text.uppercased() || $0.name == "CKM_" + text.uppercased() }
+      guard let number = named?.number ?? Self.number(text), Self.mechanisms.contains(where: { $0.number == number })
+      else {
         let names = Self.mechanisms.map { "0x\(String($0.number, radix: 16)) (\($0.name))" }.joined(separator: ", ")
         throw stanza.error("\"mechanism\" must be one of \(names)", at: "mechanism")
       }
@@ -58,7 +67,7 @@ extension RemoteSealReader {
       seal.oaepHash = hash.lowercased()
     }
     let generatesKey = try stanza.bool("generate_key")
-    seal.generatesKey = try flag("VAULT_HSM_GENERATE_KEY") ?? generatesKey ?? false
+    seal.generatesKey = choose(generatesKey, or: try flag("VAULT_HSM_GENERATE_KEY")) ?? false
     return seal
   }
 
@@ -83,9 +92,9 @@ extension RemoteSealReader {
       """,
       "key_id": "The ID of the key, in hexadecimal. Variable: `VAULT_HSM_KEY_ID`.",
       "mechanism": """
-      `0x1087` (AES-GCM), `0x1085` (AES-CBC) or `0x9` (RSA-OAEP). The first two need an AES key, which \
-      `generate_key` creates, and the last an RSA key pair. Default: AES-GCM if the module has it, or else \
-      AES-CBC. Variable: `VAULT_HSM_MECHANISM`.
+      `CKM_AES_GCM` (`0x1087`), `CKM_AES_CBC_PAD` (`0x1085`) or `CKM_RSA_PKCS_OAEP` (`0x9`), by name or number. \
+      The first two need an AES key, which `generate_key` creates, and the last an RSA key pair. Default: AES-GCM \
+      if the module has it, or else AES-CBC. Variable: `VAULT_HSM_MECHANISM`.
       """,
       "rsa_oaep_hash":
         """
@@ -99,7 +108,10 @@ extension RemoteSealReader {
         "the root key is authenticated without an HMAC key of the module",
         ["hmac_key_label", "default_hmac_key_label", "hmac_key_id", "hmac_mechanism"]
       ),
-      ("each call has its own session", ["force_rw_session", "max_parallel"]),
+      (
+        "each call has its own session, which is read-write if the module needs that",
+        ["force_rw_session", "max_parallel"]
+      ),
       ("the module encrypts with RSA itself", ["rsa_encrypt_local"]),
       ("only the key named by \"key_label\" and \"key_id\" is used", ["default_key_label"]),
     ])

@@ -35,12 +35,16 @@ package struct AWSKMSSealStanza: Sendable, Equatable {
   package var role = ""
   package var sessionName = ""
   package var tokenFile = ""
+  /// Variables that are set, but must not replace the credentials of this stanza.
+  package var ignoredVariables: [String] = []
 }
 
 /// Reads the stanzas of seals whose key another system keeps. The environment can complete and override them, as in
 /// Vault.
 struct RemoteSealReader {
   let environment: StringMap<String>
+  /// Whether variables only complete a stanza.
+  let prefersStanza: Bool
 
   func transit(_ stanza: Stanza) throws(ConfigurationError) -> TransitSealStanza {
     // A server's environment often has VAULT_ADDR and VAULT_TOKEN for commands, so the stanza comes first for the
@@ -67,7 +71,7 @@ struct RemoteSealReader {
     }
     seal.namespace = try connection("namespace", "VAULT_NAMESPACE") ?? ""
     let isDisabled = try stanza.bool("disable_renewal")
-    seal.disableRenewal = try flag("VAULT_TRANSIT_SEAL_DISABLE_RENEWAL") ?? isDisabled ?? false
+    seal.disableRenewal = choose(isDisabled, or: try flag("VAULT_TRANSIT_SEAL_DISABLE_RENEWAL")) ?? false
     seal.caFile = try connection("tls_ca_cert", "VAULT_CACERT") ?? ""
     seal.certificateFile = try connection("tls_client_cert", "VAULT_CLIENT_CERT") ?? ""
     seal.keyFile = try connection("tls_client_key", "VAULT_CLIENT_KEY") ?? ""
@@ -82,10 +86,9 @@ struct RemoteSealReader {
       throw stanza.error(
         "\"kms_key_id\" is required, here or in VAULT_AWSKMS_SEAL_KEY_ID\(stanza.unknownKeys(Self.awsKMSKeys))")
     }
-    let region = try text(stanza, "region")
+    let region = try text(stanza, "region") ?? Self.region(ofKey: keyID)
     var seal = AWSKMSSealStanza(
-      keyID: keyID,
-      region: variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? region ?? Self.region(ofKey: keyID))
+      keyID: keyID, region: choose(region, or: variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION")))
     seal.endpoint =
       try overridden(stanza, "endpoint", "AWS_KMS_ENDPOINT") ?? variable("AWS_ENDPOINT_URL_KMS")
       ?? variable("AWS_ENDPOINT_URL")
@@ -103,6 +106,13 @@ struct RemoteSealReader {
     if !seal.tokenFile.isEmpty, seal.role.isEmpty, variable("AWS_ROLE_ARN") == nil {
       throw stanza.error("\"web_identity_token_file\" needs \"role_arn\"", at: "web_identity_token_file")
     }
+    if prefersStanza {
+      let namesCredentials = [seal.accessKey, seal.credentialsFile, seal.profile, seal.tokenFile]
+        .contains { !$0.isEmpty }
+      var names: [String] = namesCredentials ? ["AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"] : []
+      if !seal.profile.isEmpty { names.append("AWS_PROFILE") }
+      seal.ignoredVariables = names.filter { variable($0) != nil }
+    }
     return seal
   }
 
@@ -111,13 +121,16 @@ struct RemoteSealReader {
     try stanza.string(key).flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  /// The variable's value, or the stanza's if it has none.
-  func overridden(_ stanza: Stanza, _ key: String, _ name: String) throws(ConfigurationError) -> String? {
-    let configured = try text(stanza, key)
-    return variable(name) ?? configured
+  /// The value of the stanza or that of the environment, whichever has precedence and is set.
+  func choose<Value>(_ configured: Value?, or variable: Value?) -> Value? {
+    prefersStanza ? configured ?? variable : variable ?? configured
   }
 
-  /// A value that the stanza or the variable must have. The variable comes first.
+  func overridden(_ stanza: Stanza, _ key: String, _ name: String) throws(ConfigurationError) -> String? {
+    choose(try text(stanza, key), or: variable(name))
+  }
+
+  /// A value that the stanza or the variable must have.
   func required(
     _ stanza: Stanza, _ key: String, _ name: String, _ keys: StringMap<KeySupport>
   ) throws(ConfigurationError) -> String {

@@ -12,7 +12,8 @@ struct SealReader {
     var seals: [SealStanza] = []
     for stanza in try stanzas + fromEnvironment(unless: !stanzas.isEmpty) {
       let seal: SealStanza
-      do throws(ConfigurationError) { seal = try self.seal(stanza) } catch {
+      let sharesType = stanzas.filter { ($0.labels.first ?? "") == (stanza.labels.first ?? "") }.count > 1
+      do throws(ConfigurationError) { seal = try self.seal(stanza, sharesType: sharesType) } catch {
         throw stanza.file.isEmpty ? ConfigurationError(message: "VAULT_SEAL_TYPE: \(error.message)") : error
       }
       if seals.contains(where: { $0.name == seal.name }) {
@@ -36,35 +37,21 @@ struct SealReader {
     return [Stanza(file: "", name: "seal", block: block)]
   }
 
-  private mutating func seal(_ stanza: Stanza) throws(ConfigurationError) -> SealStanza {
+  /// - Parameter sharesType: whether another stanza has the same type. A variable would then give both the same key, so
+  ///   it only completes the stanza.
+  private mutating func seal(_ stanza: Stanza, sharesType: Bool) throws(ConfigurationError) -> SealStanza {
     let type = stanza.labels.first ?? ""
+    warnings += try stanza.checkKeys(try Self.keys(stanza))
+    let overriding = RemoteSealReader(environment: environment, prefersStanza: false)
+    let completing = RemoteSealReader(environment: environment, prefersStanza: sharesType)
+    let overridden = try? Self.kind(stanza, overriding)
     var seal: SealStanza
-    switch type {
-    case "shamir":
-      warnings += try stanza.checkKeys(Self.shamirKeys)
-      seal = SealStanza(name: type, kind: .shamir)
-    case "static":
-      warnings += try stanza.checkKeys(Self.staticKeys)
-      seal = SealStanza(name: type, kind: try staticKey(stanza))
-    case "transit":
-      warnings += try stanza.checkKeys(RemoteSealReader.transitKeys)
-      seal = SealStanza(name: type, kind: .transit(try remote.transit(stanza)))
-    case "awskms":
-      warnings += try stanza.checkKeys(RemoteSealReader.awsKMSKeys)
-      seal = SealStanza(name: type, kind: .awsKMS(try remote.awsKMS(stanza)))
-    case "gcpckms":
-      warnings += try stanza.checkKeys(RemoteSealReader.gcpCKMSKeys)
-      seal = SealStanza(name: type, kind: .gcpCKMS(try remote.gcpCKMS(stanza)))
-    case "azurekeyvault":
-      warnings += try stanza.checkKeys(RemoteSealReader.azureKeyVaultKeys)
-      seal = SealStanza(name: type, kind: .azureKeyVault(try remote.azureKeyVault(stanza)))
-    case "pkcs11":
-      warnings += try stanza.checkKeys(RemoteSealReader.pkcs11Keys)
-      seal = SealStanza(name: type, kind: .pkcs11(try remote.pkcs11(stanza)))
-    case "alicloudkms", "ocikms", "kmip":
-      throw stanza.error("this seal is not supported yet: use \(Self.types)")
-    default: throw stanza.error("unknown seal: use \(Self.types)")
+    do throws(ConfigurationError) { seal = SealStanza(name: type, kind: try Self.kind(stanza, completing)) } catch {
+      guard let overridden else { throw error }
+      warnings.append("\(error). Until that is corrected, environment variables override this seal's stanza")
+      seal = SealStanza(name: type, kind: overridden)
     }
+    if overridden != seal.kind { seal.overridden = overridden }
     seal.isDisabled = try stanza.bool("disabled") ?? false
     if type != "shamir" { seal.priority = try stanza.int("priority", in: 1...1000) ?? 1 }
     if let name = try stanza.string("name") {
@@ -74,10 +61,39 @@ struct SealReader {
     return seal
   }
 
-  private func staticKey(_ stanza: Stanza) throws(ConfigurationError) -> SealStanza.Kind {
+  private static func keys(_ stanza: Stanza) throws(ConfigurationError) -> StringMap<KeySupport> {
+    switch stanza.labels.first ?? "" {
+    case "shamir": return shamirKeys
+    case "static": return staticKeys
+    case "transit": return RemoteSealReader.transitKeys
+    case "awskms": return RemoteSealReader.awsKMSKeys
+    case "gcpckms": return RemoteSealReader.gcpCKMSKeys
+    case "azurekeyvault": return RemoteSealReader.azureKeyVaultKeys
+    case "pkcs11": return RemoteSealReader.pkcs11Keys
+    case "alicloudkms", "ocikms", "kmip": throw stanza.error("this seal is not supported yet: use \(types)")
+    default: throw stanza.error("unknown seal: use \(types)")
+    }
+  }
+
+  private static func kind(_ stanza: Stanza, _ reader: RemoteSealReader) throws(ConfigurationError) -> SealStanza.Kind {
+    switch stanza.labels.first ?? "" {
+    case "shamir": return .shamir
+    case "static": return try staticKey(stanza, reader)
+    case "transit": return .transit(try reader.transit(stanza))
+    case "awskms": return .awsKMS(try reader.awsKMS(stanza))
+    case "gcpckms": return .gcpCKMS(try reader.gcpCKMS(stanza))
+    case "azurekeyvault": return .azureKeyVault(try reader.azureKeyVault(stanza))
+    case "pkcs11": return .pkcs11(try reader.pkcs11(stanza))
+    default: throw stanza.error("unknown seal: use \(types)")
+    }
+  }
+
+  private static func staticKey(
+    _ stanza: Stanza, _ reader: RemoteSealReader
+  ) throws(ConfigurationError) -> SealStanza.Kind {
     func value(_ key: String) throws(ConfigurationError) -> String? {
       let configured = try stanza.string(key)
-      return environment["VAULT_STATIC_SEAL_" + key.uppercased()].flatMap { $0.isEmpty ? nil : $0 } ?? configured
+      return try reader.overridden(stanza, key, "VAULT_STATIC_SEAL_" + key.uppercased()) ?? configured
     }
     guard let id = try value("current_key_id") else {
       throw stanza.error("\"current_key_id\" is required\(stanza.unknownKeys(Self.staticKeys))")
@@ -102,8 +118,6 @@ struct SealReader {
     return .staticKey(
       currentKeyID: id, currentKey: key, previousKeyID: previousID ?? "", previousKey: previousKey ?? "")
   }
-
-  private var remote: RemoteSealReader { RemoteSealReader(environment: environment) }
 
   private static let types =
     "\"shamir\", \"static\", \"transit\", \"awskms\", \"gcpckms\", \"azurekeyvault\" or \"pkcs11\""

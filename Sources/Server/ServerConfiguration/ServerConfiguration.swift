@@ -174,6 +174,9 @@ package struct SealStanza: Sendable, Equatable {
   /// The type by default.
   package var name: String
   package var kind: Kind
+  /// The settings with the environment before the stanza, as Coffer 0.5.0 reads them even with several seals of one
+  /// type. Nil if they are the same as `kind`.
+  package var overridden: Kind?
   /// A disabled seal only unwraps the root key that it wrapped, for a migration to another seal.
   package var isDisabled = false
   /// Seals with a lower number are used first.

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-pytest.register_assert_rewrite("data.crash", "data.initialization", "data.migrate", "data.raft")
+pytest.register_assert_rewrite("data.crash", "data.initialization", "data.migrate", "data.raft", "data.seals")
 
 
 @pytest.fixture(scope="session")

@@ -13,6 +13,9 @@ struct OperatorVerifySealCommand: Command {
     time whether their key is the right one. Needs a token with sudo on sys/verify-seal. The exit
     status is 2 if a seal cannot unseal the server.
 
+    If a seal's key was rotated, the server wraps the root key with the new one. "Needs Old Key" says
+    whether the stored root key still depends on an earlier key or version. Earlier snapshots always do.
+
         $ coffer operator verify-seal
         $ coffer operator verify-seal - < my.key
     """
@@ -38,12 +41,19 @@ struct OperatorVerifySealCommand: Command {
     if !seals.isEmpty {
       output.line(
         Table.text(
-          header: ["Seal", "Type", "Can Unseal"],
+          header: ["Seal", "Type", "Needs Old Key", "Can Unseal"],
           rows: seals.map { seal in
             let problem = seal["problem"]?.stringValue ?? ""
-            return [seal["name"].cell, seal["type"].cell, problem.isEmpty ? "yes" : "no: \(problem)"]
+            let needsOldKey = seal["needs_old_key"]?.boolValue.map { $0 ? "yes" : "no" } ?? "unknown"
+            return [seal["name"].cell, seal["type"].cell, needsOldKey, problem.isEmpty ? "yes" : "no: \(problem)"]
           }))
       output.line("")
+      let reasons = seals.compactMap { seal -> String? in
+        guard let reason = seal["rewrap_problem"]?.stringValue, !reason.isEmpty else { return nil }
+        return "\(seal["name"].cell): \(reason)"
+      }
+      let advice = (response["advice"]?.arrayValue ?? []).compactMap(\.stringValue)
+      for text in advice + reasons { output.line("Warning: \(text)\n") }
     }
     output.line(
       Table.text(

@@ -145,7 +145,8 @@ package struct UnsealKeyCeremony: NodePart {
   ) throws {
     let rootKey = SecretBytes(count: 32, fill: composition.random.fill)
     var configuration = stored.value
-    configuration.seals = try composition.seals.wrap(rootKey)
+    let seals = wrapping.sealsInUse(configuration, rootKey: try state.barrier.currentRootKey)
+    configuration.seals = try seals.wrap(rootKey)
     configuration.keySets = try keySets.wrap(
       rootKey, for: configuration.keySets.filter { $0.name != name }, state.barrier, availableKey: approver)
     var batch = stored.replacing(with: configuration)

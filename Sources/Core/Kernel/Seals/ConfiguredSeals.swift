@@ -2,17 +2,6 @@ internal import Primitives
 package import SealAPI
 package import SecretMemory
 
-/// A seal with its name in the configuration. Wrapped root keys are stored with this name.
-package struct NamedSeal: Sendable {
-  package var name: String
-  package var seal: any Seal
-
-  package init(name: String, seal: any Seal) {
-    self.name = name
-    self.seal = seal
-  }
-}
-
 /// The seals in the configuration.
 package struct ConfiguredSeals: Sendable {
   /// The type of the seal whose key is split into shares.
@@ -39,20 +28,22 @@ package struct ConfiguredSeals: Sendable {
 
   /// Adds a timeout to all calls of the automatic and disabled seals.
   mutating func limitCalls() {
-    automatic = automatic.map { NamedSeal(name: $0.name, seal: TimedSeal($0.seal)) }
-    disabled = disabled.map { NamedSeal(name: $0.name, seal: TimedSeal($0.seal)) }
+    automatic = automatic.map(\.timed)
+    disabled = disabled.map(\.timed)
   }
 
   /// Ends all current and future waits for seals.
   func abandonCalls() {
-    for named in automatic + disabled { (named.seal as? TimedSeal)?.abandonCalls() }
+    for seal in (automatic + disabled).flatMap({ $0.variants }) { (seal as? TimedSeal)?.abandonCalls() }
   }
 
-  /// The root key, wrapped by each automatic seal.
+  /// The root key, wrapped by each automatic seal. Each must unwrap it again, because a key may only encrypt.
   func wrap(_ rootKey: SecretBytes) throws(SealError) -> [SealedRootKey] {
     var wrapped: [SealedRootKey] = []
     for named in automatic {
-      wrapped.append(SealedRootKey(name: named.name, type: named.seal.type, key: try named.seal.wrap(rootKey)))
+      let key = try named.seal.wrap(rootKey)
+      if let error = named.unsealing.failure(toUnwrap: key, to: rootKey) { throw error }
+      wrapped.append(SealedRootKey(name: named.name, type: named.seal.type, key: key))
     }
     return wrapped
   }
@@ -61,12 +52,13 @@ package struct ConfiguredSeals: Sendable {
   /// - Parameter old: also those of disabled seals.
   func usable(_ wrapped: [SealedRootKey], old: Bool) -> [(seal: NamedSeal, key: SealedRootKey)] {
     let order = (automatic + disabled).map(\.name)
-    return wrapped.compactMap { key in
+    let owned = wrapped.compactMap { key -> (seal: NamedSeal, key: SealedRootKey)? in
       guard let (named, isDisabled) = owner(of: key), old || !isDisabled else { return nil }
       return (named, key)
     }.sorted { a, b in
       (order.firstIndex { $0 == a.seal.name } ?? 0) < (order.firstIndex { $0 == b.seal.name } ?? 0)
     }
+    return owned.flatMap { entry in entry.seal.readings.map { (seal: $0, key: entry.key) } }
   }
 
   /// True if none of these seals can unseal the node as it is stored. Then people must approve a migration with their
@@ -77,13 +69,16 @@ package struct ConfiguredSeals: Sendable {
   }
 
   /// The configured seal that wrapped this key. Its name may have changed, and its key may have been replaced.
-  func owner(of wrapped: SealedRootKey) -> (seal: NamedSeal, isDisabled: Bool)? {
+  package func owner(of wrapped: SealedRootKey) -> (seal: NamedSeal, isDisabled: Bool)? {
     let all: [(seal: NamedSeal, isDisabled: Bool)] =
       automatic.map { ($0, false) } + disabled.map { ($0, true) }
     let candidates = all.filter { $0.seal.seal.type == wrapped.type }
-    let recognizing = candidates.filter { $0.seal.seal.recognizes(wrapped.key) }
+    let recognizing = candidates.filter { $0.seal.readings.contains { $0.seal.recognizes(wrapped.key) } }
+    if let both = recognizing.first(where: { $0.seal.name == wrapped.name }) { return both }
+    let namesake = candidates.first { $0.seal.name == wrapped.name }
+    // A variable can have given the seal the key of another one, which then recognises both wrapped keys.
+    if namesake?.seal.overridden != nil, recognizing.first?.isDisabled != true { return namesake }
     // If a seal has the right name but does not recognise the key, return it, so that operators see its error.
-    return recognizing.first { $0.seal.name == wrapped.name } ?? recognizing.first
-      ?? candidates.first { $0.seal.name == wrapped.name }
+    return recognizing.first ?? namesake
   }
 }

@@ -4,6 +4,7 @@ internal import JSONText
 internal import Primitives
 internal import SealAPI
 package import SecretMemory
+internal import ServerProblems
 internal import StorageAPI
 
 /// The result of checking seals and keys on a running node.
@@ -13,6 +14,12 @@ package struct KeyVerification: Sendable {
     package var type: String
     /// Why the seal could not unseal this node; nil if it could.
     package var problem: String?
+    /// The key or version that has wrapped the stored root key; empty if none has.
+    package var keyID: String = ""
+    /// Whether that is not the seal's current one; nil if the seal cannot tell.
+    package var needsOldKey: Bool?
+    /// Why the root key is not known to be wrapped by the current key.
+    package var rewrapProblem: String?
   }
 
   /// A set of unseal keys, or the recovery keys.
@@ -25,6 +32,8 @@ package struct KeyVerification: Sendable {
 
   package var seals: [Seal] = []
   package var keySets: [KeySet] = []
+  /// What operators should do about seals and keys.
+  package var warnings: [String] = []
   /// The set of the submitted key; nil if none was submitted.
   package var keySet: String?
 }
@@ -36,8 +45,8 @@ package struct KeyVerifier: NodePart {
   let keySets: UnsealKeyStore
   let wrapping: RootKeyWrapping
 
-  /// Checks that each seal unwraps the present root key, and that a submitted key is one of those that were issued. The
-  /// node stays unsealed.
+  /// Runs the regular check of the seals, and checks that a submitted key is one of those that were issued. The node
+  /// stays unsealed.
   /// - Throws: 400 if the share belongs to no key.
   package func verify(_ state: ActiveState, share: SecretBytes?) throws -> KeyVerification {
     if let share { try ShareCollection.check(share) }
@@ -45,7 +54,8 @@ package struct KeyVerifier: NodePart {
       throw EngineError.invalid("Vault is not initialized")
     }
     var result = KeyVerification()
-    result.seals = try verifySeals(configuration, state)
+    result.seals = try verifySeals()
+    result.warnings = wrapping.lastReport.warnings.map(\.cause)
     var record = try VerificationRecord(in: state.barrier)
     let now = composition.clock.now()
     let sets = try issuedKeys(configuration, state.barrier)
@@ -67,7 +77,7 @@ package struct KeyVerifier: NodePart {
     var batch = WriteBatch()
     batch.put(StoragePaths.keyVerification, record.encoded)
     _ = try state.barrier.commit(batch)
-    wrapping.noteVerification(at: now, foundProblem: result.seals.contains { $0.problem != nil })
+    wrapping.noteVerification(at: now)
     result.keySets = sets.map { set in
       KeyVerification.KeySet(
         name: set.name, shares: set.shares, verified: set.tags?.texts.filter { record.keys[$0] != nil }.count ?? 0)
@@ -75,20 +85,27 @@ package struct KeyVerifier: NodePart {
     return result
   }
 
-  private func verifySeals(_ configuration: SealConfiguration, _ state: ActiveState) throws -> [KeyVerification.Seal] {
-    let rootKey = try state.barrier.currentRootKey
+  private func verifySeals() throws -> [KeyVerification.Seal] {
+    guard composition.seals.isAutomatic else { return [] }
+    guard let checks = wrapping.update() else {
+      throw EngineError(status: 503, messages: ["the wrapped root key could not be stored: keep all keys of the seals"])
+    }
     return composition.seals.automatic.map { named in
-      let wrapped = configuration.seals.first { composition.seals.owner(of: $0)?.seal.name == named.name }
-      var problem: String?
-      if let wrapped {
-        do throws(SealError) {
-          if try named.seal.unwrap(wrapped.key) != rootKey { problem = "it wrapped another root key" }
-        } catch { problem = error.description }
-      } else {
-        problem = "it has not wrapped the root key yet: `operator rekey` adds it"
+      var seal = KeyVerification.Seal(name: named.name, type: named.seal.type)
+      guard let check = checks.first(where: { $0.named.name == named.name }) else {
+        seal.problem = "it has not wrapped the root key yet: `operator rekey` adds it"
+        return seal
       }
-      sealStore.note(named, failed: problem != nil)
-      return KeyVerification.Seal(name: named.name, type: named.seal.type, problem: problem)
+      seal.problem = check.failure?.description
+      seal.keyID = check.wrapped.key.keyID
+      switch check.version {
+      case .current: seal.needsOldKey = false
+      case .old(let reason, let detail):
+        seal.needsOldKey = true
+        seal.rewrapProblem = reason + (detail.map { ": \($0)" } ?? "")
+      case .unknown(let error): seal.rewrapProblem = check.failure == nil ? error.description : nil
+      }
+      return seal
     }
   }
 

@@ -6,34 +6,21 @@ internal import ServerMetrics
 internal import ServerProblems
 internal import StorageAPI
 
-/// The result of the last check of the wrapped root key, for operators.
-struct WrappingReport: Sendable {
-  /// Their causes are public, because the status shows them.
-  var warnings: [ServerProblem] = []
-  /// When to retry after an error; nil if there was none.
-  var retry: Timestamp?
-  /// The time of this report.
-  var checked: Timestamp?
-  /// When people last verified seals and keys.
-  var verified: Timestamp?
-
-  mutating func warn(_ subject: String, kind: ProblemKind = .keys, _ text: String) {
-    warnings.append(ServerProblem(kind, text, of: subject))
-  }
-}
-
 /// Keeps the root key wrapped by the current keys of all seals while the node is active, and tells operators what they
-/// have to do.
+/// have to do. Checks may overlap, because one that waits for a seal must not block the others.
 final class RootKeyWrapping: NodePart {
   private static let retryInterval = TimeSpan.minutes(1)
   /// Seals are tried so often while the node runs, so that operators learn about a lost one before the next start.
   private static let checkInterval = TimeSpan.minutes(10)
+  private static let maxAttempts: Int = 3
 
   let context: NodeContext
+  let firstCheck: BackgroundJob = BackgroundJob()
   private let sealStore: SealStore
   private let lifecycle: Lifecycle
   private let keySets: UnsealKeyStore
   private let wrappings: Locked<WrappingReport> = Locked(WrappingReport())
+  private let begunChecks: Locked<Int> = Locked(0)
 
   init(context: NodeContext, sealStore: SealStore, lifecycle: Lifecycle, keySets: UnsealKeyStore) {
     self.context = context
@@ -49,30 +36,32 @@ final class RootKeyWrapping: NodePart {
     let now = composition.clock.now()
     let longest = sealStore.longestFailure(now: now)
     composition.metrics.gauge("vault.seal.unreachable.time").set(Double(longest.nanoseconds) / 1_000_000)
-    guard lifecycle.state != nil, !seals.isEmpty, let checked = wrappings.withLock({ $0.checked }),
-      now >= checked + Self.checkInterval
-    else { return }
-    checkSeals()
+    // A standby checks nothing, so a check is due as soon as it leads.
+    guard lifecycle.state != nil else { return wrappings.withLock { $0.checked = nil } }
+    guard let checked = lastReport.checked else {
+      update()
+      return
+    }
+    if now >= checked + Self.checkInterval { checkSeals() }
   }
 
   func checkSeals() {
-    let seals = composition.seals.automatic
-    if seals.isEmpty { return }
-    // A seal learns here that its system encrypts with a new key. Errors appear again below.
-    for named in seals { try? named.seal.check() }
-    update()
+    if composition.seals.isAutomatic { update() }
+  }
+
+  /// The node serves without waiting for this check, unless no other system is involved.
+  func checkAfterUnsealing() {
+    if composition.seals.automatic.allSatisfy({ $0.seal.type == "static" }) {
+      update()
+    } else {
+      firstCheck.run(atMost: .zero) { [self] in _ = update() }
+    }
   }
 
   var lastReport: WrappingReport { wrappings.withLock { $0 } }
 
   /// Notes that people have verified seals and keys.
-  func noteVerification(at now: Timestamp, foundProblem: Bool) {
-    wrappings.withLock { wrappings in
-      wrappings.verified = now
-      // The warnings of `status` should not wait for the next regular check.
-      if foundProblem { wrappings.retry = now }
-    }
-  }
+  func noteVerification(at now: Timestamp) { wrappings.withLock { $0.verified = now } }
 
   func timeHasChanged(to now: Timestamp) {
     wrappings.withLock { report in
@@ -87,129 +76,126 @@ final class RootKeyWrapping: NodePart {
     update()
   }
 
-  /// Wraps the root key again if a seal's key was replaced, and stores the configuration in its current format. The
-  /// node continues to work after an error.
-  func update() {
+  /// Checks each seal, wraps the root key again if a seal's key was replaced, and stores the configuration in its
+  /// current format. The node continues to work after an error.
+  /// - Returns: the checks of the seals; nil if their result could not be stored.
+  @discardableResult
+  func update() -> [SealCheck]? {
+    guard let state = lifecycle.state else { return nil }
     var report = WrappingReport()
     report.checked = composition.clock.now()
+    report.number = begunChecks.withLock { count in
+      count += 1
+      return count
+    }
+    var checks: [SealCheck]?
     do {
-      guard let state = lifecycle.state else { return }
       try keySets.activatePending(state)
-      guard let stored = try sealStore.configuration() else { return }
-      let next = updated(stored.value, rootKey: try state.barrier.currentRootKey, &report)
-      let batch = stored.replacing(with: next)
-      if next.bytes != stored.bytes {
-        _ = try state.barrier.commit(batch)
-        state.snapshotScheduler.workers.wake()
-        for seal in next.seals where !stored.value.seals.contains(seal) {
-          log.info("wrapped the root key again", [("seal", seal.name), ("key", seal.key.keyID)])
-        }
-      }
-      addAdvice(about: next, to: &report)
+      checks = try rewrap(state, &report)
       report.verified = try VerificationRecord(in: state.barrier).time
-      let pending = try keySets.pending(state.barrier)
-      composition.metrics.gauge("vault.core.unseal_keys.waiting").set(Double(pending.count))
-      for (name, record) in pending {
-        guard let countsFrom = record.countsFrom else { continue }
-        report.warn(
-          "new-keys/" + name,
-          "new unseal keys \"\(name)\" count from \(countsFrom.rfc3339): "
-            + "any holder of a present share can stop them with `operator unseal-keys stop`")
-        report.retry = min(report.retry ?? countsFrom, countsFrom)
-      }
+      try addPendingKeys(state, to: &report)
     } catch {
+      // The node was sealed or has lost the leadership, and its successor checks the seals.
+      guard lifecycle.state === state else { return nil }
       report.warn("root-key", "the wrapped root key could not be stored: keep all keys of the seals")
       report.retry = composition.clock.now() + Self.retryInterval
       log.error("cannot store the wrapped root key; will retry", [("error", "\(error)")])
     }
     // This runs often, so repeated warnings are not logged again.
-    let known = wrappings.withLock { wrappings in
-      defer { wrappings = report }
-      return wrappings.warnings
+    let known = wrappings.withLock { [report] wrappings in
+      guard report.number > wrappings.number else { return report.warnings }
+      let former = exchange(&wrappings, with: report)
+      wrappings.verified = [former.verified, report.verified].compactMap { $0 }.max()
+      return former.warnings
     }
     for warning in report.warnings where !known.contains(warning) { log.warn("\(warning.cause)") }
+    return checks
   }
 
-  private func updated(
-    _ configuration: SealConfiguration, rootKey: SecretBytes, _ report: inout WrappingReport
-  ) -> SealConfiguration {
+  /// The seals with which a new root key stays readable for every node that can read the stored one.
+  func sealsInUse(_ configuration: SealConfiguration, rootKey: SecretBytes) -> ConfiguredSeals {
+    var seals = composition.seals
+    guard seals.automatic.contains(where: { $0.overridden != nil }) else { return seals }
+    let checks = check(configuration, rootKey: rootKey).checks
+    seals.automatic = seals.automatic.map { named in
+      let check = checks.first { $0.named.name == named.name && $0.isOverridden }
+      return check.map { NamedSeal(name: named.name, seal: $0.sealInUse) } ?? named
+    }
+    return seals
+  }
+
+  private func rewrap(_ state: ActiveState, _ report: inout WrappingReport) throws -> [SealCheck] {
+    for _ in 0..<Self.maxAttempts {
+      guard let stored = try sealStore.configuration() else { return [] }
+      let rootKey = try state.barrier.currentRootKey
+      let (checks, next) = check(stored.value, rootKey: rootKey)
+      // A rekey or another check has replaced what this one has tried.
+      guard try sealStore.configuration()?.index == stored.index else { continue }
+      do {
+        if next.bytes != stored.bytes { try store(next, replacing: stored, state) }
+      } catch StoreError.conflict {
+        continue
+      } catch {
+        note(checks, stored.value, in: &report)
+        throw error
+      }
+      note(checks, next, in: &report)
+      report.addKeys(of: checks, rootKey: rootKey)
+      report.addAdvice(about: next, composition.seals, checks: checks)
+      return checks
+    }
+    throw StoreError.conflict
+  }
+
+  private func check(
+    _ configuration: SealConfiguration, rootKey: SecretBytes
+  ) -> (checks: [SealCheck], next: SealConfiguration) {
     var next = configuration
-    let isOnlyWay = configuration.seals.count == 1 && configuration.keySets.isEmpty
+    var checks: [SealCheck] = []
     for (at, wrapped) in configuration.seals.enumerated() {
       guard let (named, isDisabled) = composition.seals.owner(of: wrapped), !isDisabled else { continue }
-      next.seals[at].name = named.name
-      guard named.seal.isRewrapDue(wrapped.key) else {
-        check(named, wrapped, rootKey: rootKey, isOnlyWay: isOnlyWay, &report)
-        continue
-      }
-      do throws(SealError) {
-        // Give the root key only to seals that had it before. Otherwise a changed configuration could add a seal.
-        guard try named.seal.unwrap(wrapped.key) == rootKey else { throw .refused("it wrapped another root key") }
-        next.seals[at].key = try named.seal.wrap(rootKey)
-      } catch {
-        report.warn(
-          "not-rewrapped/" + named.name,
-          "the seal \"\(named.name)\" did not wrap the root key with its new key: "
-            + "keep the key \"\(wrapped.key.keyID)\"")
-        report.retry = composition.clock.now() + Self.retryInterval
-        log.error("a seal could not wrap the root key again", [("seal", named.name), ("error", "\(error)")])
-      }
+      let check = SealCheck(named, wrapped, rootKey: rootKey)
+      next.seals[at] = check.wrapped
+      checks.append(check)
     }
-    return next
+    return (checks, next)
   }
 
-  /// Checks that the seal can unwrap the root key. Operators rely on each seal in case another one is lost, so they
-  /// must learn about a broken seal early.
-  /// - Parameter isOnlyWay: whether nothing else can unseal the node. Then only its memory may still have the root key.
-  private func check(
-    _ named: NamedSeal, _ wrapped: SealedRootKey, rootKey: SecretBytes, isOnlyWay: Bool, _ report: inout WrappingReport
-  ) {
-    do throws(SealError) {
-      guard try named.seal.unwrap(wrapped.key) == rootKey else { throw .refused("it wrapped another root key") }
-      sealStore.note(named, failed: false)
-    } catch {
-      sealStore.note(named, failed: true)
-      // Everybody can read the warnings. The reason may contain file names, so it is only in the log.
-      let subject = composition.seals.automatic.count > 1 ? named.name : ""
-      if case .unavailable = error {
-        report.warn(
-          subject, kind: .sealFailing,
-          "the seal \"\(named.name)\" cannot be reached, the server's log says why: this node works on, but cannot "
-            + "unseal itself with this seal")
-      } else {
-        let advice =
-          isOnlyWay
-          ? "do not restart it before the key is back, or `operator unseal-keys add` has created another way to unseal"
-          : "correct its key and restart, or let `operator rekey` wrap the root key with the present one"
-        report.warn(
-          subject, kind: .sealFailing,
-          "the seal \"\(named.name)\" cannot open this node, the server's log says why: \(advice)")
-      }
+  private func store(_ next: SealConfiguration, replacing stored: StoredSealConfiguration, _ state: ActiveState) throws
+  {
+    _ = try state.barrier.commit(stored.replacing(with: next))
+    // Each schedule now takes a snapshot that needs no old key.
+    state.snapshotScheduler.workers.wake()
+    for seal in next.seals where !stored.value.seals.contains(seal) {
+      log.info("wrapped the root key again", [("seal", seal.name), ("key", seal.key.keyID)])
+    }
+  }
+
+  private func note(_ checks: [SealCheck], _ configuration: SealConfiguration, in report: inout WrappingReport) {
+    report.addFailures(of: checks, configuration, composition.seals)
+    for check in checks {
+      sealStore.note(check.named, failed: check.failure != nil)
+      guard let error = check.version.error else { continue }
       report.retry = composition.clock.now() + Self.retryInterval
-      log.error("a seal could not unwrap the root key", [("seal", named.name), ("error", "\(error)")])
+      let fields = [("seal", check.named.name), ("error", "\(error)")]
+      if check.failure == nil {
+        log.error("a seal could not wrap the root key with its current key", fields)
+      } else {
+        log.error("a seal could not unwrap the root key", fields)
+      }
     }
   }
 
-  /// The remaining tasks for the operator.
-  private func addAdvice(about configuration: SealConfiguration, to report: inout WrappingReport) {
-    let seals = composition.seals
-    for wrapped in configuration.seals {
-      guard let (named, isDisabled) = seals.owner(of: wrapped), !isDisabled else {
-        report.warn(
-          "unused-seal/" + wrapped.name,
-          "the seal \"\(wrapped.name)\", which is not in use, can still open this node: `operator rekey` ends that")
-        continue
-      }
-      if let previous = named.seal.previousKeyID, !named.seal.isRewrapDue(wrapped.key) {
-        report.warn(
-          "previous-key/" + named.name,
-          "the seal \"\(named.name)\" no longer needs the key \"\(previous)\": remove it from the configuration")
-      }
-    }
-    let usable = configuration.seals.compactMap { seals.owner(of: $0)?.seal.name }
-    for named in seals.automatic where !usable.contains(named.name) {
+  private func addPendingKeys(_ state: ActiveState, to report: inout WrappingReport) throws {
+    let pending = try keySets.pending(state.barrier)
+    composition.metrics.gauge("vault.core.unseal_keys.waiting").set(Double(pending.count))
+    for (name, record) in pending {
+      guard let countsFrom = record.countsFrom else { continue }
       report.warn(
-        "new-seal/" + named.name, "the seal \"\(named.name)\" cannot open this node yet: `operator rekey` adds it")
+        "new-keys/" + name,
+        "new unseal keys \"\(name)\" count from \(countsFrom.rfc3339): "
+          + "any holder of a present share can stop them with `operator unseal-keys stop`")
+      report.retry = min(report.retry ?? countsFrom, countsFrom)
     }
   }
 }

@@ -26,6 +26,7 @@ final class TimedSeal: Seal {
   var type: String { seal.type }
   var credentialsEnd: Timestamp? { seal.credentialsEnd }
   var previousKeyID: String? { seal.previousKeyID }
+  var keyFingerprint: [UInt8]? { seal.keyFingerprint }
   func recognizes(_ sealed: SealedKey) -> Bool { seal.recognizes(sealed) }
   func isRewrapDue(_ sealed: SealedKey) -> Bool { seal.isRewrapDue(sealed) }
 

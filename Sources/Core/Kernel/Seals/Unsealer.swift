@@ -48,7 +48,7 @@ package struct Unsealer: NodePart {
     }
     guard seals.isAutomatic else { return }
     try lifecycle.open(rootKey: try sealStore.askSeals(stored.value))
-    wrapping.update()
+    wrapping.checkAfterUnsealing()
   }
 
   /// Unseals a node whose cluster has got another root key. Automatic seals know it. Otherwise, people have to come.
@@ -110,7 +110,7 @@ package struct Unsealer: NodePart {
     }
     if isMigrating { return try sealChange.migrate(stored, combined) }
     try lifecycle.open(rootKey: combined.rootKey)
-    wrapping.update()
+    wrapping.checkAfterUnsealing()
     storeShareTags(combined, configuration)
   }
 

@@ -56,7 +56,9 @@ extension SystemEngine {
         result.seals.map { seal in
           [
             "name": .string(seal.name), "type": .string(seal.type), "usable": .bool(seal.problem == nil),
-            "problem": .string(seal.problem ?? ""),
+            "problem": .string(seal.problem ?? ""), "key_id": .string(seal.keyID),
+            "needs_old_key": seal.needsOldKey.map(JSONValue.bool) ?? .null,
+            "rewrap_problem": .string(seal.rewrapProblem ?? ""),
           ]
         }),
       "key_sets": .array(
@@ -67,6 +69,7 @@ extension SystemEngine {
           ]
         }),
     ]
+    data["advice"] = .array(result.warnings.map(JSONValue.string))
     if let keySet = result.keySet { data["key_belongs_to"] = .string(keySet) }
     return .data(data)
   }

@@ -20,6 +20,8 @@ package struct FetchingStaticSeal: Seal {
 
   package var type: String { "static" }
   package var previousKeyID: String? { configuration.previousKeyID.isEmpty ? nil : configuration.previousKeyID }
+  /// The reference to the key, because the key itself is in another system.
+  package var keyFingerprint: [UInt8]? { Array(configuration.currentKey.utf8) }
 
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey { try make().wrap(key) }
   package func unwrap(_ sealed: SealedKey) throws(SealError) -> SecretBytes { try make().unwrap(sealed) }

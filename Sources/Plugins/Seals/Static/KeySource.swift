@@ -10,7 +10,13 @@ struct KeySource {
   let environment: @Sendable (String) -> String?
   var fetch: StaticSeal.Fetch = { _ in nil }
 
-  func ciphers(_ text: String, parameter: String) throws(SealError) -> (wrapping: WrappingKey, plain: AESGCM) {
+  struct Ciphers: Sendable {
+    let wrapping: WrappingKey
+    let plain: AESGCM
+    let fingerprint: [UInt8]
+  }
+
+  func ciphers(_ text: String, parameter: String) throws(SealError) -> Ciphers {
     let key: SecretBytes?
     if let fetched = try fetch(text) {
       key = Self.key(in: fetched)
@@ -29,7 +35,7 @@ struct KeySource {
         "\(parameter) must be a key of 32 bytes, raw or in hexadecimal or base64, or refer to one: file://PATH or "
           + "env://NAME")
     }
-    return (wrapping, plain)
+    return Ciphers(wrapping: wrapping, plain: plain, fingerprint: key.withBytes { HashFunction.sha256.digest(of: $0) })
   }
 
   /// Accepts exactly 32 bytes, or, after trimming white space, 32 bytes, hexadecimal, or base64 with either alphabet.

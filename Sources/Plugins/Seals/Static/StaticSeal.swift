@@ -29,7 +29,7 @@ package struct StaticSeal: Seal {
 
   private struct Key: Sendable {
     let id: String
-    let ciphers: (wrapping: WrappingKey, plain: AESGCM)
+    let ciphers: KeySource.Ciphers
     var purpose: String { "seal/static/" + id }
   }
 
@@ -67,6 +67,7 @@ package struct StaticSeal: Seal {
 
   package var type: String { "static" }
   package var previousKeyID: String? { previous?.id }
+  package var keyFingerprint: [UInt8]? { current.ciphers.fingerprint }
 
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
     do throws(CryptographyError) {

@@ -22,6 +22,29 @@ private func transit(_ text: String, _ environment: StringMap<String> = [:]) thr
 }
 
 @Suite struct RemoteSealTests {
+  @Test func variablesOnlyCompleteSeveralStanzasOfOneType() throws {
+    let text = """
+      seal "awskms" {\n name = "a"\n kms_key_id = "arn:aws:kms:eu-west-1:1:key/a"\n}
+      seal "awskms" {\n name = "b"\n kms_key_id = "alias/b"\n}
+      """
+    let read = try seals(text, ["AWS_REGION": "eu-west-2"])
+    let arn = "arn:aws:kms:eu-west-1:1:key/a"
+    #expect(read.first?.kind == .awsKMS(AWSKMSSealStanza(keyID: arn, region: "eu-west-1")))
+    #expect(read.first?.overridden == .awsKMS(AWSKMSSealStanza(keyID: arn, region: "eu-west-2")))
+    #expect(read.last?.kind == .awsKMS(AWSKMSSealStanza(keyID: "alias/b", region: "eu-west-2")))
+    #expect(read.last?.overridden == nil)
+  }
+
+  @Test func aVariableStillReplacesAnInvalidValueOfSeveralStanzas() throws {
+    let text = ["a", "b"].map {
+      "seal \"azurekeyvault\" {\n name = \"\($0)\"\n vault_name = \"?\"\n key_name = \"k\"\n}"
+    }
+    let configuration = try read(
+      completeConfiguration(text.joined(separator: "\n")), ["VAULT_AZUREKEYVAULT_VAULT_NAME": "shop"])
+    #expect(configuration.seals.first?.kind == .azureKeyVault(AzureKeyVaultSealStanza(vaultName: "shop", keyName: "k")))
+    #expect(configuration.warnings.filter { $0.contains("variables override") }.count == 2)
+  }
+
   @Test func environmentOverridesTheKeyOfAWS() throws {
     let text = "seal \"awskms\" {\n kms_key_id = \"alias/a\"\n region = \"eu-west-1\"\n endpoint = \"http://a\"\n}"
     #expect(try awsKMS(text) == AWSKMSSealStanza(keyID: "alias/a", region: "eu-west-1", endpoint: "http://a"))

@@ -4,6 +4,7 @@ import SealAPI
 import SecretMemory
 import StaticSeal
 import Testing
+import TimeFixture
 
 @testable import Kernel
 
@@ -61,7 +62,12 @@ extension TestServer {
     var request = InitializationRequest(unseal: .empty, recovery: three)
     request.recoveryUnseals = recoveryUnseals
     try initialize(request)
+    try unsealAndCheck()
+  }
+
+  fileprivate func unsealAndCheck() throws {
     try node.unsealer.unsealAutomatically()
+    node.wrapping.firstCheck.awaitEnd(atMost: .hangLimit)
   }
 
   fileprivate func rekeyRecovery(unseals: Bool?, with shares: [SecretBytes]) throws -> [SecretBytes] {
@@ -78,6 +84,7 @@ extension TestServer {
   fileprivate func opens(with shares: [SecretBytes]) throws -> Bool {
     try replaceNode()
     for share in shares.prefix(2) { try? node.unsealer.unseal(share: share) }
+    node.wrapping.firstCheck.awaitEnd(atMost: .hangLimit)
     return node.state != nil
   }
 }
@@ -92,7 +99,7 @@ extension TestServer {
     #expect(try server.disk.keys().isEmpty)
     remote.state.withLock { $0.refusesToWrap = false }
     try server.initialize(recovery: three)
-    try server.node.unsealer.unsealAutomatically()
+    try server.unsealAndCheck()
     #expect(server.node.state != nil)
   }
 
@@ -125,7 +132,7 @@ extension TestServer {
     server.node.lifecycle.seal()
     try server.replaceNode()
     first.fail(away)
-    try server.node.unsealer.unsealAutomatically()
+    try server.unsealAndCheck()
     #expect(server.node.state != nil)
     // Only the check after unsealing called the first one.
     #expect(first.state.withLock { $0.calls } == 1)
@@ -239,7 +246,7 @@ extension TestServer {
 
     let time = server.clock.now
     try server.replaceNode()
-    try server.node.unsealer.unsealAutomatically()
+    try server.unsealAndCheck()
     #expect(try server.node.sealStatus().keysVerified == time)
     second.fail(nil)
     _ = try server.rekeyRecovery(unseals: nil, with: server.shares)

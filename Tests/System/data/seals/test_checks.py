@@ -1,0 +1,61 @@
+"""When seals are checked, and what the owner learns."""
+
+import pytest
+
+from harness.waiting import eventually
+
+from .installation import Installation
+from .key_systems import AWS, Google
+
+pytestmark = pytest.mark.independent
+
+
+def test_a_key_that_only_encrypts_gets_no_root_key_and_the_owner_learns_why(servers, tmp_path):
+    system = AWS(servers, tmp_path)
+    site = Installation(servers, system)
+    system.rotate_to_key_that_only_encrypts()
+    assert site.rekey().status == 503
+    output = site.cli.output("operator", "verify-seal")
+    assert "awskms awskms yes yes" in " ".join(output.split())
+    assert "no right to decrypt" in output
+    (cause,) = eventually(lambda: site.problems("keys"), "the old key is reported")
+    assert "encrypts, but does not decrypt: keep the key" in cause
+    site.restart()
+
+    empty = servers.prepare(seal=system.stanza(), environment=system.environment)
+    with pytest.raises(AssertionError, match="init: 503"):
+        empty.start()
+
+
+def test_the_check_after_unsealing_does_not_delay_the_start(servers, tmp_path):
+    system = Google(servers, tmp_path)
+    site = Installation(servers, system)
+    system.rotate()
+    system.service.encrypts.clear()
+    site.restart()
+    assert "a seal could not" not in site.server.log_tail(100)
+    system.service.encrypts.set()
+    site.await_new_snapshots()
+
+
+def test_only_the_loss_of_all_seals_forbids_a_restart(servers, tmp_path):
+    system = AWS(servers, tmp_path)
+    site = Installation(servers, system, system.stanza(name="main") + system.stanza(name="spare", region="eu-west-1"))
+    system.disable()
+    site.check()
+    assert 'the seal "main" cannot open' in site.warnings()
+    assert "do not restart" not in site.warnings()
+    system.go_down()
+    site.check()
+    assert site.warnings().count("do not restart") == 2
+
+
+@pytest.mark.long
+def test_a_new_leader_checks_the_seals(servers, tmp_path):
+    system = AWS(servers, tmp_path)
+    nodes = servers.start_three(seal=system.stanza(), environment=system.environment)
+    system.rotate()
+    nodes[0].stop()
+    eventually(
+        lambda: any("wrapped the root key again" in node.log_tail(100) for node in nodes[1:]), "the leader follows"
+    )

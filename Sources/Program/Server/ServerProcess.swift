@@ -92,6 +92,8 @@ struct ServerProcess {
     try server.start()
     opened.cluster?.joinLater(plan.joinTargets)
     let unsealing = AutomaticUnsealing(node: node)
+    // The check after unsealing may still run if the start fails.
+    defer { node.sealStore.abandonCalls() }
     unsealing.start()
     let initialization = plan.initialization.map {
       InitializationThread($0, node: node, restores: plan.restore != nil, http: http, log: log.logger("initialize"))

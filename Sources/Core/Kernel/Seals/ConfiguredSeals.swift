@@ -34,8 +34,13 @@ package struct ConfiguredSeals: Sendable {
 
   /// Ends all current and future waits for seals.
   func abandonCalls() {
-    for seal in (automatic + disabled).flatMap({ $0.variants }) { (seal as? TimedSeal)?.abandonCalls() }
+    let seals = (automatic + disabled).flatMap { $0.variants }.compactMap { $0 as? TimedSeal }
+    for seal in seals { seal.abandonCalls() }
+    for seal in seals { seal.awaitLibraryCalls() }
   }
+
+  /// Whether calls fail only because the server is stopping.
+  var areCallsAbandoned: Bool { automatic.contains { ($0.seal as? TimedSeal)?.isAbandoned == true } }
 
   /// The root key, wrapped by each automatic seal. Each must unwrap it again, because a key may only encrypt.
   func wrap(_ rootKey: SecretBytes) throws(SealError) -> [SealedRootKey] {

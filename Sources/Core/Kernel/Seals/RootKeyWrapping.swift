@@ -1,4 +1,5 @@
 internal import Barrier
+internal import EngineAPI
 internal import Primitives
 internal import SealAPI
 internal import SecretMemory
@@ -95,8 +96,8 @@ final class RootKeyWrapping: NodePart {
       report.verified = try VerificationRecord(in: state.barrier).time
       try addPendingKeys(state, to: &report)
     } catch {
-      // The node was sealed or has lost the leadership, and its successor checks the seals.
-      guard lifecycle.state === state else { return nil }
+      // The node stops, was sealed or has lost the leadership, and its successor checks the seals.
+      guard lifecycle.state === state, !composition.seals.areCallsAbandoned else { return nil }
       report.warn("root-key", "the wrapped root key could not be stored: keep all keys of the seals")
       report.retry = composition.clock.now() + Self.retryInterval
       log.error("cannot store the wrapped root key; will retry", [("error", "\(error)")])
@@ -129,6 +130,7 @@ final class RootKeyWrapping: NodePart {
       guard let stored = try sealStore.configuration() else { return [] }
       let rootKey = try state.barrier.currentRootKey
       let (checks, next) = check(stored.value, rootKey: rootKey)
+      if composition.seals.areCallsAbandoned { throw Failures.sealed }
       // A rekey or another check has replaced what this one has tried.
       guard try sealStore.configuration()?.index == stored.index else { continue }
       do {

@@ -146,7 +146,7 @@ package final class SealStore: NodePart {
     throw failure ?? .refused("no seal of the configuration has wrapped the root key")
   }
 
-  /// Ends all waits for seals, so that a seal that hangs does not delay the shutdown.
+  /// Ends all waits for seals, so that a service that hangs does not delay the shutdown.
   package func abandonCalls() { composition.seals.abandonCalls() }
 
   /// The health of each seal as of its last use. Does not call the seals.

@@ -42,18 +42,27 @@ final class TimedSeal: Seal {
 
   func maintain() { _ = try? call { seal throws(SealError) in seal.maintain() } }
 
-  /// Ends all current and future waits, because the server is stopping.
+  /// Ends all waits and refuses further calls, because the server is stopping.
   func abandonCalls() { state.update { $0.isAbandoned = true } }
+
+  var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
+
+  /// Lets the calls of a vendor's library end before the process does. SoftHSM rewrites its token's file at each login,
+  /// and loses all keys if it is interrupted.
+  func awaitLibraryCalls() {
+    if type == "pkcs11" { _ = state.wait(atMost: limit) { $0.runningCalls == 0 ? true : nil } }
+  }
 
   private func call<R: Sendable>(
     _ body: @escaping @Sendable (any Seal) throws(SealError) -> R
   ) throws(SealError) -> R {
-    let canCall = state.withLock { state in
-      guard state.runningCalls < Self.maximumCalls else { return false }
+    try state.withLock { state throws(SealError) in
+      guard !state.isAbandoned else { throw .unavailable("the server is stopping") }
+      guard state.runningCalls < Self.maximumCalls else {
+        throw .unavailable("earlier calls of the seal have not ended yet")
+      }
       state.runningCalls += 1
-      return true
     }
-    guard canCall else { throw .unavailable("earlier calls of the seal have not ended yet") }
     let response = Locked<Result<R, SealError>?>(nil)
     let seal = seal
     let state = state

@@ -1,9 +1,12 @@
 // The PKCS #11 library LIBRARY with two rules of AWS CloudHSM: it has no read-only sessions, and it accepts only zeros
-// as the nonce of AES-GCM, which it overwrites if WRITES_NONCE is 1.
+// as the nonce of AES-GCM, which it overwrites if WRITES_NONCE is 1. If the file `slow` exists, the next
+// session takes a second to open, during which the file is named `busy`.
 
 #include <dlfcn.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
+#include <unistd.h>
 
 typedef unsigned long word;
 struct mechanism { word type; struct { unsigned char *nonce; word bytes; } *gcm; };
@@ -17,6 +20,10 @@ static _Thread_local unsigned char chosen[12], *destination;
 
 static word open_session(word slot, word flags, void *application, void *notify, word *session) {
   if (!(flags & RW_SESSION)) return FUNCTION_FAILED;
+  if (rename("slow", "busy") == 0) {
+    sleep(1);
+    unlink("busy");
+  }
   return ((word(*)(word, word, void *, void *, word *))real[OPEN_SESSION])(slot, flags, application, notify, session);
 }
 

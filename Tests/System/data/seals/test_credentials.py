@@ -1,5 +1,6 @@
 """How seals get their credentials, and log in to their systems."""
 
+import contextlib
 import subprocess
 from pathlib import Path
 
@@ -78,11 +79,30 @@ def test_the_log_has_the_status_of_a_credential_process(servers, tmp_path):
     assert "hidden" not in server.log_tail(100)
 
 
+def strict_hsm(folder, writes_nonce=True):
+    flags = ["-shared", "-fPIC", f'-DLIBRARY="{SOFTHSM}"', f"-DWRITES_NONCE={int(writes_nonce)}"]
+    source = Path(__file__).with_name("strict_hsm.c")
+    subprocess.run([find("cc"), *flags, "-o", folder / "strict.so", source], check=True)
+    return folder / "strict.so"
+
+
+def test_the_server_does_not_end_in_the_middle_of_a_call_of_an_hsm(servers, tmp_path):
+    system = HSM(servers, tmp_path)
+    server = servers.start(seal=system.stanza(lib=str(strict_hsm(tmp_path))), environment=system.environment)
+    slow = Path(server.folder, "slow")
+    slow.touch()
+    with contextlib.closing(server.connection()) as connection:
+        connection.open()
+        request = f"POST /v1/sys/verify-seal HTTP/1.1\r\nHost: coffer\r\nX-Vault-Token: {server.root}\r\n\r\n"
+        connection.socket.sendall(request.encode())
+        eventually(lambda: not slow.exists(), "the library is called")
+        assert server.stop() == 0
+    assert not Path(server.folder, "busy").exists()
+
+
 @pytest.mark.parametrize("writes_nonce", [True, False])
 def test_an_hsm_may_choose_the_nonce_and_lack_read_only_sessions(servers, tmp_path, writes_nonce):
-    system, library = HSM(servers, tmp_path), tmp_path / "strict.so"
-    flags = ["-shared", "-fPIC", f'-DLIBRARY="{SOFTHSM}"', f"-DWRITES_NONCE={int(writes_nonce)}"]
-    subprocess.run([find("cc"), *flags, "-o", library, Path(__file__).with_name("strict_hsm.c")], check=True)
+    system, library = HSM(servers, tmp_path), strict_hsm(tmp_path, writes_nonce)
     seal = system.stanza(lib=str(library), mechanism="CKM_AES_GCM")
     server = servers.prepare(seal=seal, environment=system.environment)
     if not writes_nonce:

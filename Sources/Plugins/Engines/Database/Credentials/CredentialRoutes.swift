@@ -69,6 +69,7 @@ extension DatabaseMount {
       if let actual = try database.createUser(user), leased.isOwn == true {
         created.username = actual.name
         created.number = actual.number
+        created.wasSeen = actual.wasSeen
       } else {
         created.isOwn = false
       }
@@ -87,7 +88,7 @@ extension DatabaseMount {
   ) throws {
     guard context.clock.now() - begun > AccountCreations.timeLimit else { return }
     // If this fails, the creation record has to stay for the cleanup.
-    _ = try? database.deleteUser(user.deletion(in: database, leasedAt: nil))
+    try? database.deleteUnusedUser(user.deletion(in: database, leasedAt: nil))
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
   }
 }

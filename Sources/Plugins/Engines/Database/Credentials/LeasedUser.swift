@@ -15,6 +15,8 @@ struct LeasedUser: Record {
   var isOwn: Bool?
   /// See `CreatedUser.number`.
   var number: Int64?
+  /// See `CreatedUser.wasSeen`. Only for a user that is the lease's own.
+  var wasSeen: Bool = false
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -27,6 +29,7 @@ struct LeasedUser: Record {
       user.state(\.connection, connectionName)
       user.state(\.isOwn, "own_user").stored(.unlessDefault)
       user.state(\.number, "user_number").stored(.unlessDefault)
+      user.state(\.wasSeen, "user_seen").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
@@ -58,23 +61,22 @@ extension DatabaseMount {
     var user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
     if let role = try roles[user.role].get() { user.revocationStatements = role.revocationStatements }
-    var sessions = SessionEnd.nothingToEnd
+    var sessions: OpenSessions?
     do {
       try creations.revoke(lease) { _ in
         let database = try database(user.connection)
-        sessions = try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued))
+        try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
       }
     } catch {
       context.probes.noteFailure(user.connection)
-      throw error
+      guard let sessions, let failure = error as? EngineError else { throw error }
+      try note(sessions, of: user.username, in: user.connection)
+      throw EngineError(status: failure.status, messages: failure.messages + [sessions.warning])
     }
     context.probes.noteSuccess(user.connection)
-    if sessions == .nothingToEnd { return nil }
-    var reason: String?
-    if case .mayBeOpen(let text) = sessions { reason = text }
     // Most revocations have no client that could read a warning.
-    try? storage.transaction { try report(ofConnection: user.connection).set([.sessions: reason], in: &$0) }
-    return reason.map { "The sessions of \(user.username) may still be open: \($0)" }
+    try note(sessions, of: user.username, in: user.connection)
+    return sessions?.warning
   }
 
   func remainder(of lease: LeaseRequest) -> String? {
@@ -99,7 +101,7 @@ extension DatabaseMount {
     let deletion = user.deletion(in: database, leasedAt: nil)
     // The creation may have failed because the user of another lease has this name.
     if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }
-    _ = try database.deleteUser(deletion)
+    try database.deleteUnusedUser(deletion)
   }
 
   /// Reads all leases of the mount.
@@ -108,37 +110,9 @@ extension DatabaseMount {
       .map(\.username)
   }
 
-  private func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {
+  func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {
     do { return try LeasedUser(storedFields: lease.internalData) } catch {
       throw .invalid("the lease contains no username")
     }
-  }
-
-  func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let user = try user(of: lease)
-    guard let role = try roles[user.role].get() else {
-      throw EngineError.invalid("error during renew: could not find role with name \"\(user.role)\"")
-    }
-    var renewed = lease
-    renewed.ttl = increment > .zero ? increment : role.defaultTTL
-    renewed.maxTTL = role.maxTTL
-    let settings = context.settings()
-    var limits = EffectiveTTL.Limits(defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL)
-    limits.methodMaxTTL = role.maxTTL
-    let now = context.clock.now()
-    // If the lease cannot be extended, the kernel refuses the renewal, and the database needs no update.
-    guard let granted = EffectiveTTL.granted(renewed.ttl, within: limits, age: now - (lease.issued ?? now)) else {
-      return renewed
-    }
-    do {
-      let database = try database(user.connection)
-      try database.updateUser(
-        user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
-      if database.storesExpiration(with: role.renewStatements) { context.probes.noteSuccess(user.connection) }
-    } catch let error as DatabaseError {
-      context.probes.noteFailure(user.connection)
-      throw error.leaseFailure
-    }
-    return renewed
   }
 }

@@ -37,7 +37,8 @@ private struct KVTransfer {
       call.environment.showProgress(removes ? "Moving" : "Copying", done: index, of: pairs.count)
       let old = "\(source.mount)/\(from)"
       let new = "\(destination.mount)/\(to)"
-      if old == new { throw .local("\(old) cannot be copied to itself") }
+      // Doubled slashes and dot segments do not reach the server.
+      if RequestTarget.path(old) == RequestTarget.path(new) { throw .local("\(old) cannot be copied to itself") }
       guard let content = try copier.read(from) else {
         guard isTree(call, source) else { throw .remote("No value found at \(source.api("data", from))") }
         call.warn("Skipped, because its newest version is deleted: \(old)")

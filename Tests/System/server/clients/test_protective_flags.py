@@ -81,6 +81,13 @@ def test_move_from_version_1_keeps_a_source_that_has_changed(root, terminal):
     assert root.answer("GET", "plain/busy").status == 404
 
 
+def test_a_move_to_another_spelling_of_the_same_path_destroys_nothing(root, terminal):
+    root.write("plain/same/db", v="1")
+    for paths in (("same/db", "same//db"), ("same/./db", "same/db"), ("same/", "/same/")):
+        done = terminal.run("kv", "mv", "-force", *(f"plain/{path}" for path in paths), status=1)
+        assert "cannot be copied to itself" in done.stderr and root.read("plain/same/db") == {"v": "1"}
+
+
 def test_field_does_not_swallow_data_or_flags(root, terminal):
     for words in (["write", "plain/f", "a=1", "-field", "b=2"], ["kv", "put", "-field", "-cas=0", "plain/f", "a=1"]):
         assert "flag needs an argument: -field" in terminal.run(*words, status=1).stderr

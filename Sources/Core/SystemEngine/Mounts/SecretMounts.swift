@@ -270,18 +270,22 @@ extension SystemEngine {
       try call.subtree.refuseIfInChild(path)
       return .none
     }
+    var openSessions: [EngineProblem] = []
     try namespace.mounts.remove(mount) {
       let path = mount.entry.requestPath
       let now = state.clock.now()
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.
       if mount.hasEngine {
         try call.leases.revokePrefix(path, now: now)
+        // The mount's problems go with it, so the response is the last place for this one.
+        openSessions = (try? mount.engine.problems())?.filter { $0.kind == .sessions } ?? []
       } else {
         try call.leases.revokeForce(path, now: now)
       }
     }
     session.node.log.info("disabled", [("path", mount.entry.requestPath), ("type", mount.entry.type)])
-    return .none
+    let warnings = openSessions.map { "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error }
+    return Reply(.none, warnings: warnings, status: 204)
   }
 
   private static func remount(_ call: Call) throws -> Reply {

@@ -71,7 +71,8 @@ class Mount(API):
         return session
 
     def waiting(self):
-        return self.sql(f"select id from information_schema.processlist where state = 'User lock' and db = '{self.name}'")
+        condition = f"state = 'User lock' and db = '{self.name}'"
+        return self.sql(f"select id from information_schema.processlist where {condition}")
 
     def wait_at_the_gate(self, user, statement):
         session = self.session(user)
@@ -145,6 +146,15 @@ def test_a_revocation_does_not_wait_for_a_backup(mount):
     assert re.search("Lock wait timeout|max_statement_time", refusal.json["errors"][0]) and not session.works()
     mount.keeper.ask("unlock tables; select 1")
     assert mount.end(user) == ""
+
+
+def test_sessions_end_although_the_server_is_read_only(mount):
+    user, setting = mount.user(), "super_read_only" if type(mount.database) is MySQL else "read_only"
+    session = mount.session(user)
+    mount.sql(f"set global {setting} = on")
+    mount.closing.callback(mount.sql, "set global read_only = off")
+    mount.ask("PUT", "sys/leases/revoke", {"lease_id": user.lease}, expected=[400])
+    assert not session.works()
 
 
 def test_a_statement_ends_when_the_engine_stops_waiting(mount):

@@ -310,6 +310,24 @@ def test_a_renewal_ends_the_lease_only_if_its_user_is_gone(mount):
     assert renew_in_vain() == 400
 
 
+def test_a_renewal_whose_statements_do_not_name_the_user_looks_it_up(mount):
+    user = mount.user()
+    mount.write(f"{mount.path}/roles/app", renew_statements="SELECT 1")
+    mount.write("sys/leases/renew", lease_id=user.lease)
+    mount.database.query(f'drop role "{user.username}"')
+    mount.ask("PUT", "sys/leases/renew", {"lease_id": user.lease}, expected=[400])
+
+
+@pytest.mark.parametrize("path", ["sys/mounts/{}", "{}/config/main"])
+def test_deleting_what_watches_open_sessions_warns(mount, path):
+    user = mount.user(revocation="SELECT 1")
+    mount.database.query(f'revoke "{user.username}" from coffer; grant coffer to "{user.username}"')
+    mount.session(user)
+    if "config" in path:
+        mount.end(user)
+    assert f"nothing ends them now: {user.username}" in mount.warnings_of("delete", path.format(mount.path))
+
+
 def test_a_connection_can_keep_sessions_and_an_emergency_says_so(mount, tmp_path):
     mount.configure(keep_sessions=True)
     mount.write(f"sys/audit/{mount.path}", type="file", options={"file_path": str(tmp_path / "audit.log")})

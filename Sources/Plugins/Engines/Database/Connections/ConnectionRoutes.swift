@@ -40,6 +40,7 @@ extension DatabaseMount {
   private func deleteConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     let leases = try connections[name].exists() ? leasedUsers(of: name).count : 0
+    let sessions = try watchedSessions[name].get()
     try storage.transaction { transaction in
       transaction.delete(Folder.connections + name)
       transaction.delete(Folder.rootRotations + name)
@@ -51,8 +52,11 @@ extension DatabaseMount {
     let warning =
       "The connection still has \(leases) lease\(leases == 1 ? "" : "s"). Their users keep their access until you write a "
       + "connection with this name again, or delete them in the database."
-    return Reply(.none, warnings: leases == 0 ? [] : [warning], status: 204).reporting(
-      Self.event("config-delete", "config/", name))
+    var warnings = leases == 0 ? [] : [warning]
+    if let sessions {
+      warnings.append("Sessions of revoked users may still be open, and nothing ends them now: " + sessions.description)
+    }
+    return Reply(.none, warnings: warnings, status: 204).reporting(Self.event("config-delete", "config/", name))
   }
 
   private func resetConnection(_ call: Call) throws -> Reply {

@@ -37,11 +37,11 @@ extension DatabaseMount {
       context.probes.noteFailure(user.connection)
       throw error.leaseFailure
     }
-    if database.storesExpiration(with: role.renewStatements) {
-      context.probes.noteSuccess(user.connection)
-    } else if user.wasSeen, isMissing(user) {
-      throw Self.isGone(user)
-    }
+    let hasReachedDatabase = database.storesExpiration(with: role.renewStatements)
+    if hasReachedDatabase { context.probes.noteSuccess(user.connection) }
+    // The database's default statements name the user, but those of a role need not.
+    let hasFoundUser = hasReachedDatabase && StatementText.statements(role.renewStatements).isEmpty
+    if !hasFoundUser, user.wasSeen, isMissing(user) { throw Self.isGone(user) }
     return renewed
   }
 

@@ -27,10 +27,8 @@ extension MySQLError {
 
   /// - Parameter hasChanged: whether earlier statements have succeeded. MySQL cannot undo them.
   func databaseError(hasChanged: Bool = false) -> DatabaseError {
-    var failure = DatabaseError(
+    DatabaseError(
       description, isUnavailable: isUnavailable, isOutcomeUnknown: breaksConnection || hasChanged,
       isRefusal: code != 0 && !isUnavailable && !hasChanged)
-    failure.isBlockedByLock = [1205, 1969].contains(code)
-    return failure
   }
 }

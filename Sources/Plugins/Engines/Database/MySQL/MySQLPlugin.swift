@@ -140,21 +140,26 @@ struct MySQLPlugin: DatabasePlugin {
     let statements = Self.statements(user.statements)
     let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
     let values = PlaceholderValues(escaping: .backslash, name: user.name)
-    func lock() throws(DatabaseError) {
+    /// Returns the server's refusal.
+    func lock() throws(DatabaseError) -> MySQLError? {
+      var refusal: MySQLError?
       try session(lockTimeout: UserDeletion.lockTimeout) { (session) throws(DatabaseError) in
-        do throws(MySQLError) { try session.lock(values) } catch { throw error.databaseError() }
+        do throws(MySQLError) { try session.lock(values) } catch {
+          if error.breaksConnection { throw error.databaseError() }
+          refusal = error
+        }
       }
+      return refusal
     }
     func endSessions() throws(DatabaseError) {
       if keepsSessions(ofOwnUser: user.isOwn) || !user.hasLease { return }
       let timeout = sessions == nil ? OpenSessions.timeout : OpenSessions.laterTimeout
       sessions = try self.endSessions(OpenSessions(username: user.name), within: timeout)
     }
-    do throws(DatabaseError) { if user.isOwn { try lock() } } catch {
-      guard error.isBlockedByLock else { throw error }
-      // A backup can hold the table of users, and so can a session of this user.
+    if user.isOwn, try lock() != nil {
+      // The server is read-only, or a backup holds its table of users. A session of this user can hold that, too.
       try endSessions()
-      try lock()
+      if let refusal = try lock() { throw refusal.databaseError() }
     }
     try endSessions()
     try run(statements.isEmpty ? fallback : statements, values, isDeletion: true)

@@ -14,8 +14,6 @@ struct DatabaseError: AccountFailure, Equatable {
   var isRefusal = false
   /// The new user exists already. Its name can come from the client's, so that says nothing about the role.
   var isNameTaken: Bool
-  /// The operation has run into a time limit of the database, as when another session holds a lock.
-  var isBlockedByLock: Bool = false
   /// The setting of the connection that is wrong, if the database tells.
   var field: String?
 

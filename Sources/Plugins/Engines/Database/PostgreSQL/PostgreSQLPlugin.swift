@@ -73,7 +73,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
       for name in [user.name, user.name.lowercased()] {
         let query = "SELECT oid FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) $1::name"
         guard let rows = try? connection.execute(query, [name], timeout: Self.statementTimeout) else { return }
-        created = rows.first?.first.map { CreatedUser(name: name, number: $0.flatMap { Int64($0) }) }
+        created = rows.first?.first.map { CreatedUser(name: name, number: $0.flatMap { Int64($0) }, wasSeen: true) }
         if created != nil { return }
       }
     }

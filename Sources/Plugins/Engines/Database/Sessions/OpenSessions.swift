@@ -63,6 +63,7 @@ struct OpenSessions: Record, Equatable {
 
   private static let slowReason: String = "they were told to end, but have not done so yet"
   private static let undecidedReason: String =
-    "they may be inside a stored routine, where the database shows its definer instead of their user; they are ended if "
-    + "they turn out to be this user's, and SELECT on performance_schema.threads tells that at once"
+    "these may be other users' sessions: they may be inside a stored routine, where the database shows its definer. "
+    + "Coffer ends those that turn out to be this user's. It can tell at once if the performance schema is on, and it may "
+    + "read performance_schema.threads"
 }

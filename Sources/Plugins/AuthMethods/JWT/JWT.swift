@@ -30,8 +30,8 @@ final class JWTMethod: Engine {
   private let active = Locked<ActiveConfiguration?>(nil)
   let logins = Locked(BrowserLogins())
   let refused: RefusedLogins
-  /// Whether a login or a person has asked the next probe to test the client's secret.
-  let isSecretTestDue: Locked<Bool> = Locked(false)
+  /// Nil unless a login or a person has asked the next probe to test the client's secret.
+  let dueSecretTest: Locked<SecretTestCause?> = Locked(nil)
 
   static let routes: [Route<JWTMethod>] =
     loginRoutes + authorizationRoutes + callbackRoutes + pollingRoutes + configurationRoutes + checkRoutes

@@ -76,6 +76,16 @@ def test_an_unclear_response_is_a_warning(set_up, code):
         assert mount.checks()["client"] == "skipped"
 
 
+def test_a_token_endpoint_that_is_down_is_a_failure_once_a_login_has_met_it(server, set_up):
+    provider, mount = set_up()
+    provider.token = lambda _: (503, {})
+    assert provider.log_in(server, mount.name).status >= 400
+    (problem,) = eventually(mount.problems, "the mount has a problem")
+    assert problem["kind"] == "connection_failed" and "token endpoint" in problem["cause"]
+    del provider.token
+    mount.await_recovery()
+
+
 def test_a_dead_secret_is_a_failure_until_it_is_replaced(servers, set_up):
     server = servers.start()
     mounts = [set_up(kind, server) for kind in (Authentik, Gitea)]

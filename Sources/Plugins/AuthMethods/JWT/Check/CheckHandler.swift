@@ -68,7 +68,7 @@ extension JWTMethod {
 }
 
 extension JWTMethod: ProbedEngine {
-  func permitOneLogin(to system: String) { isSecretTestDue.withLock { $0 = true } }
+  func permitOneLogin(to system: String) { dueSecretTest.withLock { $0 = .person } }
 
   func probe(_ system: String, now: Timestamp) throws -> ProbeResult {
     guard let stored = try configuration() else { return .unused }

@@ -6,7 +6,7 @@ internal import JSONText
 internal import KVRotation
 internal import Primitives
 
-/// A rotation whose published value has not reached all objects that refer to it. `config apply` finishes it.
+/// A rotation whose new value has not reached all objects that refer to it. `config apply` finishes it.
 struct UnfinishedRotation {
   private let rotation: DeclaredRotation
   /// The titles of the stale objects. Empty if the files no longer declare them.
@@ -27,7 +27,10 @@ struct UnfinishedRotation {
       let path = try CopiedSecret.locate(rotation.secret, client)
       let journal = try client.sendVerified(APIRequest("GET", path.api("rotation-journal"))).data?["journal"]
       let data = all.isEmpty ? nil : try client.stored(path.api("data"))?.data?["data"]?.objectValue
-      stale = try RotationJournal(journal ?? .null).staleObjects(among: all.map(\.completePath), data: data ?? [:])
+      let read = try RotationJournal(journal ?? .null)
+      let paths = all.map(\.completePath)
+      // A vendor may have a recorded password already, so that the one in the objects is dead.
+      stale = read.stage == .recorded ? paths : read.staleObjects(among: paths, data: data ?? [:])
     } catch {
       let reason = (error as? APIError)?.summary ?? "\(error)"
       for object in all {
@@ -47,7 +50,12 @@ struct UnfinishedRotation {
         throw .remote("The server is paused")
       }
       let (session, vendor) = try rotation.session(call, client, in: declared)
-      _ = try session.rotate(with: vendor, rotation.unattendedMode(client, beginsRotations: false))
+      let run = try session.rotate(with: vendor, rotation.unattendedMode(client, beginsRotations: false))
+      if run.journal.stage == .published {
+        call.warn(
+          "The old key of the rotation \(rotation.title) is still valid. After its grace period, "
+            + "\"config apply -watch\" or the next \"config rotate\" revokes it.")
+      }
     } catch { return "Error finishing the rotation \(rotation.title): \(error.message)" }
     return nil
   }

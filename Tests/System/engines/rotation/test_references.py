@@ -284,6 +284,35 @@ def test_the_next_run_finishes_after_a_kill_between_the_objects(servers, vendor,
     assert owner.problems() == [] and owner.version("own") == 2
 
 
+def test_apply_finishes_a_rotation_that_was_killed_before_it_published(servers, vendor, tmp_path):
+    server = servers.prepare(dev=True)
+    clock = Clock(server)
+    server.start()
+    owner = Owner(server, tmp_path)
+    declare(owner, vendor, USERS)
+    (file,) = (each for each in tmp_path.rglob("*.hcl") if '"0s"' in each.read_text())
+    file.write_text(file.read_text().replace('"0s"', '"1h"'))
+    owner.run("config apply")
+    runs = []
+
+    def kill_at_the_check_of_the_new_key(method, status):
+        if method == "GET" and len(vendor.keys) > 1:
+            eventually(lambda: runs, "it runs")[0].process.kill()
+        return status
+
+    vendor.after = kill_at_the_check_of_the_new_key
+    with owner.start("config rotate own") as run:
+        runs.append(run)
+        assert run.process.wait(HANG_LIMIT) == -9
+    del vendor.after
+    # Ends the lock.
+    clock.shift(11)
+    owner.run("config drift", status=2, says=["is unfinished"])
+    assert "The old key of the rotation own is still valid" in owner.run("config apply").stderr
+    key = owner.value("own")["key"]
+    assert key != "key-first" and logs_in(owner, "ann", key)
+
+
 def test_the_watch_gives_objects_the_value_that_it_has_rotated(owner, vendor):
     declare(owner, vendor, USERS)
     owner.write("secret/metadata/own", custom_metadata={"rotation_due_version": "1"})

@@ -13,7 +13,7 @@ struct OperatorVerifySealCommand: Command {
     time whether their key is the right one. Needs a token with sudo on sys/verify-seal. The exit
     status is 2 if a seal cannot unseal the server.
 
-    If a seal's key was rotated, the server wraps the root key with the new one. "Needs Old Key" says
+    If a seal's key was rotated, the server wraps the root key with the new one. The command says
     whether the stored root key still depends on an earlier key or version. Earlier snapshots always do.
 
         $ coffer operator verify-seal
@@ -41,12 +41,16 @@ struct OperatorVerifySealCommand: Command {
     if !seals.isEmpty {
       output.line(
         Table.text(
-          header: ["Seal", "Type", "Needs Old Key", "Can Unseal"],
+          header: ["Seal", "Type", "Can Unseal"],
           rows: seals.map { seal in
             let problem = seal["problem"]?.stringValue ?? ""
-            let needsOldKey = seal["needs_old_key"]?.boolValue.map { $0 ? "yes" : "no" } ?? "unknown"
-            return [seal["name"].cell, seal["type"].cell, needsOldKey, problem.isEmpty ? "yes" : "no: \(problem)"]
+            return [seal["name"].cell, seal["type"].cell, problem.isEmpty ? "yes" : "no: \(problem)"]
           }))
+      output.line("")
+      for seal in seals {
+        let verb = seal["needs_old_key"]?.boolValue.map { $0 ? "still needs an" : "needs no" } ?? "may need an"
+        output.line("The stored root key \(verb) old key of the seal \(seal["name"].cell).")
+      }
       output.line("")
       let reasons = seals.compactMap { seal -> String? in
         guard let reason = seal["rewrap_problem"]?.stringValue, !reason.isEmpty else { return nil }

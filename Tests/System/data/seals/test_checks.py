@@ -16,7 +16,7 @@ def test_a_key_that_only_encrypts_gets_no_root_key_and_the_owner_learns_why(serv
     system.rotate_to_key_that_only_encrypts()
     assert site.rekey().status == 503
     output = site.cli.output("operator", "verify-seal")
-    assert "awskms awskms yes yes" in " ".join(output.split())
+    assert "awskms awskms yes The stored root key still needs an old key" in " ".join(output.split())
     assert "no right to decrypt" in output
     (cause,) = eventually(lambda: site.problems("keys"), "the old key is reported")
     assert "encrypts, but does not decrypt: keep the key" in cause

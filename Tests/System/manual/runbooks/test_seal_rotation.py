@@ -19,7 +19,8 @@ def test_the_key_of_a_seal_is_rotated_without_loss(servers, tmp_path, seal):
     site = Installation(servers, system)
 
     def assert_verified():
-        assert re.search(rf" {seal} +no +yes$", site.cli.output("operator", "verify-seal"), re.M)
+        said = site.cli.output("operator", "verify-seal")
+        assert re.search(rf" {seal} +yes$", said, re.M) and "needs no old key" in said
 
     assert_verified()
     earlier = tmp_path / "earlier.snap"

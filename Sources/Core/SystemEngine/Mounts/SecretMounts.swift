@@ -284,7 +284,9 @@ extension SystemEngine {
       }
     }
     session.node.log.info("disabled", [("path", mount.entry.requestPath), ("type", mount.entry.type)])
-    let warnings = openSessions.map { "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error }
+    let warnings = openSessions.map {
+      "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error
+    }
     return Reply(.none, warnings: warnings, status: 204)
   }
 

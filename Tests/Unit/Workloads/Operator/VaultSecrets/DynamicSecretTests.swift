@@ -140,7 +140,9 @@ import VaultSecrets
 
   @Test func aFailedRenewalIsShownAndOneThatEndsTheLeaseReplacesItAtOnce() throws {
     let team = try SimulatedTeam(leaseDuration: 3600)
-    func renewal() -> Condition.Status? { team.status(.vaultDynamicSecret, "database")?.condition("LeaseRenewal")?.status }
+    func renewal() -> Condition.Status? {
+      team.status(.vaultDynamicSecret, "database")?.condition("LeaseRenewal")?.status
+    }
     try create(team)
     team.simulation.run(.seconds(5))
     let username = try #require(team.field("database", "username"))

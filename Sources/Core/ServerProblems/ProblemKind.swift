@@ -48,6 +48,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case watcherSilent = "watcher_silent"
   case backupStale = "backup_stale"
   case secondCluster = "second_cluster"
+  case dataDiverged = "data_diverged"
   case restored
   case valuesGenerated = "values_generated"
   case secretsFrozen = "secrets_held"

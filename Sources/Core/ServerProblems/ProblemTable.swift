@@ -230,6 +230,11 @@ extension ProblemKind {
         .failure, [.pages], group: "snapshots", summary: "the server is paused, because its cluster has a second one",
         remedy: "stop the one that should not run, and resume the other", runbook: "two-servers-of-one-cluster",
         end: "the server is resumed")
+    case .dataDiverged:
+      ProblemDefinition(
+        .failure, group: "snapshots", summary: "the server's disk was rolled back, or the server has a clone",
+        remedy: "restore the newer snapshot, or stop the clone and resume the server",
+        runbook: "a-rolled-back-or-cloned-disk", end: "the server is restored or resumed")
     case .restored:
       ProblemDefinition(
         .warning, summary: "the server was restored from a snapshot, and has lost all later changes",

@@ -12,7 +12,10 @@ class Bucket:
         self.objects, self.parts = {}, {}
         # When each object was stored, and the method and key of each request.
         self.times, self.requests = {}, []
-        self.has_object_lock = False
+        # Object Lock is turned on, and has a rule that locks new objects.
+        self.has_object_lock, self.has_default_retention = False, True
+        # Each connection ends without a response.
+        self.is_away = False
         # Tells by a request's method and key whether it gets status 403.
         self.refuses = lambda method, key: False
         # The access key and the region of each request.
@@ -34,6 +37,9 @@ class Bucket:
         url = urllib.parse.urlsplit(request.path)
         key, query = urllib.parse.unquote(url.path), dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
         body = request.read_body()
+        if self.is_away:
+            request.close_connection = True
+            return None
         self.requests.append((request.command, key))
         if self.refuses(request.command, key):
             return request.reply(403, b"<Error><Code>AccessDenied</Code></Error>")
@@ -55,7 +61,9 @@ class Bucket:
         if "object-lock" in query:
             if not self.has_object_lock:
                 return 404, b"<Error><Code>ObjectLockConfigurationNotFoundError</Code></Error>"
-            return 200, b"<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>"
+            rule = b"<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule>"
+            settings = b"<ObjectLockEnabled>Enabled</ObjectLockEnabled>" + (rule if self.has_default_retention else b"")
+            return 200, b"<ObjectLockConfiguration>" + settings + b"</ObjectLockConfiguration>"
         if "uploads" in query:
             return 200, b"<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"
         if method == "PUT" and "partNumber" in query:

@@ -7,7 +7,7 @@ internal import Primitives
 package struct KVRecovery {
   private enum Result: String {
     case recovered, replaced, unchanged
-    /// The server has another value.
+    /// The server has another value, which may be deleted, but not destroyed.
     case kept
   }
 
@@ -45,7 +45,7 @@ package struct KVRecovery {
         continue
       }
       var result = Result.recovered
-      if let destination { result = try recover(content, at: key, in: destination) }
+      if let destination { result = try recover(content, at: key, from: source, in: destination) }
       results.append((key, result))
       guard output.isTable, result != .unchanged else { continue }
       let padding = String(repeating: " ", count: 11 - result.rawValue.utf8.count)
@@ -137,13 +137,23 @@ package struct KVRecovery {
   }
 
   private func recover(
-    _ saved: KVCopier.Content, at key: String, in destination: KVPath
+    _ saved: KVCopier.Content, at key: String, from source: KVPath, in destination: KVPath
   ) throws(CommandFailure) -> Result {
-    let (value, version) = try current(key, in: destination)
+    let (value, metadata) = try current(key, in: destination, of: server)
+    let version = metadata?["version"]?.int64Value ?? 0
     guard let newest = saved.versions.last else { return .unchanged }
     if let value {
       if JSONValue.object(value).sortedByName == JSONValue.object(newest).sortedByName { return .unchanged }
       guard overwrites else { return .kept }
+    }
+    if value == nil, version > 0, metadata?["destroyed"] != true, !overwrites,
+      try current(key, in: source, of: backup).metadata?["created_time"] != metadata?["created_time"]
+    {
+      let path = PlainText.oneLine("\(destination.mount)/\(key)")
+      call.warn(
+        "\(path) has a deleted version that the snapshot lacks. To bring that back: "
+          + "coffer kv undelete -versions=\(version) \(path)")
+      return .kept
     }
     if isDryRun { return value == nil ? .recovered : .replaced }
     // The value comes last, in one write. So an interruption leaves no older value current, and a second run finds what
@@ -163,11 +173,13 @@ package struct KVRecovery {
     return value == nil ? .recovered : .replaced
   }
 
-  /// - Returns: also the number of the newest version, which may be deleted. Zero if there is none.
-  private func current(_ key: String, in mount: KVPath) throws(CommandFailure) -> (JSONObject?, Int64) {
+  /// - Returns: also the metadata of the newest version, which may be deleted. Nil if there is none.
+  private func current(
+    _ key: String, in mount: KVPath, of client: APIClient
+  ) throws(CommandFailure) -> (value: JSONObject?, metadata: JSONValue?) {
     let path = mount.api("data", key)
-    let data = try call.attempt("Error reading \(path)") { () throws(APIError) in try server.read(path)?.data }
-    guard mount.isVersioned else { return (data, 0) }
-    return (data?["data"]?.objectValue, data?["metadata"]?["version"]?.int64Value ?? 0)
+    let data = try call.attempt("Error reading \(path)") { () throws(APIError) in try client.read(path)?.data }
+    guard mount.isVersioned else { return (data, nil) }
+    return (data?["data"]?.objectValue, data?["metadata"])
   }
 }

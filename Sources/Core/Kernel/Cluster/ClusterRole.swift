@@ -91,6 +91,9 @@ package struct ClusterRole: NodePart {
   /// example because a snapshot of another cluster was restored. Call it every second.
   package func refreshStandby() {
     if lifecycle.standby != nil { lifecycle.mutex.withLock { _ in followRootKey() } }
+    if lifecycle.standby?.endOfHandover.hasPassed == true, composition.cluster?.status.leader?.isHealthy == true {
+      context.hasHadLeader.withLock { $0 = true }
+    }
     unsealer.unsealAgain()
     sealChange.resume()
   }

@@ -7,7 +7,7 @@ internal import StorageAPI
 ///
 /// A state is an epoch and an index of the Raft log. Each new leader ends the stored epoch and records the index that
 /// the data has reached. So every rollback is noticed: a restored snapshot, a copy of a volume, or an older node that
-/// continues alone. No epoch is stored until a client first asks for a state.
+/// continues alone. No epoch is stored until a client or a snapshot schedule first needs a state.
 package final class DataHistory: Sendable {
   private let store: Barrier
   private let cluster: String
@@ -16,6 +16,7 @@ package final class DataHistory: Sendable {
   /// The Raft index of the last write before this node became the leader. The previous leader's epoch ends there. Later
   /// indexes are those of elections, and can be the same as those of writes that a restore has lost.
   private let inherited: UInt64
+  private let changes: StoreChanges
   private let epoch: Locked<String?> = Locked(nil)
   private let mutex: FiberMutex<Void> = FiberMutex(())
 
@@ -24,6 +25,7 @@ package final class DataHistory: Sendable {
     self.cluster = cluster
     random = context.composition.random
     status = context.composition.storageStatus
+    changes = context.changes
     inherited = context.changes.lastWrite
   }
 
@@ -44,13 +46,28 @@ package final class DataHistory: Sendable {
     return "\(cluster):\(try currentEpoch()):\(status().committedIndex)"
   }
 
-  package func includes(_ state: String) throws -> Bool {
-    let parts = state.split(separator: ":").suffix(2).map(String.init)
-    guard status != nil, parts.count == 2, parts[0].utf8.count == 16, Hex.decode(parts[0]) != nil,
-      let index = UInt64(parts[1])
-    else { return false }
-    if try parts[0] == currentEpoch() { return true }
-    return try text(StoragePaths.endedEpochs + parts[0]).flatMap { UInt64($0) }.map { index <= $0 } ?? false
+  package func includes(_ text: String) throws -> Bool {
+    guard status != nil, let state = DataState(text) else { return false }
+    return try state.epoch == currentEpoch() || includes(state)
+  }
+
+  /// For the state of a snapshot. It writes nothing, so it also works on a full volume. A virtual machine that is rolled
+  /// back with its memory keeps its epoch, so the index counts there, too.
+  func includes(_ state: DataState) throws -> Bool {
+    let present = try text(StoragePaths.currentEpoch).map { DataState(epoch: $0, index: changes.lastWrite) }
+    return try state.isIncluded(in: present) { try text(StoragePaths.endedEpochs + $0).flatMap { UInt64($0) } }
+  }
+
+  /// Stores this leader's epoch, unless it has one.
+  func begin() throws { _ = try currentEpoch() }
+
+  /// The state of a snapshot that has just been taken. Nil if this leader has no epoch.
+  func state(ofSnapshotAt index: CommitIndex) throws -> DataState? {
+    // The next leader ends the epoch at its last write, so later entries of the log must not count.
+    let written = min(index, changes.lastWrite)
+    guard epoch.withLock({ $0 }) != nil else { return nil }
+    // If another node has begun to lead meanwhile, the index can belong to its epoch.
+    return try text(StoragePaths.currentEpoch).map { DataState(epoch: $0, index: written) }
   }
 
   private func currentEpoch() throws -> String {

@@ -8,6 +8,8 @@ package final class StandbyState: Sendable {
   let rootKey: SecretBytes
   /// Has the keys of the last known keyring, which lead to a root key that the leader has replaced.
   let barrier: Barrier
+  /// A sealed node can lead for a moment after a start, until it has learnt that another one is unsealed.
+  let endOfHandover: Deadline = Deadline(after: .seconds(5))
 
   init(cluster: ClusterIdentity, rootKey: SecretBytes, barrier: Barrier) {
     self.cluster = cluster

@@ -99,7 +99,7 @@ package final class ActiveState: Sendable {
       timings: TokenTimings(context.composition.metrics), log: { tokenLog.warn($0) })
     wrapping = Wrapping(store: barrier, tokens: tokens, address: context.settings.apiAddress, random: random)
     let leaseLog = context.log.named("lease")
-    let leaseCounts = LeaseCounts(store: barrier, namespaces: namespaces)
+    let leaseCounts = LeaseCounts(store: barrier, namespaces: namespaces, isEnforced: context.settings.enforcesQuotas)
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
       LeaseDependencies(
@@ -110,7 +110,8 @@ package final class ActiveState: Sendable {
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { [namespaces] change, lease in
           events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }
-        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { claims.withholdsWork }))
+        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { claims.withholdsWork },
+        delaysExpiries: { claims.awaitsFirstLook }))
     history = DataHistory(store: barrier, cluster: cluster.id, context: context)
     format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
     namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, format: format, context: context)
@@ -121,7 +122,8 @@ package final class ActiveState: Sendable {
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
-    snapshots = SnapshotWriter(context: context, barrier: barrier, clusterID: cluster.id, claims: claims)
+    snapshots = SnapshotWriter(
+      context: context, barrier: barrier, clusterID: cluster.id, claims: claims, history: history)
     snapshotScheduler = SnapshotScheduler(
       context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
     audit = try AuditTable(store: barrier, context: context)
@@ -174,9 +176,12 @@ package final class ActiveState: Sendable {
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])
     }
-    claims.onChangeOfRole { [weak self, context] in self?.requestAllMountWork(now: context.composition.clock.now()) }
+    claims.onChangeOfRole { [weak self, context] in
+      self?.requestAllMountWork(now: context.composition.clock.now())
+      self?.snapshotScheduler.noteChangeOfRole()
+    }
     try snapshotScheduler.start()
-    tokens.startExpiry()
+    tokens.startExpiry { [claims] in claims.awaitsFirstLook }
     leases.start()
     startMountWork(log: context.log)
   }

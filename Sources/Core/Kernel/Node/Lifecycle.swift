@@ -72,6 +72,7 @@ package final class Lifecycle: NodePart {
       let state = try ActiveState(barrier: barrier, context: context)
       try state.start { declaredAuditDevices.withLock { $0 } }
       active.withLock { $0 = state }
+      context.hasHadLeader.withLock { $0 = true }
       setStandby(nil)
     } catch {
       barrier.seal()
@@ -122,6 +123,7 @@ package final class Lifecycle: NodePart {
       setStandby(nil)
       announceSealed()
     }
+    context.hasHadLeader.withLock { $0 = false }
     composition.cluster?.setUnsealed(false)
   }
 

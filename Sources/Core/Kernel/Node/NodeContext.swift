@@ -12,6 +12,8 @@ final class NodeContext: Sendable {
   let changes: StoreChanges
   /// Set from the restore of a snapshot on this node until its next unsealing.
   let restore: Locked<RestoreCircumstances?> = Locked(nil)
+  /// Whether the cluster has had an active leader since this node was unsealed. It tells a failover from a start.
+  let hasHadLeader: Locked<Bool> = Locked(false)
   private let timings: BarrierTimings
 
   init(_ composition: Composition, settings: NodeSettings) {

@@ -41,6 +41,8 @@ package struct NodeSettings: Sendable {
   package var initializesItself = false
   /// The node is a copy in memory, without the engines that call other systems.
   package var isDrill: Bool = false
+  /// False for the private copy of a snapshot, which has one client and must give it everything.
+  package var enforcesQuotas: Bool = true
   /// The response of `sys/config/state/sanitized`.
   package var sanitizedConfiguration: JSONObject = [:]
   /// Warnings from the start, which `sys/seal-status` repeats.

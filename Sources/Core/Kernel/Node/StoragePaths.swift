@@ -58,6 +58,8 @@ enum StoragePaths {
   static let acceptedWarnings: String = "core/raft/accepted/"
   static let configurationOwners: String = "core/raft/owners/"
   static let snapshotSchedules = "core/snapshots/schedules/"
+  /// The settings of schedules that have left their bucket before the server could take over there.
+  static let formerSchedules: String = "core/snapshots/former/"
   static let snapshotStatus = "core/snapshots/status/"
   /// See `StoredStanding`.
   static let standing: String = "core/snapshots/server/"

@@ -16,7 +16,7 @@ extension Exchange {
 
   /// Uses the counters of this node.
   func countRequest() -> Quotas.Finding? {
-    guard state.quotas.hasRateLimits else { return nil }
+    guard state.quotas.hasRateLimits, node.settings.enforcesQuotas else { return nil }
     return state.quotas.count(
       path: path, in: namespace, mount: mountPoint, rest: rest, client: request.remoteAddress, role: { self.role },
       now: WallClock.monotonicNanoseconds())

@@ -19,12 +19,14 @@ package final class LeaseCounts: Sendable {
 
   private let store: any LogicalStore
   private let namespaces: NamespaceTree
+  private let isEnforced: Bool
   private let state = Locked(State())
   private let hasRules = Atomic(false)
   /// Allows one change at a time.
   private let changing = FiberMutex<Enumeration?>(nil)
 
-  init(store: any LogicalStore, namespaces: NamespaceTree) {
+  init(store: any LogicalStore, namespaces: NamespaceTree, isEnforced: Bool = true) {
+    self.isEnforced = isEnforced
     self.store = store
     self.namespaces = namespaces
   }
@@ -137,7 +139,7 @@ package final class LeaseCounts: Sendable {
   /// - Throws: 429 if the quota is used up.
   func reserve(path: String, in namespace: Namespace, role: String = "") throws(EngineError) -> Reservation {
     var reservation = Reservation(namespace: namespace, path: path, role: role)
-    guard hasRules.load(ordering: .acquiring) else { return reservation }
+    guard hasRules.load(ordering: .acquiring), isEnforced else { return reservation }
     let origin = reservation.origin
     switch state.withLock({ $0.tally.reserve(origin) }) {
     case .free: break

@@ -10,11 +10,13 @@ package struct SnapshotWriter: NodePart {
   let barrier: Barrier
   let clusterID: String
   let claims: LeaderClaims
+  let history: DataHistory
 
   /// The current content of the storage, as a file that is generated while it is sent.
   package func take() throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
     guard let status = composition.storageStatus?() else { throw EngineError.invalid("raft storage is not in use") }
     let snapshot = try composition.store.snapshot()
+    let state = try history.state(ofSnapshotAt: snapshot.index)
     let now = composition.clock.now()
     let measure = try checkedMeasure(of: snapshot)
     var fields: JSONObject = [
@@ -25,6 +27,11 @@ package struct SnapshotWriter: NodePart {
     ]
     let standing = claims.standing
     SnapshotAuthor(id: standing.id, isOwner: standing.role == .owner).add(to: &fields)
+    if let state {
+      try SnapshotState(server: standing.id, data: state).add(to: &fields) {
+        try barrier.clusterMAC(of: $0, purpose: SnapshotState.purpose)
+      }
+    }
     let meta = JSONText(fields).bytes
     let sums = SnapshotArchive.sumsText(meta: meta, stateDigest: measure.stateDigest)
     let sealedSums = try SnapshotSums.seal(sums, with: barrier.currentRootKey, random: composition.random)

@@ -37,6 +37,8 @@ package struct LeaseDependencies: Sendable {
   package var namespacePath: @Sendable (NamespaceID) -> NamespacePath?
   /// While this is true, workers revoke nothing. Due leases stay queued, and requests can still revoke them.
   package var withholdsWork: @Sendable () -> Bool
+  /// While this is true, workers leave expired leases alone, and complete only revocations that have begun.
+  package var delaysExpiries: @Sendable () -> Bool
 
   package init(
     store: any LogicalStore, tokens: TokenStore, clock: WallClock, random: RandomSource, metrics: MetricsRegistry,
@@ -45,7 +47,8 @@ package struct LeaseDependencies: Sendable {
     deleted: @escaping @Sendable (_ id: String) -> Void = { _ in },
     changed: @escaping @Sendable (LeaseChange, Lease) -> Void = { _, _ in },
     namespacePath: @escaping @Sendable (NamespaceID) -> NamespacePath? = { _ in nil },
-    withholdsWork: @escaping @Sendable () -> Bool = { false }
+    withholdsWork: @escaping @Sendable () -> Bool = { false },
+    delaysExpiries: @escaping @Sendable () -> Bool = { false }
   ) {
     self.store = store
     self.tokens = tokens
@@ -58,6 +61,7 @@ package struct LeaseDependencies: Sendable {
     self.changed = changed
     self.namespacePath = namespacePath
     self.withholdsWork = withholdsWork
+    self.delaysExpiries = delaysExpiries
   }
 }
 

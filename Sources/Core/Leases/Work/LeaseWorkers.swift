@@ -102,6 +102,10 @@ extension LeaseStore {
       schedule(stored.lease)
       return
     }
+    // Another server with the same data may have renewed the lease. The first look can end with a claim or a pause.
+    if stored.lease.revocation == nil && dependencies.delaysExpiries() || dependencies.withholdsWork() {
+      return work.update { $0.retry(id, now) }
+    }
     if let due = stored.lease.due { meters.lateness.observe(milliseconds: Double((now - due).nanoseconds) / 1_000_000) }
     try finishClaimed(stored, force: false, now: now)
   }

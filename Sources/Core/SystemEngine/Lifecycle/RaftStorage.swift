@@ -184,7 +184,9 @@ extension SystemEngine {
 
   private static func restore(_ call: Call, force: Bool) throws -> Reply {
     let session = try call.session
-    try session.node.restorer.restore(session.inbound.spooledBody ?? ByteSource(call.rawBody), force: force, leaving: 1)
-    return .none
+    let file = session.inbound.spooledBody ?? ByteSource(call.rawBody)
+    let replaced = try session.node.restorer.restore(file, force: force, leaving: 1)
+    if replaced.urls.isEmpty, replaced.warnings.isEmpty { return .none }
+    return .data(["previous_snapshots": .strings(replaced.urls)], warnings: replaced.warnings)
   }
 }

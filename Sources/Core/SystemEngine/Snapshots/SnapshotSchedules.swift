@@ -38,6 +38,7 @@ private enum Fields {
       "How many bytes recent/ keeps at most: at least 1000000, by default 1000000000. The newest three files stay."),
   ]
   static let resume: Field<Bool> = .bool("resume", "End a pause first, like `snapshot-auto/resume`.")
+  static let force: Field<Bool> = .bool("force", "Take over at once, even if another server would object.")
   static let texts = [
     Field.string(
       "storage_type", "Where to store the snapshots: \"local\", \"aws-s3\", \"google-gcs\" or \"azure-blob\"."),
@@ -118,14 +119,12 @@ extension SystemEngine {
       [.update: { try saveSnapshot($1) }]),
     Route(
       "storage/raft/snapshot-auto/resume", traits: [.sudo, .keepsConfiguration],
-      summary: "Let a paused server go on, and pause all others of its cluster",
-      help: "It needs no bucket. Withheld revocations and rotations run at once, so stop the other server first.",
-      [
-        .update: { _, call in
-          try call.active.state.snapshotScheduler.resume()
-          return .none
-        }
-      ]),
+      fields: [Fields.force.description], summary: "Let a paused server go on, and pause all others of its cluster",
+      help: """
+        The server claims again. If another server objects within 100 seconds, this one is paused again. Otherwise, its \
+        withheld revocations and rotations run. It does not wait for a bucket that fails, so stop the other server first.
+        """,
+      [.update: { try resumeServer($1) }]),
   ]
 
   private static func snapshotSchedules(_ call: Call) throws -> Reply {
@@ -164,10 +163,17 @@ extension SystemEngine {
     return .none
   }
 
+  private static func resumeServer(_ call: Call) throws -> Reply {
+    guard try call.active.state.snapshotScheduler.resume(force: try call[Fields.force] ?? false) else { return .none }
+    return .warning(
+      "This server takes over if no other one objects within \(RestoreClaim.wait.seconds) seconds. Otherwise, it is "
+        + "paused. Run `coffer doctor` afterwards.")
+  }
+
   private static func saveSnapshot(_ call: Call) throws -> Reply {
     let scheduler = try call.active.state.snapshotScheduler
     let name = call.capture("name")
-    if try call[Fields.resume] == true, try scheduler.schedule(name) != nil { try scheduler.resume() }
+    if try call[Fields.resume] == true, try scheduler.schedule(name) != nil { try scheduler.resume(force: false) }
     guard let saved = try scheduler.saveNow(name) else { throw EngineError.invalid("there is no such schedule") }
     return .data(["url": .string(saved.url), "size": .int(saved.bytes), "sha256": .string(saved.sha256)])
   }

@@ -17,7 +17,8 @@ struct ExpiryState: Sendable {
 extension TokenStore {
   /// Starts to revoke expired tokens, and finishes revocations that an earlier process did not complete. It reads only
   /// tokens that expire within about an hour. Call it at most once before `stopExpiry`.
-  package func startExpiry() {
+  /// - Parameter isDelayed: while it is true, expired tokens are refused, but keep their leases.
+  package func startExpiry(isDelayed: @escaping @Sendable () -> Bool = { false }) {
     expiry.update {
       $0 = ExpiryState()
       $0.isRunning = true
@@ -26,7 +27,7 @@ extension TokenStore {
       var seenWakeUps: UInt64 = 0
       while true {
         seenWakeUps = expiry.withLock { $0.wakeUps }
-        let next = sweep(now: clock.now())
+        let next = sweep(now: clock.now(), isDelayed: isDelayed)
         let pause = next.map { max(TimeSpan.zero, $0 - clock.now()) }
         let continues = expiry.wait(atMost: pause) { state -> Bool? in
           state.isStopping ? false : state.wakeUps != seenWakeUps ? true : nil
@@ -53,7 +54,7 @@ extension TokenStore {
   }
 
   /// Revokes all tokens that have expired at `now`. Returns the time of the next check.
-  package func sweep(now: Timestamp) -> Timestamp? {
+  package func sweep(now: Timestamp, isDelayed: () -> Bool = { false }) -> Timestamp? {
     var hasFailed = false
     do {
       if expiry.withLock({ $0.hasLeftovers }) {
@@ -65,7 +66,7 @@ extension TokenStore {
       }
       while !expiry.withLock({ $0.isStopping }) {
         let due = expiry.withLock { $0.next.takeDue(now, limit: 16) }
-        for key in due where !revokeIfExpired(key, now: now) { hasFailed = true }
+        for key in due where !revokeIfExpired(key, now: now, isDelayed: isDelayed()) { hasFailed = true }
         // After a failure, loading would return the same tokens at once.
         if due.isEmpty, try hasFailed || !loadNext(now) { break }
       }
@@ -107,7 +108,7 @@ extension TokenStore {
   }
 
   /// Returns false if it has to be tried again.
-  private func revokeIfExpired(_ key: String, now: Timestamp) -> Bool {
+  private func revokeIfExpired(_ key: String, now: Timestamp, isDelayed: Bool = false) -> Bool {
     do {
       guard let token = try read(key) else { return true }
       if token.entry.numberOfUses >= 0, let time = token.entry.expireTime, now < time {
@@ -115,6 +116,10 @@ extension TokenStore {
         return true
       }
       if token.entry.numberOfUses >= 0 && token.entry.expireTime == nil { return true }
+      if token.entry.numberOfUses >= 0, isDelayed {
+        expiry.withLock { $0.next.retry(key, at: now + Self.retryAfter) }
+        return false
+      }
       try revoke(key: key)
       return true
     } catch {

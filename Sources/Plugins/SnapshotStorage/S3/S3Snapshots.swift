@@ -69,6 +69,9 @@ package struct S3Snapshots: SnapshotStorage {
     // Services without Object Lock do not agree on the status.
     let response = try bucket.send("GET", "", query: "object-lock=", alsoAccepting: [400, 403, 404, 405, 501])
     if response.status == 403 { return .unknown }
-    return XMLDocument(response.body).text("ObjectLockEnabled") == "Enabled" ? .enabled : .disabled
+    // Without a default retention, only uploads that ask for a lock get one.
+    let xml = XMLDocument(response.body)
+    let hasRetention = !xml.texts("Mode", in: "DefaultRetention").isEmpty
+    return xml.text("ObjectLockEnabled") == "Enabled" && hasRetention ? .enabled : .disabled
   }
 }

@@ -138,11 +138,13 @@ final class LostCluster: DisasterRecovery {
       failedRestore.withLock { $0 = (Deadline(after: RestoreClaim.interval), obstacle) }
       throw obstacle
     } catch {
-      let hasOtherKey = (error as? SnapshotSource.NoGoodSnapshot)?.hasOtherKey == true
+      let ambiguity = error as? SnapshotSource.AmbiguousChoice
+      let hasOtherKey = ambiguity?.hasOtherKey ?? ((error as? SnapshotSource.NoGoodSnapshot)?.hasOtherKey == true)
+      let choice = ambiguity == nil ? "" : " (two come into question: see the log, and set server.restore.url to one)"
       let code = (try? earlierClusters().code) ?? ""
       let failure = BootstrapFailure(
         "the bucket has snapshots, but this node cannot restore them"
-          + (hasOtherKey ? " (the seal key is not theirs: apply the saved one)" : ""),
+          + (hasOtherKey ? " (the seal key is not theirs: apply the saved one)" : choice),
         cause: "\(error). Only to give up the earlier data, set begin_anew (in the chart: preset.beginAnew) to \(code)")
       let spent = InitializationThread.now() - start
       failedRestore.withLock {

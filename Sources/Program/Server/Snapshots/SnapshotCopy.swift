@@ -22,6 +22,7 @@ struct SnapshotCopy {
     var settings = NodeSettings(
       version: Version.number, buildDate: Version.buildDate, storageType: "inmem")
     settings.isDrill = true
+    settings.enforcesQuotas = false
     let composition = Composition(
       engineTypes: Parts.enginesForDrills, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
       store: MemoryStore(), storageStatus: nil, cluster: nil, clock: .system, random: .system, log: .silent,

@@ -1,5 +1,7 @@
+internal import Client
 internal import CommandFramework
 internal import Commands
+internal import JSONText
 internal import Primitives
 
 /// `coffer operator raft snapshot recover`: copies deleted KV secrets from a snapshot into the running server.
@@ -19,7 +21,8 @@ struct SnapshotRecoverCommand: Command {
 
     Each secret gets the snapshot's current value as a new version. One that is gone also gets its
     settings and custom metadata back, but not its older versions. One with another value stays as it
-    is, unless you add -force. After an error, run the command again: it skips what is back already.
+    is, unless you add -force. So does one whose newer version is only deleted: "kv undelete" brings
+    that back. After an error, run the command again: it skips what is back already.
     The exit status is 2 if the snapshot has nothing at PATH, or if secrets differ and none was written.
 
     The token needs read, create and update on the secrets' data and metadata, and for a mount that is
@@ -47,6 +50,10 @@ struct SnapshotRecoverCommand: Command {
       let copy = try SnapshotCopy(choice.snapshot)
       call.environment.endProgress()
       defer { copy.close() }
+      let status = try? client.object(APIRequest("GET", "sys/seal-status"))
+      if let live = status?["cluster_id"]?.stringValue, live != copy.clusterID {
+        call.warn("Warning: the snapshot is of the cluster \(copy.clusterID), but the server is of \(live)")
+      }
       let recovery = KVRecovery(
         call: call, backup: try copy.client(call.environment, namespace: client.configuration.namespace),
         server: client,

@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPClient
 internal import HTTPClientAPI
 internal import HTTPServer
+internal import JSONText
 internal import Kernel
 internal import Primitives
 internal import SnapshotStorageAPI
@@ -23,7 +24,10 @@ struct SnapshotRestoreCommand: Command {
 
     FILE can also be s3://BUCKET/NAME. The keys for the bucket are in COFFER_RESTORE_S3_ACCESS_KEY_ID
     and COFFER_RESTORE_S3_SECRET_ACCESS_KEY, or else those of the environment, pod or machine.
-    With -at, FILE is a folder of snapshots.
+    If FILE is a folder of snapshots, the command takes the newest, or the last one until -at.
+
+    Each snapshot schedule first saves the present data, and the command names those files. To undo
+    the restore, restore one of them.
 
         $ coffer operator raft snapshot restore backup.snap
         $ coffer operator raft snapshot restore -s3-region=eu-central-1 s3://backups/backup.snap
@@ -49,8 +53,14 @@ struct SnapshotRestoreCommand: Command {
       client = environment.client(client.configuration)
     }
     call.environment.showProgress("Installing the snapshot (\((upload?.count ?? request.body?.count ?? 0) >> 10) KiB)")
-    // Scripts expect no output.
-    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
+    let response = try call.attempt("Error installing the snapshot") { () throws(APIError) in
+      try client.accepted(request)
+    }
+    // Scripts expect nothing on standard output.
+    for url in response?.data?["previous_snapshots"]?.arrayValue?.compactMap(\.stringValue) ?? [] {
+      call.warn("The data from before the restore is in \(url)")
+    }
+    for warning in response?.warnings ?? [] { call.warn("Warning: \(warning)") }
   }
 
   /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.
@@ -59,17 +69,24 @@ struct SnapshotRestoreCommand: Command {
     source.until = try SnapshotTime.of(SnapshotTime.flag, call)
     do {
       try source.refuseOtherClouds()
-      guard source.until != nil, let folder = try source.folder() else { return source.url }
-      let survey = try SnapshotFolder(folder).survey(SnapshotKeys(seals: SealParts.shamir), until: source.until) {
+      guard let folder = try source.folder() else { return source.url }
+      let keys = SnapshotKeys(seals: SealParts.shamir)
+      let survey = try SnapshotFolder(folder).survey(keys, until: source.until) {
         call.warn("Passed over \($0): \($1)")
       }
       guard let chosen = survey.candidates.first else { return source.url }
       try survey.requireNothingNewerUnavailable(than: chosen)
+      try source.requireNoRival(
+        of: chosen, among: survey.rivals(of: chosen), in: folder, keys: keys, needsKey: false, spool: Self.spool(call))
       for note in survey.notes(on: chosen) { call.warn(note) }
       let url = folder.url(of: chosen.name)
       call.warn(SnapshotSource.Choice.describe(url, takenAt: chosen.time))
       return String(url.after(prefix: "file://") ?? url[...])
     } catch { throw .remote("Error reading \(source.shown): \(error)") }
+  }
+
+  private static func spool(_ call: Invocation) -> SpoolFolder {
+    SpoolFolder(call.environment.variables["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp")
   }
 
   private static func largeFile(_ path: String) -> UploadedFile? {
@@ -82,10 +99,9 @@ struct SnapshotRestoreCommand: Command {
   }
 
   private func download(_ url: String, _ call: Invocation) throws(CommandFailure) -> UploadedFile? {
-    let folder = call.environment.variables["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     call.environment.showProgress("Downloading the snapshot")
     do {
-      let file = try SnapshotSource(url, call, http: call.environment.http).download(to: SpoolFolder(folder))
+      let file = try SnapshotSource(url, call, http: call.environment.http).download(to: Self.spool(call))
       return withExtendedLifetime(file) { UploadedFile(descriptor: file.descriptor) }
     } catch { throw .remote("Error reading \(url): \(error)") }
   }

@@ -35,6 +35,23 @@ struct SnapshotSource: Sendable {
     var description: String { "no snapshot is intact and opens with this key; the newest is \(newest)" }
   }
 
+  /// The folder's ranking prefers another snapshot than the newest, so a person must choose.
+  struct AmbiguousChoice: Error, CustomStringConvertible {
+    let preferred: String
+    let newer: String
+    /// Whether the newer one is out of the question because the key does not open it.
+    let hasOtherKey: Bool
+
+    var description: String {
+      let reason =
+        hasOtherKey
+        ? "This key does not open it, and may be outdated"
+        : "Its server was replaced by that of the older one, or a clock was wrong"
+      return "the folder's choice would be \(preferred), but \(newer) is newer and intact. \(reason). Name the file "
+        + "that you want instead of the folder (in the chart: server.restore.url)"
+    }
+  }
+
   static let region: Flag<String> = Flag(
     "s3-region", variable: "COFFER_RESTORE_S3_REGION", "Region of the bucket with the snapshot.")
   static let endpoint: Flag<String> = Flag(
@@ -91,12 +108,13 @@ struct SnapshotSource: Sendable {
   }
 
   /// Returns the first snapshot in the order of `SnapshotFolder.survey` that passes verification. A failed download is
-  /// an error, and does not fall back to an older snapshot.
+  /// an error, and does not fall back to an older snapshot. Nor does it pass over a newer one that is intact.
   /// - Parameter skipped: is called with the name of each bad file that is passed over, and the reason.
   func newest(
     in storage: any SnapshotStorage, keys: SnapshotKeys, needsKey: Bool, spool: SpoolFolder?, skipped: (String) -> Void
   ) throws -> Choice {
     var first: NoGoodSnapshot?
+    var damaged: StringSet = []
     try progress("listing \(storage.url(of: ""))")
     let survey = try SnapshotFolder(storage).survey(keys, until: until) { skipped("\($0): \($1)") }
     for candidate in survey.candidates {
@@ -108,13 +126,33 @@ struct SnapshotSource: Sendable {
         guard candidate.describes(snapshot) else {
           throw SnapshotStorageError("\(name) was replaced while it was read")
         }
+        try requireNoRival(
+          of: candidate, among: survey.rivals(of: candidate).filter { !damaged.contains($0.name) }, in: storage,
+          keys: keys, needsKey: needsKey, spool: spool)
         return Choice(snapshot: snapshot, url: storage.url(of: name), notes: survey.notes(on: candidate))
       } catch  where error is DamagedSnapshot || error is WrongSnapshotKey {
         skipped("\(name): \(error)")
+        if error is DamagedSnapshot { damaged.insert(name) }
         first = first ?? NoGoodSnapshot(newest: "\(name): \(error)", hasOtherKey: error is WrongSnapshotKey)
       }
     }
     throw first ?? NoGoodSnapshot(newest: "missing", hasOtherKey: false)
+  }
+
+  /// - Throws: `AmbiguousChoice` if one of the rivals is intact.
+  func requireNoRival(
+    of chosen: SnapshotFolder.Candidate, among rivals: [SnapshotFolder.Candidate], in storage: any SnapshotStorage,
+    keys: SnapshotKeys, needsKey: Bool, spool: SpoolFolder?
+  ) throws {
+    for name in rivals.map(\.name) {
+      var hasOtherKey = false
+      do {
+        let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
+        _ = try VerifiedSnapshot(file, keys: keys, needsKey: needsKey)
+      } catch is DamagedSnapshot { continue } catch is WrongSnapshotKey { hasOtherKey = true }
+      throw AmbiguousChoice(
+        preferred: storage.url(of: chosen.name), newer: storage.url(of: name), hasOtherKey: hasOtherKey)
+    }
   }
 
   // MARK: Files

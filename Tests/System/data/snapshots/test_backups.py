@@ -123,7 +123,10 @@ def test_a_new_key_gets_a_snapshot_which_survives_a_restore_with_the_old_one(ser
     node.stop()
 
     await_next_second()
-    restored = successor(servers, node, tmp_path)
+    stopped = successor(servers, node, tmp_path, wait=False)
+    assert stopped.process.wait(HANG_LIMIT) == 1
+    assert all(text in stopped.log_tail(1) for text in (first, second, "may be outdated", "server.restore.url"))
+    restored = successor(servers, node, first)
     assert value(restored) == 404
     assert schedule(restored, retain=2, storage_type="local", path_prefix=str(tmp_path))["passed_over"] == [
         Path(second).name

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from harness.client import Client
+from harness.faults import Clock
 
 from ..command_line import CommandLine
 from .nodes import SNAPSHOT, ask, key_of, successor, value
@@ -140,3 +141,74 @@ def test_a_disabled_mount_comes_back_with_its_settings(history):
     assert history.cli.output("kv", "get", "-field=v", "kv/a", **team) == "of the team"
     root.write("sys/mounts/kv", type="transit")
     assert "another mount" in history.recover("kv", status=2).stderr
+
+
+def test_the_private_copy_enforces_no_quotas(history):
+    history.root.write("kv/a", v="saved")
+    history.root.write("sys/quotas/rate-limit/kv", path="kv/", rate=1, interval="1h")
+    history.root.write("sys/quotas/lease-count/all", max_leases=1)
+    history.root.write("auth/token/create", policies=["default"], ttl="1h")
+    history.save()
+    history.root.request("DELETE", "sys/quotas/rate-limit/kv")
+    history.root.request("DELETE", "kv/a")
+    history.recover("kv/")
+    assert value(history.node) == "saved"
+    assert history.run("open", after=["--", history.node.binary, "token", "create", "-policy=default"]).returncode == 0
+
+
+def test_a_newer_version_that_is_only_deleted_is_not_covered(history):
+    history.root.write("secret/data/a", data={"v": "saved"})
+    history.save()
+    history.root.write("secret/data/a", data={"v": "newer"})
+    history.root.request("DELETE", "secret/data/a")
+    assert "coffer kv undelete -versions=2 secret/a" in history.recover("secret/a", status=2).stderr
+    history.root.write("secret/destroy/a", versions=[2])
+    history.recover("secret/a")
+    assert history.root.read("secret/data/a")["data"] == {"v": "saved"}
+
+
+def test_recovering_into_another_cluster_warns(servers, history):
+    history.root.write("kv/a", v="saved")
+    history.save()
+    assert "is of the cluster" not in history.recover("kv/").stderr
+    other = servers.start()
+    assert "is of the cluster" in history.recover("kv/", VAULT_ADDR=other.url, VAULT_TOKEN=other.root).stderr
+
+
+def test_a_policy_and_a_transit_key_come_back_from_an_opened_snapshot(history):
+    root, coffer, policy = history.root, history.node.binary, 'path "kv/*" { capabilities = ["read"] }'
+    root.write("sys/policies/acl/shop", policy=policy)
+    root.write("sys/mounts/transit", type="transit")
+    root.write("transit/keys/shop")
+    ciphertext = root.write("transit/encrypt/shop", plaintext="YQ==")["ciphertext"]
+    history.save()
+    root.request("DELETE", "sys/mounts/transit")
+    root.write("sys/mounts/transit", type="transit")
+    assert history.run("open", after=["--", coffer, "policy", "read", "shop"]).stdout.strip() == policy
+    script = (
+        f"{coffer} write transit/keys/shop/config exportable=true allow_plaintext_backup=true >&2 && "
+        f"{coffer} read -field=backup transit/backup/shop"
+    )
+    key = history.run("open", after=["--", "sh", "-c", script]).stdout
+    history.cli.output("write", "transit/restore/shop", "backup=-", input=key)
+    assert root.write("transit/decrypt/shop", ciphertext=ciphertext)["plaintext"] == "YQ=="
+
+
+def test_a_clock_that_was_ahead_stops_the_choice(servers, tmp_path):
+    node = servers.prepare()
+    clock = Clock(node)
+    clock.shift(7200)
+    node.start()
+    history = History(node, tmp_path)
+    history.root.write("sys/mounts/kv", type="kv")
+    history.save()
+    node.stop()
+    clock.shift(0)
+    node.start()
+    history.root.write("kv/a", v="newer")
+    history.save()
+    older, newer = sorted(tmp_path.glob("*.snap"))
+    stop = history.run("open")
+    assert stop.returncode == 2 and f"would be file://{older}, but file://{newer} is newer" in stop.stderr
+    newer.write_bytes(newer.read_bytes()[:-100])
+    assert history.run("open").returncode == 0

@@ -117,8 +117,9 @@ def test_a_replaced_server_is_paused_until_a_person_decides(servers, bucket, bac
 
     bucket.refuses = lambda *_: False
     backup.configure()
-    write_and_save(old, "resumed")
+    Client(old, old.root).write(RESUME, force=True)
     eventually(lambda: len(claims(bucket, "record")) == 2, "it has taken over")
+    write_and_save(old, "resumed")
     new.start()
     await_pause(new)
     assert backup.opened("read", "-field=v", "kv/a").stdout == "resumed"
@@ -234,7 +235,7 @@ def test_a_replaced_server_that_cannot_look_neither_wins_nor_deletes(servers, bu
     new, before = backup.successor(servers), snapshots(bucket)
     time.sleep(1)
     new.start(flags=[f"-restore={newest(bucket)}"])
-    Client(new, new.root).write(RESUME)
+    Client(new, new.root).write(RESUME, force=True)
     write_and_save(new, "of the successor")
     new.kill()
     later = snapshots(bucket).keys() - before.keys()
@@ -246,7 +247,10 @@ def test_a_replaced_server_that_cannot_look_neither_wins_nor_deletes(servers, bu
         write_and_save(backup.node, str(number))
     assert "403" in status(backup.node)["marker_error"] and later <= snapshots(bucket).keys()
     assert backup.node.log_tail(1000).count("cannot use claims/") == 1
-    assert backup.opened("read", "-field=v", "kv/a").stdout == "of the successor"
+    stop = backup.opened("read", "-field=v", "kv/a")
+    preferred, newer = re.search(r"choice would be s3:/(\S+), but s3:/(\S+) is newer", stop.stderr).groups()
+    assert stop.returncode == 2 and "server.restore.url" in stop.stderr
+    assert preferred in later and "s3:/" + newer == newest(bucket)
     bucket.refuses = lambda *_: False
     backup.configure()
     await_pause(backup.node)
@@ -257,7 +261,7 @@ def test_forged_and_foreign_objects_stop_no_server(servers, bucket, backup):
     bucket.refuses = lambda method, key: method != "GET" and "/prod/" in key
     clone.start(flags=["-restore=" + backup.status()["last_snapshot_url"]])
     Client(clone, clone.root).write("sys/storage/raft/snapshot-auto/config/nightly", path_prefix="staging")
-    Client(clone, clone.root).write(RESUME)
+    Client(clone, clone.root).write(RESUME, force=True)
     (record,) = eventually(lambda: claims(bucket, "record"), "the clone owns its folder")
     clone.kill()
     bucket.refuses = lambda *_: False
@@ -287,20 +291,94 @@ def test_the_watch_rotates_nothing_for_a_paused_server(servers, bucket, backup, 
             eventually(lambda: "Applied" in Path(watch.file.name).read_text(), "the files are applied")
             time.sleep(5)
             assert vendor.requests == []
-            owner.write(RESUME)
+            owner.write(RESUME, force=True)
             eventually(lambda: owner.value("shop/openai")["key"] != "sk-first", "it rotates", every=0.5)
 
 
-def test_a_bucket_that_hangs_delays_background_work_only_at_first(bucket, backup):
+def test_a_bucket_that_hangs_delays_background_work_after_a_failover_only_at_first(servers, bucket):
+    first, *others = servers.start_three()
+    Backup(first, bucket.address)
+    # A node that has just been unsealed cannot tell a failover from a start.
+    time.sleep(7)
     released = threading.Event()
-    backup.node.kill()
     bucket.refuses = lambda *_: not released.wait(2 * HANG_LIMIT)
-    backup.node.start()
+    first.kill()
+
+    def goes_on():
+        answer = ask(others[0], "GET", "sys/data-state")
+        return answer.status == 200 and "withholds_work" not in answer.json["data"]
+
     try:
-        assert value(backup.node) == "first"
-        eventually(lambda: "withholds_work" not in backup.root.read("sys/data-state"), "it goes on")
+        eventually(lambda: any(ask(node, "GET", "sys/health").status == 200 for node in others), "another node leads")
+        eventually(goes_on, "it goes on")
+        assert value(others[0]) == "first"
     finally:
         released.set()
+
+
+def test_after_a_start_only_expiries_wait_for_the_bucket(bucket, backup, database):
+    node, root = backup.node, backup.root
+    expiring = manage(node, database)
+    revoked = root.request("GET", "db/creds/app")
+    root.write("sys/policies/acl/app", policy='path "db/creds/app" { capabilities = ["read"] }')
+    short, long = (root.login("auth/token/create", policies=["app"], ttl="1h") for _ in range(2))
+    of_short, of_long = (token.request("GET", "db/creds/app") for token in (short, long))
+
+    def exists(lease):
+        return lease["data"]["username"] in database.query("select rolname from pg_roles")
+
+    node.kill()
+    bucket.is_away = True
+    node.start()
+    password = database.query("select rolpassword from pg_authid where rolname = 'fixed'")
+    root.write("sys/leases/renew", lease_id=expiring["lease_id"], increment=1)
+    root.write("auth/token/renew", token=short.token, increment=1)
+    assert root.answer("POST", "sys/leases/revoke", {"lease_id": revoked["lease_id"], "sync": False}).status == 202
+    root.write("auth/token/revoke", token=long.token)
+    eventually(lambda: not exists(revoked) and not exists(of_long), "the clients' revocations are done")
+    time.sleep(12)
+    assert exists(expiring) and exists(of_short) and short.answer("GET", "auth/token/lookup-self").status == 403
+    assert database.query("select rolpassword from pg_authid where rolname = 'fixed'") == password
+
+    bucket.refuses, bucket.is_away = lambda *_: True, False
+    eventually(lambda: not exists(expiring) and not exists(of_short), "a refusal ends the wait")
+
+
+@pytest.mark.parametrize("change", ["move", "delete"])
+def test_a_copy_gets_around_its_claim_neither_by_its_schedule_nor_by_resume(servers, bucket, backup, change):
+    source = backup.root.write(SAVE)["url"]
+    backup.node.stop()
+    copy = backup.successor(servers)
+    copy.start(flags=[f"-restore={source}"])
+    root = Client(copy, copy.root)
+    eventually(lambda: claims(bucket, "claim"), "the copy claims")
+    if change == "move":
+        root.write("sys/storage/raft/snapshot-auto/config/nightly", path_prefix="staging")
+    else:
+        root.request("DELETE", "sys/storage/raft/snapshot-auto/config/nightly")
+    copy.kill()
+    copy.start()
+    backup.node.start()
+    assert "resuming it harms production" in await_pause(copy)
+
+    before = set(claims(bucket, "claim"))
+    assert "if no other one objects" in ask(copy, "POST", RESUME).json["warnings"][0]
+    (claim,) = eventually(
+        lambda: [key for key in set(claims(bucket, "claim")) - before if "/prod/" in key], "it claims"
+    )
+    assert root.read("sys/data-state")["withholds_work"] is True
+    backup.configure()
+    eventually(lambda: claim.replace(".claim", ".objection") in bucket.objects, "the original objects again")
+    eventually(lambda: copy.log_tail(1000).count("this server is paused") == 2, "the copy is paused again")
+    assert not claims(bucket, "record") and "paused" not in backup.status()
+
+
+def test_a_refusal_of_the_absent_marker_stops_no_restore(servers, bucket, backup):
+    backup.node.kill()
+    bucket.refuses = lambda method, key: "/leader-" in key or (method == "PUT" and "/claims/" in key)
+    node = backup.successor(servers)
+    node.start(flags=[f"-restore={FOLDER}"])
+    assert value(node) == "first"
 
 
 @pytest.mark.long

@@ -43,6 +43,19 @@ def test_the_folder_of_an_earlier_release_restores(servers, bucket, commit):
     assert value(node) == "first"
 
 
+@pytest.mark.parametrize("commit", RECENT)
+def test_upgrades_and_downgrades_are_no_rollback(servers, bucket, binary, commit):
+    backup = backup_of(commit, servers, bucket)
+    node, earlier = backup.node, backup.node.binary
+    for number, program in enumerate([binary, earlier, binary]):
+        replace_program(node, program)
+        write_and_save(node, str(number))
+        assert newest(backup, earlier) == str(number)
+    eventually(lambda: "withholds_work" not in backup.root.read("sys/data-state"), "it has looked")
+    backup.root.write("sys/problems/check")
+    assert "restore_id" not in backup.root.read("sys/data-state") and "data_diverged" not in problems(node)
+
+
 def test_an_original_with_a_marker_stops_a_restore_and_pauses_a_copy(servers, bucket):
     backup = backup_of(WITH_MARKER, servers, bucket)
     empty, copy = backup.successor(servers), backup.successor(servers)
@@ -78,11 +91,14 @@ def test_a_restore_prefers_a_downgraded_server_but_not_a_replaced_one(servers, b
     old.kill()
     new = backup.successor(servers)
     new.start(flags=[source])
-    Client(new, new.root).write(RESUME)
+    Client(new, new.root).write(RESUME, force=True)
     save(new, "of the successor")
+    preferred = "s3:/" + max((key for key in bucket.objects if key.endswith(".snap")), key=bucket.times.get)
     old.start()
     save(old, "of the replaced one")
-    assert newest(backup, binary) == "of the successor"
+    backup.node.binary = binary
+    stop = backup.opened("read", "-field=v", "kv/a").stderr
+    assert f"the folder's choice would be {preferred}, but" in stop
 
     new.binary = earlier
     new.start()

@@ -11,6 +11,7 @@ struct ClaimProtocol: Sendable {
   }
 
   private struct Folder: Sendable {
+    var isBucket: Bool = false
     var lastLook: Timestamp?
     /// Since when the claim has been there, with the bucket reachable all the time.
     var quietSince: Timestamp?
@@ -18,32 +19,64 @@ struct ClaimProtocol: Sendable {
     var firstMarker: Timestamp??
     var hasWrittenClaim: Bool = false
     var withholdsUntil: Timestamp?
+    /// Whether the folder's snapshots have been compared with the server's data.
+    var isExamined: Bool = false
+    /// The server has had the folder since its start, and has not examined it yet.
+    var isAtStart: Bool = false
+    /// What a new leader still has to learn from the folder.
+    var awaitsClaims: Bool = false
+    var awaitsSnapshots: Bool = false
   }
 
   static let interval: TimeSpan = .seconds(45)
   /// Covers two looks of a leader.
   static let wait: TimeSpan = .seconds(100)
   static let firstLookTimeout: TimeSpan = .seconds(10)
+  /// After a power cut, the machine with the bucket can come up much later than the server.
+  static let startTimeout: TimeSpan = .minutes(10)
   static let claimingInterval: TimeSpan = .seconds(5)
   /// After a longer time without a look, the bucket may have been away for the original, too.
   private static let maxGap: TimeSpan = .seconds(30)
   private static let maxObjections: Int = 16
+  private static let maxReportedEpochs: Int = 100
 
   private(set) var standing: ServerStanding
   /// For a waiting server: the claim has stood for long enough.
   private(set) var hasWaited: Bool = false
-  /// By the name of their schedule.
-  private var folders: StringMap<Folder> = [:]
+  private var folders: [FolderID: Folder] = [:]
   private var lastRecord: ServerID = .original
+  private let isStart: Bool
+  private let firstLookDeadline: Timestamp
 
-  /// - Parameter schedules: those with a bucket. Work is withheld until the first look into each.
-  init(_ standing: ServerStanding, schedules: [String] = [], now: Timestamp) {
+  /// - Parameters:
+  ///   - buckets: the folders in buckets.
+  ///   - local: the other folders. They have snapshots, but no claims.
+  ///   - isStart: false if the server was running before this node became its leader.
+  init(
+    _ standing: ServerStanding, buckets: [FolderID] = [], local: [FolderID] = [], isStart: Bool = false, now: Timestamp
+  ) {
     self.standing = standing
-    for name in schedules { folders[name] = Folder(withholdsUntil: now + Self.firstLookTimeout) }
+    self.isStart = isStart
+    firstLookDeadline = now + (isStart ? Self.startTimeout : Self.firstLookTimeout)
+    for id in buckets + local {
+      let isBucket = buckets.contains(id)
+      folders[id] = Folder(
+        isBucket: isBucket, isAtStart: isStart, awaitsClaims: isBucket, awaitsSnapshots: !id.isFormer)
+    }
+    if standing.role == .claiming { beginClaim(now: now) }
   }
 
-  /// Until when the server must not change other systems although it is not paused.
-  var withholdsUntil: Timestamp? { folders.values.compactMap(\.withholdsUntil).max() }
+  /// Whether another server may be the right one, so that this one must not change other systems in the background.
+  func withholdsWork(now: Timestamp) -> Bool {
+    standing.role == .paused || folders.values.contains { $0.withholdsUntil.map { $0 > now } ?? false }
+  }
+
+  /// Whether a new leader does not know yet what its folders say. Until then, it begins nothing by the clock.
+  func awaitsFirstLook(now: Timestamp) -> Bool {
+    now < firstLookDeadline && folders.values.contains { $0.awaitsClaims || $0.awaitsSnapshots }
+  }
+
+  func isExamined(_ id: FolderID) -> Bool { folders[id]?.isExamined ?? false }
 
   var isClaiming: Bool { [.waiting, .claiming, .reclaiming].contains(standing.role) }
 
@@ -51,8 +84,8 @@ struct ClaimProtocol: Sendable {
   var needsMarker: Bool { isClaiming && standing.watchesMarker }
 
   /// Whether the server knows what a folder says now. A leader that does not must look before it saves a snapshot.
-  func isCurrent(_ schedule: String, now: Timestamp) -> Bool {
-    folders[schedule]?.lastLook.map { now <= $0 + Self.interval + Self.maxGap } ?? false
+  func isCurrent(_ id: FolderID, now: Timestamp) -> Bool {
+    folders[id]?.lastLook.map { now <= $0 + Self.interval + Self.maxGap } ?? false
   }
 
   /// Whether the content of an objection or a record matters. All others need not be downloaded.
@@ -64,7 +97,7 @@ struct ClaimProtocol: Sendable {
     }
   }
 
-  /// The time until the next look, after one whose actions have succeeded. After a failure, it is `interval`.
+  /// The time until the next look, after one whose actions have succeeded.
   func pause(after actions: [Action]) -> TimeSpan {
     // The wait begins when the claim is seen in the folder.
     if actions.contains(.write(ClaimObject(.claim, standing.id))) { return .seconds(1) }
@@ -73,45 +106,117 @@ struct ClaimProtocol: Sendable {
     return writes || isClaiming ? Self.claimingInterval : Self.interval
   }
 
+  func pauseAfterFailure(now: Timestamp) -> TimeSpan {
+    awaitsFirstLook(now: now) ? Self.claimingInterval : Self.interval
+  }
+
   private var ownClaims: [ServerID] { [standing.id] + [standing.earlierClaim].compactMap(\.self) }
 
   // MARK: Events
 
-  mutating func observe(_ listing: ClaimListing, in schedule: String, now: Timestamp) -> [Action] {
-    var folder = folders[schedule] ?? Folder()
+  mutating func observe(_ listing: ClaimListing, in id: FolderID, now: Timestamp) -> [Action] {
+    var folder = folders[id] ?? Folder()
     if folder.lastLook.map({ now - $0 > Self.maxGap }) ?? true { folder.quietSince = nil }
+    folder.isBucket = true
     folder.lastLook = now
-    folder.withholdsUntil = nil
     lastRecord = max(lastRecord, listing.lastRecord ?? lastRecord)
     var actions: [Action] = []
     if isClaiming {
-      actions = claim(listing, in: &folder, of: schedule, now: now)
+      actions = claim(listing, in: &folder, of: id.schedule, now: now)
     } else if standing.role == .owner, lastRecord > standing.id {
-      pause(by: lastRecord, in: schedule)
+      pause(by: lastRecord, in: id.schedule)
     }
-    folders[schedule] = folder
+    if standing.role != .claiming {
+      folder.withholdsUntil = nil
+      folder.awaitsClaims = false
+    }
+    folders[id] = folder
     return objections(to: listing) + actions + (standing.role == .owner ? recording(listing) : [])
   }
 
-  /// A server never waits for a bucket that does not work.
-  mutating func noteFailure(in schedule: String) {
-    folders[schedule]?.lastLook = nil
-    folders[schedule]?.withholdsUntil = nil
+  /// Only a server that has just started waits for a bucket that does not work.
+  /// - Parameter isRefusal: the bucket has responded, and would respond the same again.
+  mutating func noteFailure(in id: FolderID, isRefusal: Bool = false) {
+    folders[id]?.lastLook = nil
+    folders[id]?.withholdsUntil = nil
+    if isRefusal || !isStart { folders[id]?.awaitsClaims = false }
   }
 
   /// For a schedule that is deleted, or has another folder.
-  mutating func forget(_ schedule: String) { folders[schedule] = nil }
+  /// - Parameter former: under this name, the claim in the folder goes on.
+  mutating func forget(_ id: FolderID, keepingAs former: FolderID? = nil) {
+    guard var folder = folders.removeValue(forKey: id), let former else { return }
+    folder.awaitsSnapshots = false
+    folders[former] = folder
+  }
 
   /// A person has decided that this server is the right one. Its record will pause all others.
-  mutating func resume(as id: ServerID) {
-    guard standing.role != .owner else { return }
+  /// - Parameter force: takes over at once. Otherwise the server claims, and an objection pauses it.
+  mutating func resume(as id: ServerID, force: Bool, now: Timestamp) {
+    for key in Array(folders.keys) {
+      folders[key]?.awaitsClaims = false
+      folders[key]?.awaitsSnapshots = false
+      if force { folders[key]?.withholdsUntil = nil }
+    }
+    guard standing.role != .owner || standing.hasDiverged else { return }
+    if isClaiming, !force, !standing.hasDiverged {
+      standing.isResumed = true
+      return
+    }
     standing = ServerStanding(
-      id: id.moved(after: max(standing.id, lastRecord, standing.successor ?? .original)), restoreID: standing.restoreID,
+      id: id.moved(after: max(standing.id, lastRecord, standing.successor ?? .original)),
+      role: force ? .owner : .claiming, restoreID: standing.restoreID, watchesMarker: standing.watchesMarker,
       isResumed: true)
-    folders = [:]
+    if !force { beginClaim(now: now) }
+  }
+
+  // MARK: Rollbacks and clones
+
+  /// Takes the snapshots of a folder that the server's data lacks. Call it after the first look for claims, because a
+  /// replaced server must stay paused.
+  /// - Returns: the newest of those which show that the server has started with a disk from its past. The caller stores
+  ///   a restore, and calls `noteRollback`. A running server only notes them in `standing`, because it may be the one
+  ///   that clients use.
+  mutating func examine(_ lacking: [LackingSnapshot], in id: FolderID, now: Timestamp) -> LackingSnapshot? {
+    var folder = folders[id] ?? Folder()
+    let isAtStart = exchange(&folder.isAtStart, with: false) && now < firstLookDeadline
+    folder.isExamined = true
+    folder.awaitsSnapshots = false
+    folders[id] = folder
+    let evidence = lacking.filter {
+      $0.state.server == standing.id && !standing.reportedEpochs.contains($0.state.data.epoch)
+    }.sorted { $0.state.data.index < $1.state.data.index }
+    guard standing.role != .paused, let newest = evidence.last else { return nil }
+    if isAtStart, evidence.contains(where: { !$0.isPassedOver }) { return newest }
+    let epochs = standing.reportedEpochs + StringSet(evidence.map(\.state.data.epoch)).sorted()
+    standing.reportedEpochs = Array(epochs.suffix(Self.maxReportedEpochs))
+    standing.divergentSnapshot = newest.url
+    return nil
+  }
+
+  /// The counterpart of `noteFailure` for a folder's snapshots.
+  mutating func noteFailedExamination(of id: FolderID, isRefusal: Bool) {
+    if isRefusal || !isStart { folders[id]?.awaitsSnapshots = false }
+  }
+
+  mutating func noteRollback(_ restore: RestoreRecord, now: Timestamp) {
+    standing = standing.after(restore)
+    beginClaim(now: now)
+    for (id, folder) in folders where folder.isBucket { folders[id]?.awaitsClaims = true }
   }
 
   // MARK: Claiming
+
+  /// Withholds work until the claim stands.
+  private mutating func beginClaim(now: Timestamp) {
+    for (id, var folder) in folders where folder.isBucket {
+      folder.quietSince = nil
+      folder.firstMarker = nil
+      folder.hasWrittenClaim = false
+      folder.withholdsUntil = now + Self.firstLookTimeout
+      folders[id] = folder
+    }
+  }
 
   private mutating func claim(
     _ listing: ClaimListing, in folder: inout Folder, of schedule: String, now: Timestamp

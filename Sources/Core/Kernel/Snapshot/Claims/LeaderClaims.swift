@@ -10,6 +10,7 @@ package final class LeaderClaims: NodePart {
   private struct State {
     var machine: ClaimProtocol
     var stored: ServerStanding
+    var restore: RestoreRecord?
     /// The URLs of the objects that are known to be authentic.
     var authentic: StringSet = []
     /// Own claims whose deletion was tried. Credentials that may not delete must not cause a request at each look.
@@ -19,19 +20,18 @@ package final class LeaderClaims: NodePart {
   /// What requests and workers ask for, without waiting for a commit.
   private struct View {
     var machine: ClaimProtocol
-    var errors: StringMap<String> = [:]
+    var restore: RestoreRecord?
+    var errors: [FolderID: String] = [:]
     var isStopped: Bool = false
     var roleChanged: @Sendable () -> Void = {}
   }
 
   private static let maxDownloads: Int = 16
-  private static let resumeCommand: String = "coffer write -f sys/storage/raft/snapshot-auto/resume"
   static let warning: String =
     "This server is paused, because another server of its cluster has taken over. It saves this change in no bucket, "
     + "and delays revocations and rotations. See `coffer doctor`."
 
   let context: NodeContext
-  let restore: RestoreRecord?
   private let barrier: Barrier
   private let tag: String
   private let storage: StoredStanding
@@ -45,30 +45,33 @@ package final class LeaderClaims: NodePart {
     tag = SnapshotName.tag(ofCluster: clusterID)
     storage = StoredStanding(barrier)
     let restore = try RestoreRecord.stored(in: barrier).get()
-    self.restore = restore
     let stored = try storage.get()
     var standing = restore.flatMap { $0.id == stored.restoreID ? nil : stored.after($0) } ?? stored
     if context.settings.isDrill { standing.role = .owner }
     let machine = ClaimProtocol(standing, now: ClaimProtocol.now())
-    state = FiberMutex(State(machine: machine, stored: stored))
-    view = Locked(View(machine: machine))
+    state = FiberMutex(State(machine: machine, stored: stored, restore: restore))
+    view = Locked(View(machine: machine, restore: restore))
   }
 
   /// Call it before any background work starts.
-  /// - Parameter places: the folders in buckets, by the name of their schedule.
-  func start(places: StringMap<String>) throws {
+  /// - Parameter storages: the folders of the schedules.
+  func start(storages: [FolderID: any SnapshotStorage]) throws {
+    let buckets = storages.filter(\.value.isBucket)
     try state.withLock { (state) throws in
       var standing = state.machine.standing
-      for (name, place) in places where try storage.isStopped(name, at: place, restoreID: standing.restoreID) {
+      for (id, bucket) in buckets
+      where try storage.isStopped(id.schedule, at: bucket.place(of: ""), restoreID: standing.restoreID) {
         standing.role = .paused
-        standing.schedule = name
+        standing.schedule = id.schedule
       }
-      state.machine = ClaimProtocol(standing, schedules: Array(places.keys), now: ClaimProtocol.now())
+      state.machine = ClaimProtocol(
+        standing, buckets: Array(buckets.keys), local: storages.keys.filter { buckets[$0] == nil },
+        isStart: !context.hasHadLeader.withLock { $0 }, now: ClaimProtocol.now())
       publish(state)
     }
   }
 
-  /// - Parameter body: is called after the server was paused, was resumed, or has taken over. It must not wait.
+  /// - Parameter body: is called after the server's role or ID has changed. It must not wait.
   func onChangeOfRole(_ body: @escaping @Sendable () -> Void) { view.withLock { $0.roleChanged = body } }
 
   func stop() { view.withLock { $0.isStopped = true } }
@@ -79,61 +82,97 @@ package final class LeaderClaims: NodePart {
 
   package var isPaused: Bool { view.withLock { $0.machine.standing.role == .paused } }
 
-  /// Whether the server must not change other systems unasked: it is paused, or does not know yet whether it is.
-  package var withholdsWork: Bool {
-    view.withLock { view in
-      view.machine.standing.role == .paused || view.machine.withholdsUntil.map { $0 > ClaimProtocol.now() } == true
-    }
+  var restore: RestoreRecord? { view.withLock { $0.restore } }
+
+  /// Whether the server must not change other systems in the background: it is paused, or waits for an objection.
+  var withholdsWork: Bool { view.withLock { $0.machine.withholdsWork(now: ClaimProtocol.now()) } }
+
+  /// See `ClaimProtocol.awaitsFirstLook`.
+  var awaitsFirstLook: Bool { view.withLock { $0.machine.awaitsFirstLook(now: ClaimProtocol.now()) } }
+
+  /// Whether expiries, clean-ups and scheduled rotations wait.
+  package var delaysTimedWork: Bool {
+    let now = ClaimProtocol.now()
+    return view.withLock { $0.machine.withholdsWork(now: now) || $0.machine.awaitsFirstLook(now: now) }
   }
 
   /// Whether another server may be the right one: this one is paused, or waits for an objection.
-  var mayBeCopy: Bool { isPaused || standing.role == .claiming && withholdsWork }
+  var mayBeCopy: Bool { isPaused || standing.role == .claiming && delaysTimedWork }
 
   /// A pause and its end count as restores for the engines, because the other server may have changed passwords.
   var lastRestore: LastRestore? {
-    let standing = standing
+    let (standing, restore) = view.withLock { ($0.machine.standing, $0.restore) }
     if standing.role == .paused { return LastRestore(id: "paused-\(standing.id)", isOriginalGone: false) }
     if standing.isResumed { return LastRestore(id: "resumed-\(standing.id)", isOriginalGone: true) }
     return restore.map { LastRestore(id: $0.id, isOriginalGone: $0.isOriginalGone) }
   }
 
   /// Why the last look into the schedule's folder has failed, or an empty text.
-  func error(of schedule: String) -> String { view.withLock { $0.errors[schedule] ?? "" } }
+  func error(of schedule: String) -> String { view.withLock { $0.errors[FolderID(schedule)] ?? "" } }
 
-  var problem: ServerProblem? {
-    let standing = standing
-    guard standing.role == .paused else { return nil }
-    let reason =
-      standing.successor.map { "another server of this cluster has taken over at \($0.time.rfc3339)" }
-      ?? "the server that this one was restored from is running"
-    let cause =
-      "\(reason), so this one is paused: it saves no snapshot in a bucket, and withholds revocations and rotations. "
-      + "Stop the server that should not run. To go on with this one: \(Self.resumeCommand)"
-    return ServerProblem(.secondCluster, cause, of: standing.schedule)
-  }
+  var problem: ServerProblem? { standing.problem }
 
   // MARK: Changes
 
   /// A person has decided that this server is the right one. It needs no bucket.
-  func resume() throws {
+  /// - Parameter force: takes over without waiting for an objection.
+  func resume(force: Bool) throws {
     let id = ServerID(at: composition.clock.now(), random: composition.random)
     try state.withLock { (state) throws in
       var resumed = state
-      resumed.machine.resume(as: id)
+      resumed.machine.resume(as: id, force: force, now: ClaimProtocol.now())
       try store(&resumed)
-      if state.machine.standing.role == .paused { log.warn("this server is resumed, and takes over from all others") }
+      if resumed.machine.standing.id != state.machine.standing.id {
+        log.warn("this server is resumed, and takes over " + (force ? "from all others" : "unless another one objects"))
+      }
       state = resumed
       publish(state)
     }
   }
 
-  /// For a schedule that is deleted, or has another folder. A pause stays.
-  func forget(_ schedule: String) {
+  /// See `ClaimProtocol.forget`. A pause stays.
+  func forget(_ id: FolderID, keepingAs former: FolderID? = nil) {
     state.withLock { state in
-      state.machine.forget(schedule)
+      state.machine.forget(id, keepingAs: former)
       publish(state)
     }
-    view.withLock { $0.errors[schedule] = nil }
+    view.withLock { $0.errors[id] = nil }
+  }
+
+  // MARK: Rollbacks and clones
+
+  func isExamined(_ id: FolderID) -> Bool { view.withLock { $0.machine.isExamined(id) } }
+
+  /// Acts on the snapshots of a folder that the data lacks. After an error, nothing has changed.
+  func examine(_ lacking: [LackingSnapshot], in id: FolderID) throws {
+    // A deposed leader lacks the changes of its successor.
+    if !lacking.isEmpty { try composition.cluster?.confirmReads() }
+    try state.withLock { (state) throws in
+      var next = state
+      if let evidence = next.machine.examine(lacking, in: id, now: ClaimProtocol.now()) {
+        let restore = RestoreRecord(
+          id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), lacking: evidence)
+        // The standing follows from this record, so a crash after it loses nothing.
+        try RestoreRecord.stored(in: barrier).put(restore)
+        next.restore = restore
+        next.machine.noteRollback(restore, now: ClaimProtocol.now())
+        log.warn("this disk was rolled back or cloned, which counts as a restore", [("newer_snapshot", evidence.url)])
+      } else if next.machine.standing != state.machine.standing {
+        try store(&next)
+        log.error(
+          "a snapshot of this server has changes that it lacks: its disk was rolled back, or it has a clone",
+          [("url", next.machine.standing.divergentSnapshot)])
+      }
+      state = next
+      publish(state)
+    }
+  }
+
+  func noteFailedExamination(of id: FolderID, isRefusal: Bool) {
+    state.withLock { state in
+      state.machine.noteFailedExamination(of: id, isRefusal: isRefusal)
+      publish(state)
+    }
   }
 
   private func store(_ state: inout State) throws {
@@ -143,8 +182,11 @@ package final class LeaderClaims: NodePart {
   }
 
   private func publish(_ state: State) {
-    let notify = view.withLock { view in
-      exchange(&view.machine, with: state.machine).standing.role == state.machine.standing.role ? nil : view.roleChanged
+    let notify = view.withLock { view -> (@Sendable () -> Void)? in
+      view.restore = state.restore
+      let before = exchange(&view.machine, with: state.machine).standing
+      return before.role == state.machine.standing.role && before.id == state.machine.standing.id
+        ? nil : view.roleChanged
     }
     notify?()
   }
@@ -152,40 +194,42 @@ package final class LeaderClaims: NodePart {
   // MARK: Looking
 
   /// Looks into a schedule's folder, and returns the time until the next look.
-  func look(_ schedule: String, in storage: any SnapshotStorage) -> TimeSpan {
-    guard let actions = try? lookAndReport(schedule, storage) else { return ClaimProtocol.interval }
+  func look(_ id: FolderID, in storage: any SnapshotStorage) -> TimeSpan {
+    guard let actions = try? lookAndReport(id, storage) else {
+      return view.withLock { $0.machine.pauseAfterFailure(now: ClaimProtocol.now()) }
+    }
     return view.withLock { $0.machine.pause(after: actions) }
   }
 
   /// Looks unless the last look is recent. A server that was cut off must not overwrite what happened meanwhile.
   /// - Throws: if the bucket is unreachable. Snapshots do not depend on claims that it merely refuses.
-  func refresh(_ schedule: String, in storage: any SnapshotStorage) throws {
-    if view.withLock({ $0.machine.isCurrent(schedule, now: ClaimProtocol.now()) }) { return }
-    do { _ = try lookAndReport(schedule, storage) } catch is SnapshotStorageError {} catch is StoreError {}
+  func refresh(_ id: FolderID, in storage: any SnapshotStorage) throws {
+    if view.withLock({ $0.machine.isCurrent(id, now: ClaimProtocol.now()) }) { return }
+    do { _ = try lookAndReport(id, storage) } catch is SnapshotStorageError {} catch is StoreError {}
   }
 
-  private func lookAndReport(_ schedule: String, _ storage: any SnapshotStorage) throws -> [ClaimProtocol.Action] {
+  private func lookAndReport(_ id: FolderID, _ storage: any SnapshotStorage) throws -> [ClaimProtocol.Action] {
     do {
-      let actions = try lookOnce(schedule, storage)
-      view.withLock { $0.errors[schedule] = nil }
+      let actions = try lookOnce(id, storage)
+      view.withLock { $0.errors[id] = nil }
       return actions
     } catch {
       state.withLock { state in
-        state.machine.noteFailure(in: schedule)
+        state.machine.noteFailure(in: id, isRefusal: SnapshotStorageError.isLasting(error))
         publish(state)
       }
       let text = ProblemList.text(error)
-      if view.withLock({ exchange(&$0.errors[schedule], with: text) == nil && !$0.isStopped }) {
+      if view.withLock({ exchange(&$0.errors[id], with: text) == nil && !$0.isStopped }) {
         log.warn(
           "cannot use claims/ in the bucket, so this server would not notice a second one; will retry",
-          [("schedule", schedule), ("error", text)])
+          [("schedule", id.schedule), ("error", text)])
       }
       throw error
     }
   }
 
   /// - Returns: the actions that it has performed.
-  private func lookOnce(_ schedule: String, _ storage: any SnapshotStorage) throws -> [ClaimProtocol.Action] {
+  private func lookOnce(_ id: FolderID, _ storage: any SnapshotStorage) throws -> [ClaimProtocol.Action] {
     let folder = ClaimFolder(storage: storage, tag: tag) { [barrier] in
       try barrier.clusterMAC(of: $0, purpose: "snapshot claims")
     }
@@ -194,9 +238,9 @@ package final class LeaderClaims: NodePart {
     if view.withLock({ $0.isStopped }) { return [] }
     let actions = try state.withLock { (state) throws -> [ClaimProtocol.Action] in
       let before = state.machine.standing.role
-      let actions = state.machine.observe(listing, in: schedule, now: ClaimProtocol.now())
+      let actions = state.machine.observe(listing, in: id, now: ClaimProtocol.now())
       publish(state)
-      if state.machine.standing.role != before { announce(state.machine.standing.role, schedule) }
+      if state.machine.standing.role != before { announce(state.machine.standing.role, id.schedule) }
       try store(&state)
       return actions
     }
@@ -246,5 +290,12 @@ package final class LeaderClaims: NodePart {
     } else {
       log.info("nobody has objected to the restore, so this server has taken over", [("schedule", schedule)])
     }
+  }
+}
+
+extension SnapshotStorageError {
+  /// Whether the storage has responded, and would respond the same again, as with status 403 or 404.
+  static func isLasting(_ error: any Error) -> Bool {
+    (error as? SnapshotStorageError).map { $0.isRefusal || $0.isMissing } ?? false
   }
 }

@@ -19,7 +19,14 @@ struct LeaderMarker: Record, Equatable {
 
   /// Nil if there is none, or if the file is something else.
   static func read(ofCluster tag: String, in storage: any SnapshotStorage) throws -> LeaderMarker? {
-    try storage.content(of: "leader-\(tag).json", upTo: maxBytes).flatMap { try? LeaderMarker(encoded: $0) }
+    let name = "leader-\(tag).json"
+    do {
+      return try storage.content(of: name, upTo: maxBytes).flatMap { try? LeaderMarker(encoded: $0) }
+    } catch let error as SnapshotStorageError where error.isRefusal {
+      // Ceph responds with 403 instead of 404 if the right to list is limited to a prefix.
+      guard try storage.names(beginningWith: name).isEmpty else { throw error }
+      return nil
+    }
   }
 
   /// False if the cluster took the snapshot long after the last renewal. Its silence then says nothing.

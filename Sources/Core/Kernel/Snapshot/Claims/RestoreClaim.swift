@@ -34,7 +34,7 @@ package struct RestoreClaim: Sendable {
       var listing = try folder.list()
       marker = try LeaderMarker.read(ofCluster: tag, in: storage)
       listing.marker = marker?.time
-      let actions = machine.observe(listing, in: "", now: ClaimProtocol.now())
+      let actions = machine.observe(listing, in: FolderID(""), now: ClaimProtocol.now())
       if machine.standing.role == .paused { return .opposed }
       for action in actions {
         do { try folder.perform(action) } catch let error as SnapshotStorageError
@@ -45,7 +45,7 @@ package struct RestoreClaim: Sendable {
         }
       }
     } catch {
-      machine.noteFailure(in: "")
+      machine.noteFailure(in: FolderID(""))
       throw error
     }
     return machine.hasWaited ? .unopposed : .waiting

@@ -30,10 +30,16 @@ struct ServerStanding: Record, Equatable {
   var watchesMarker: Bool = false
   /// The server that has replaced this one. Nil if it is not paused, or is paused by an objection.
   var successor: ServerID?
-  /// Whether a person has made it the owner.
+  /// Whether a person has decided that it is the right one.
   var isResumed: Bool = false
   /// The schedule in whose folder the server has learnt that it must pause.
   var schedule: String = ""
+  /// A snapshot with this ID whose state the data lacks, found while the server was running.
+  var divergentSnapshot: String = ""
+  /// The epochs of all such snapshots. They never count as evidence at a start.
+  var reportedEpochs: [String] = []
+
+  var hasDiverged: Bool { !divergentSnapshot.isEmpty }
 
   static let schema: RecordSchema<ServerStanding> = RecordSchema("the server's standing") { standing in
     standing.state(\.id, "id").essential()
@@ -44,6 +50,8 @@ struct ServerStanding: Record, Equatable {
     standing.state(\.successor, "successor")
     standing.state(\.isResumed, "resumed")
     standing.state(\.schedule, "schedule")
+    standing.state(\.divergentSnapshot, "divergent_snapshot").stored(.unlessDefault)
+    standing.state(\.reportedEpochs, "reported_epochs").stored(.unlessDefault)
   }
 
   /// The standing of a server that has just restored data with this standing.

@@ -11,10 +11,18 @@ package struct SnapshotFolder {
     /// The tag of its cluster.
     package let cluster: String?
     fileprivate var author: SnapshotAuthor?
+    /// Of its author's Raft log.
+    fileprivate var index: Int64?
     fileprivate var rank: Int = 0
     fileprivate var isUnconfirmed: Bool = false
 
     fileprivate var order: (Timestamp, String) { (time ?? Timestamp(seconds: 0), name) }
+
+    /// The log of one server orders its snapshots, whatever its clock has said.
+    fileprivate func isNewer(than other: Candidate) -> Bool {
+      if let index, let otherIndex = other.index, author?.id == other.author?.id { return index > otherIndex }
+      return order.0 > other.order.0
+    }
 
     /// Whether the snapshot is the one that the file held when the folder was examined.
     package func describes(_ snapshot: VerifiedSnapshot) -> Bool {
@@ -44,6 +52,11 @@ package struct SnapshotFolder {
     /// A restore must not fall back to older data because a storage fails.
     package func requireNothingNewerUnavailable(than chosen: Candidate) throws {
       if let newer = unavailable.first(where: { !$0.isOlder(than: chosen) }) { throw newer }
+    }
+
+    /// The files that may have later data than `chosen`, newest first. Those of refused copies are left out.
+    package func rivals(of chosen: Candidate) -> [Candidate] {
+      candidates.filter { $0.rank >= 0 && $0.isNewer(than: chosen) }.sorted { $0.order > $1.order }
     }
 
     /// Names the files that a restore of `chosen` leaves out although they may be good.
@@ -178,6 +191,8 @@ package struct SnapshotFolder {
     if let named = SnapshotName(name)?.cluster, let cluster, named != cluster {
       throw DamagedSnapshot("it is of another cluster than its name says")
     }
-    return Candidate(name: name, time: head.time, cluster: cluster, author: SnapshotAuthor(meta: head.meta))
+    let author = SnapshotAuthor(meta: head.meta)
+    let index = author == nil ? nil : head.meta["Index"]?.int64Value
+    return Candidate(name: name, time: head.time, cluster: cluster, author: author, index: index)
   }
 }

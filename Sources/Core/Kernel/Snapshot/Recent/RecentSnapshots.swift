@@ -76,6 +76,7 @@ final class RecentSnapshots: NodePart {
       if unsaved.of(name) == nil { return }
       let target = SnapshotUpload.Target(
         schedule: name, storage: storage, prefix: schedule.recentPrefix, isRetry: known.failures > 0)
+      try upload.lineage.examineOnce(.init(name: name, schedule: schedule, storage: storage, status: status))
       try upload.prepare(target)
       // The data of a replaced leader would get a later time than that of its successor.
       try composition.cluster?.confirmReads()
@@ -93,7 +94,7 @@ final class RecentSnapshots: NodePart {
       status.pace.last = success
       status.recentBytes[new] = success.bytes
       log.debug("stored and verified a snapshot of changes", [("schedule", name), ("url", success.url)])
-      let deletionError = deleteExpired(schedule, in: storage, &status)
+      let deletionError = deleteExpired(name, schedule, in: storage, &status)
       save(status)
       progress.withLock { $0[name] = Progress(objectLock: $0[name]?.objectLock, deletionError: deletionError) }
     } catch {
@@ -101,7 +102,7 @@ final class RecentSnapshots: NodePart {
       let isSent = cost.sentBytes > 0
       if isSent { status.pace.spend(cost, at: start, isUrgent: isUrgent, schedule.limits) }
       // Older files may be what fills the volume.
-      if storage.freeBytes != nil { _ = deleteExpired(schedule, in: storage, &status) }
+      if storage.freeBytes != nil { _ = deleteExpired(name, schedule, in: storage, &status) }
       if isSent { save(status) }
       noteFailure(error, of: name, file: isSent ? file : known.file)
     }
@@ -140,29 +141,40 @@ final class RecentSnapshots: NodePart {
 
   /// Notes in the status which files of the subfolder are this server's own, and which it has passed over.
   func sortFiles(
-    _ schedule: SnapshotSchedule, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
+    _ name: String, _ schedule: SnapshotSchedule, in storage: any SnapshotStorage,
+    _ status: inout SnapshotScheduleStatus
   ) throws {
     let prefix = schedule.recentPrefix
-    let files = try storage.names(beginningWith: prefix).compactMap { SnapshotName($0) }.filter {
-      $0.prefix == prefix && $0.cluster == upload.tag
-    }
+    let names = try storage.names(beginningWith: prefix)
+    let comparison = try upload.lineage.compare(
+      names, beginningWith: prefix, in: .init(name: name, schedule: schedule, storage: storage, status: status))
+    let files = names.compactMap { SnapshotName($0) }.filter { $0.prefix == prefix && $0.cluster == upload.tag }
     let present = StringSet(files.map(\.text))
-    let known = StringSet(status.recentFiles)
+    var own = status.recentFiles.filter { present.contains($0) && !comparison.lacking.contains($0) }
+    let known = StringSet(own)
     // A deleted schedule with the same folder has left those from before this one.
     let created = Timestamp(seconds: status.created?.seconds ?? 0)
-    let unknown = files.filter { !known.contains($0.text) }
-    status.recentPassedOver = unknown.filter { $0.time >= created }.map(\.text).sorted()
-    status.recentFiles =
-      unknown.filter { $0.time < created }.map(\.text).sorted() + status.recentFiles.filter(present.contains)
+    status.recentPassedOver = []
+    for file in files.sorted(by: { $0.time < $1.time }) where !known.contains(file.text) {
+      let text = file.text
+      // Files that were thinned out come back with a copy of the bucket.
+      if comparison.included.contains(text) || file.time < created && !comparison.lacking.contains(text) {
+        own.insert(text, at: own.firstIndex { text < $0 } ?? max(0, own.count - 1))
+      } else {
+        status.recentPassedOver.append(text)
+      }
+    }
+    status.recentFiles = own
     status.recentBytes = status.recentBytes.filter { present.contains($0.key) }
   }
 
   /// - Returns: why files could not be deleted, or an empty text.
   private func deleteExpired(
-    _ schedule: SnapshotSchedule, in storage: any SnapshotStorage, _ status: inout SnapshotScheduleStatus
+    _ name: String, _ schedule: SnapshotSchedule, in storage: any SnapshotStorage,
+    _ status: inout SnapshotScheduleStatus
   ) -> String {
     do {
-      try sortFiles(schedule, in: storage, &status)
+      try sortFiles(name, schedule, in: storage, &status)
       guard upload.permitsDeleting(in: storage) else { return "" }
       // An earlier release has not noted sizes, and no snapshot can contain its own.
       let own = status.recentFiles.compactMap { SnapshotName($0) }.map {
@@ -170,7 +182,7 @@ final class RecentSnapshots: NodePart {
           name: $0.text, time: $0.time, bytes: status.recentBytes[$0.text] ?? status.pace.last?.bytes ?? 0)
       }
       let expired = schedule.recentRetention.expired(own, freeBytes: storage.freeBytes, now: composition.clock.now())
-      for name in expired.prefix(Self.maxDeletions) { try storage.delete(name) }
+      for file in expired.prefix(Self.maxDeletions) { try storage.delete(file) }
       return ""
     } catch { return "old snapshots of changes could not be deleted: \(ProblemList.text(error))" }
   }

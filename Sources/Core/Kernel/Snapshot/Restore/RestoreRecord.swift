@@ -28,6 +28,9 @@ package struct RestoreRecord: Record {
   private(set) var originalSeesClaims: Bool = false
   /// The claim to which nobody has objected before the restore. Nil if the server has not waited.
   private(set) var claim: ServerID?
+  /// If the restore was that of a disk: the newest snapshot that the disk lacks, and the command that restores it.
+  private var newerSnapshot: String = ""
+  private var restoreCommand: String = ""
   private(set) var isAccepted: Bool = false
   /// The values that configuration files have generated since, each as `PATH#FIELD`.
   private var generated: [String] = []
@@ -43,6 +46,14 @@ package struct RestoreRecord: Record {
     claim = circumstances.claim
   }
 
+  /// For a server that has started with a disk from its past. The server that the disk is a copy of may still run.
+  init(id: String, time: Timestamp, lacking snapshot: LackingSnapshot) {
+    self.init(
+      id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false, originalSeesClaims: true))
+    newerSnapshot = snapshot.url
+    restoreCommand = snapshot.restoreCommand
+  }
+
   package static let schema: RecordSchema<RestoreRecord> = RecordSchema("the last restore") { restore in
     restore.state(\.id, "id").essential()
     restore.state(\.time, "time").essential()
@@ -50,6 +61,8 @@ package struct RestoreRecord: Record {
     restore.state(\.isOriginalGone, "original_gone")
     restore.state(\.originalSeesClaims, "original_sees_claims")
     restore.state(\.claim, "claim")
+    restore.state(\.newerSnapshot, "newer_snapshot").stored(.unlessDefault)
+    restore.state(\.restoreCommand, "restore_command").stored(.unlessDefault)
     restore.state(\.isAccepted, "accepted")
     restore.state(\.generated, "generated")
   }
@@ -58,14 +71,25 @@ package struct RestoreRecord: Record {
     StoredRecord(StorageView(barrier, prefix: ""), StoragePaths.lastRestore)
   }
 
-  /// A notification has a problem's ID, but not its cause. So the ID says which snapshot it was.
-  var problems: [ServerProblem] {
+  /// A notification has a problem's ID, but not its cause. So the ID says which snapshot it was, or that it was a disk.
+  private var loss: ServerProblem {
+    let when = Timestamp(seconds: time.seconds).rfc3339
+    guard newerSnapshot.isEmpty else {
+      let cause =
+        "the server started at \(when) with a rolled-back or cloned disk, which lacks the changes in \(newerSnapshot). "
+        + "That snapshot is kept. Unless this server is a clone, bring its state back with: \(restoreCommand)"
+      return ServerProblem(.restored, cause, of: "disk-" + when)
+    }
     let taken = snapshotTime.map { Timestamp(seconds: $0.seconds).rfc3339 }
     let cause =
-      "the server was restored at \(Timestamp(seconds: time.seconds).rfc3339) from "
-      + (taken.map { "the snapshot of \($0)" } ?? "a snapshot") + ", and has lost all later changes"
+      "the server was restored at \(when) from " + (taken.map { "the snapshot of \($0)" } ?? "a snapshot")
+      + ", and has lost all later changes"
+    return ServerProblem(.restored, cause, of: taken ?? "")
+  }
+
+  var problems: [ServerProblem] {
     let values = "these values were generated since the restore, and may replace lost ones: "
-    return (isAccepted ? [] : [ServerProblem(.restored, cause, of: taken ?? "")])
+    return (isAccepted ? [] : [loss])
       + (generated.isEmpty ? [] : [ServerProblem(.valuesGenerated, values + generated.joined(separator: ", "))])
   }
 

@@ -21,14 +21,17 @@ package struct SnapshotRestorer: NodePart {
   ///   - force: accept a snapshot with another root key.
   ///   - remaining: the number of requests that this does not wait for, such as the request to restore.
   /// - Throws: 400 if the snapshot is refused. Nothing has changed then.
-  package func restore(_ file: ByteSource, force: Bool, leaving remaining: Int) throws {
+  @discardableResult
+  package func restore(_ file: ByteSource, force: Bool, leaving remaining: Int) throws -> ReplacedData {
     guard composition.storageStatus != nil else { throw EngineError.invalid("raft storage is not in use") }
     let (contents, rootKey): (SnapshotContents, SecretBytes?)
     do { (contents, rootKey) = try accept(file, force: force) } catch let damage as DamagedSnapshot {
       throw EngineError.invalid(damage.description)
     }
+    let replaced = lifecycle.state?.snapshotScheduler.saveBeforeRestore() ?? ReplacedData()
     try replace(with: contents, rootKey: rootKey, leaving: remaining)
     wrapping.update()
+    return replaced
   }
 
   /// - Returns: the root key of the snapshot, if this node can get it.

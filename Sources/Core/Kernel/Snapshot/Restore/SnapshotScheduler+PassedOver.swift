@@ -13,7 +13,7 @@ extension SnapshotScheduler {
         && $0.time <= restore.time
     }
     status.passedOver = StringSet(status.passedOver + newer.map(\.text)).sorted()
-    if schedule.followsChanges { try? recent.sortFiles(schedule, in: storage(schedule), &status) }
+    if schedule.followsChanges { try? recent.sortFiles(name, schedule, in: storage(schedule), &status) }
     status.restoreID = restore.id
     try? save(status, of: name)
   }

@@ -41,6 +41,12 @@ final class ScheduleWorkers: Sendable {
   /// Lets each schedule see whether a snapshot is due. It does not wait.
   func wake() { for worker in state.withLock({ Array($0.workers.values) }) { worker.snapshots.wake() } }
 
+  /// Also lets each schedule look for claims.
+  func wakeAll() {
+    wake()
+    for worker in state.withLock({ Array($0.workers.values) }) { worker.claims.wake() }
+  }
+
   /// Runs `body` while the schedule takes no other snapshot.
   func withLock<R>(of name: String, _ body: () throws -> R) throws -> R {
     let mutex = state.withLock { state in

@@ -108,7 +108,7 @@ extension SnapshotScheduler {
   }
 
   /// Checks that a schedule's last snapshot is still in its folder. The storage can lose the file, or begin to refuse
-  /// the credentials, long before the next snapshot is due.
+  /// the credentials, long before the next snapshot is due. An idle server also learns of a clone this way.
   func lookForLastSnapshot(
     _ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus,
     unlessWithin pause: TimeSpan = SnapshotScheduler.pauseBetweenLooks
@@ -121,7 +121,9 @@ extension SnapshotScheduler {
     var look = Look(url: last.url, time: now)
     do {
       let storage = try storage(schedule)
-      if try !storage.names(beginningWith: schedule.filePrefix).contains(where: { storage.url(of: $0) == last.url }) {
+      let names = try upload.lineage.examine(.init(name: name, schedule: schedule, storage: storage, status: status))
+      if !names.contains(where: { storage.url(of: $0) == last.url }) {
+        look.isMissing = true
         look.trouble = "its last snapshot is not in its folder: \(last.url)"
       }
     } catch { look.trouble = "its folder cannot be listed: \(ProblemList.text(error))" }
@@ -133,11 +135,19 @@ extension SnapshotScheduler {
       guard let schedule = try? schedule(name), let status = try? status(name) else { continue }
       lookForLastSnapshot(name, schedule, status, unlessWithin: .zero)
     }
+    workers.wake()
+  }
+
+  /// Whether the folder may be without a backup, so that the next snapshot is due at once.
+  func hasLostLastSnapshot(_ name: String, _ status: SnapshotScheduleStatus) -> Bool {
+    status.consecutiveErrors == 0
+      && looks.withLock { $0[name].map { $0.isMissing && $0.url == status.last?.url } ?? false }
   }
 
   struct Look: Sendable {
     let url: String
     let time: Timestamp
     var trouble: String?
+    var isMissing: Bool = false
   }
 }

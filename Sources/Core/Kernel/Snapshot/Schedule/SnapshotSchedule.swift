@@ -68,6 +68,36 @@ package struct SnapshotSchedule: Sendable {
     return retention
   }
 
+  // MARK: The storage
+
+  /// Tells providers apart whose buckets have the same name: the host and port of the endpoint. Empty for the cloud
+  /// that the storage type is named after.
+  var provider: String {
+    let names: StringMap<String> = [
+      "aws-s3": "aws_s3_endpoint", "google-gcs": "google_endpoint", "azure-blob": "azure_endpoint",
+    ]
+    let url = (names[storageType].flatMap { settings[$0]?.stringValue } ?? "").lowercased()
+    let rest = url.after(prefix: "https://") ?? url.after(prefix: "http://") ?? url[...]
+    var host = String(decoding: rest.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+    if host.hasSuffix(":443") { host.removeLast(4) }
+    if [".amazonaws.com", ".googleapis.com", ".core.windows.net"].contains(where: { host.hasSuffix($0) }) { return "" }
+    return host.after(prefix: (settings["aws_s3_bucket"]?.stringValue ?? "") + ".").map(String.init) ?? host
+  }
+
+  /// What a person runs to replace the data by one of this schedule's snapshots.
+  func commandToRestore(_ url: String) -> String {
+    let command = "coffer operator raft snapshot restore"
+    if let path = url.after(prefix: "file://") { return "\(command) \(path)" }
+    guard url.hasPrefix("s3://") else { return "\(command) DOWNLOADED_FILE" }
+    var words = [command]
+    if let region = settings["aws_s3_region"]?.stringValue, !region.isEmpty { words.append("-s3-region=" + region) }
+    if let endpoint = settings["aws_s3_endpoint"]?.stringValue, !endpoint.isEmpty {
+      let isPlain = settings["aws_s3_disable_tls"] == true && !ParsedURL(endpoint).isHTTP
+      words.append("-s3-endpoint=" + (isPlain ? "http://" : "") + endpoint)
+    }
+    return (words + [url]).joined(separator: " ")
+  }
+
   // MARK: Times
 
   private static func times(_ settings: JSONObject) throws(EngineError) -> Times {

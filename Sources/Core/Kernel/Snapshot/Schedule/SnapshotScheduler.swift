@@ -9,11 +9,12 @@ internal import StorageAPI
 /// Stores the schedules of an active node, and takes their snapshots.
 package final class SnapshotScheduler: NodePart {
   let context: NodeContext
-  private let barrier: Barrier
+  let barrier: Barrier
   let upload: SnapshotUpload
   private let mounts: MountTable
   private let events: EventPublisher
   let workers: ScheduleWorkers
+  let formerWorkers: ScheduleWorkers = ScheduleWorkers()
   let unsaved: UnsavedChanges
   let recent: RecentSnapshots
   /// When the last good snapshot of each schedule was taken.
@@ -31,7 +32,9 @@ package final class SnapshotScheduler: NodePart {
     started = context.composition.clock.now()
     let workers = ScheduleWorkers()
     self.workers = workers
-    upload = SnapshotUpload(context: context, snapshots: snapshots) { workers.isStopping }
+    upload = SnapshotUpload(context: context, snapshots: snapshots, lineage: SnapshotLineage(snapshots)) {
+      workers.isStopping
+    }
     unsaved = UnsavedChanges(clock: context.composition.clock) { workers.wake() }
     recent = RecentSnapshots(context: context, upload: upload, unsaved: unsaved)
   }
@@ -46,7 +49,11 @@ package final class SnapshotScheduler: NodePart {
   }
 
   package func schedule(_ name: String) throws -> SnapshotSchedule? {
-    guard let stored = try barrier.get(StoragePaths.snapshotSchedules + name) else { return nil }
+    try schedule(at: StoragePaths.snapshotSchedules + name)
+  }
+
+  func schedule(at key: String) throws -> SnapshotSchedule? {
+    guard let stored = try barrier.get(key) else { return nil }
     guard let settings = try? JSONParser.parse(stored.bytes).objectValue else {
       throw StoreError.damaged("the settings of a snapshot schedule cannot be read: write them again")
     }
@@ -65,7 +72,7 @@ package final class SnapshotScheduler: NodePart {
     let place = try storage(schedule).place(of: schedule.filePrefix)
     for other in try names() where other != name {
       guard let existing = try self.schedule(other) else { continue }
-      if (try? storage(existing))?.place(of: existing.filePrefix) == place {
+      if (try? storage(existing))?.place(of: existing.filePrefix) == place, existing.provider == schedule.provider {
         throw EngineError.invalid("the schedule \"\(other)\" has the same place and file_prefix")
       }
     }
@@ -81,10 +88,15 @@ package final class SnapshotScheduler: NodePart {
     if isNew { status.created = composition.clock.now() }
     if isNew || status.consecutiveErrors > 0 { status.lastAttempt = nil }
     if status != before { batch.put(StoragePaths.snapshotStatus + name, status.encoded) }
-    _ = try barrier.commit(batch)
+    let formerFolder = former.flatMap { try? storage($0) }?.place(of: "")
+    if try formerFolder == storage(schedule).place(of: ""), former?.provider == schedule.provider {
+      _ = try barrier.commit(batch)
+    } else {
+      try commit(batch, leaving: former, of: name)
+    }
+    upload.lineage.forget(name)
     recent.forget(name)
     recent.follow(name, schedule)
-    if former.flatMap(bucket)?.place(of: "") != bucket(schedule)?.place(of: "") { claims.forget(name) }
     startWorkers(of: name)
   }
 
@@ -94,9 +106,9 @@ package final class SnapshotScheduler: NodePart {
     batch.delete(StoragePaths.snapshotSchedules + name)
     batch.delete(StoragePaths.snapshotStatus + name)
     batch.delete(StoragePaths.stoppedSchedules + name)
-    _ = try barrier.commit(batch)
+    try commit(batch, leaving: try? schedule(name), of: name)
     workers.remove(name)
-    claims.forget(name)
+    upload.lineage.forget(name)
     recent.forget(name)
     successes.withLock { $0[name] = nil }
     looks.withLock { $0[name] = nil }
@@ -114,7 +126,7 @@ package final class SnapshotScheduler: NodePart {
   }
 
   /// Nil if the schedule saves to a local folder, or if its settings are not valid.
-  private func bucket(_ schedule: SnapshotSchedule) -> (any SnapshotStorage)? {
+  func bucket(_ schedule: SnapshotSchedule) -> (any SnapshotStorage)? {
     (try? storage(schedule)).flatMap { $0.isBucket ? $0 : nil }
   }
 
@@ -133,16 +145,23 @@ package final class SnapshotScheduler: NodePart {
   func start() throws {
     guard composition.storageStatus != nil else { return }
     let names = try names()
-    var places: StringMap<String> = [:]
-    for name in names { places[name] = (try? schedule(name)).flatMap(bucket)?.place(of: "") }
-    try claims.start(places: places)
+    let formerNames = try formerNames()
+    var storages: [FolderID: any SnapshotStorage] = [:]
+    for name in names { storages[FolderID(name)] = try? schedule(name).map(storage) }
+    for name in formerNames { storages[FolderID(name, isFormer: true)] = formerBucket(of: name) }
+    try claims.start(storages: storages)
     context.changes.forward(to: unsaved)
     for name in names { startWorkers(of: name) }
+    for name in formerNames { watchFormerFolder(of: name) }
   }
+
+  /// Lets all schedules look at once, so that a new claim or record reaches each bucket. It does not wait.
+  func noteChangeOfRole() { for each in [workers, formerWorkers] { each.wakeAll() } }
 
   func stop() {
     claims.stop()
     workers.stop()
+    formerWorkers.stop()
     for name in unsaved.schedules { recent.forget(name) }
   }
 
@@ -151,7 +170,7 @@ package final class SnapshotScheduler: NodePart {
       name, snapshots: { [weak self] in self?.takeDueSnapshots(of: name) },
       claims: { [weak self] in
         guard let self, let bucket = (try? schedule(name)).flatMap(bucket) else { return nil }
-        return claims.look(name, in: bucket)
+        return claims.look(FolderID(name), in: bucket)
       })
     if !isRunning { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
   }
@@ -168,7 +187,14 @@ package final class SnapshotScheduler: NodePart {
         recent.follow(name, schedule)
         let next = try isPermitted(schedule) ? takeDueSnapshots(name, schedule, &status) : nil
         publish(status, of: name)
+        if let storage = try? storage(schedule) {
+          try? upload.lineage.examineOnce(.init(name: name, schedule: schedule, storage: storage, status: status))
+        }
         lookForLastSnapshot(name, schedule, status)
+        if isPermitted(schedule), hasLostLastSnapshot(name, status) { return .zero }
+        if claims.awaitsFirstLook {
+          return min(ClaimProtocol.claimingInterval, next.map { $0 - composition.clock.now() } ?? .minutes(1))
+        }
         return next.map { $0 - composition.clock.now() }
       }
     } catch {
@@ -183,7 +209,8 @@ package final class SnapshotScheduler: NodePart {
     let clock = composition.clock
     // Whoever replaces a key soon throws the old one away.
     let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: upload.sealDigest())
-    if hasNewKeys || status.next(schedule, now: clock.now()).map({ $0 <= clock.now() }) ?? true {
+    let isDue = status.next(schedule, now: clock.now()).map { $0 <= clock.now() } ?? true
+    if hasNewKeys || isDue || hasLostLastSnapshot(name, status) {
       status = try takeSnapshot(name, schedule, status) ?? status
     }
     if let due = recent.due(name, schedule, status), due <= clock.now() { saveChanges(name, schedule, &status) }
@@ -193,10 +220,13 @@ package final class SnapshotScheduler: NodePart {
   /// Settings without a valid storage are permitted, so that the attempt reports them.
   func isPermitted(_ schedule: SnapshotSchedule) -> Bool { bucket(schedule).map(upload.permits) ?? true }
 
-  /// Ends a pause, or the wait for an objection: a person has decided that this server is the right one.
-  package func resume() throws {
-    try claims.resume()
-    for name in try names() { startWorkers(of: name) }
+  /// Ends a pause: a person has decided that this server is the right one.
+  /// - Parameter force: takes over without waiting for an objection.
+  /// - Returns: whether another server can still object.
+  @discardableResult
+  package func resume(force: Bool) throws -> Bool {
+    try claims.resume(force: force)
+    return claims.standing.role == .claiming && claims.withholdsWork
   }
 
   /// Takes the next regular snapshot of a schedule now.
@@ -251,17 +281,18 @@ package final class SnapshotScheduler: NodePart {
       let file = newest.text
       let target = SnapshotUpload.Target(
         schedule: name, storage: storage, prefix: schedule.filePrefix, isRetry: previous.consecutiveErrors > 0)
+      let folder = SnapshotLineage.Folder(name: name, schedule: schedule, storage: storage, status: previous)
+      try upload.lineage.examineOnce(folder)
       try upload.prepare(target)
       var cost = SnapshotCost()
       var success = try unsaved.saving(name) { try upload.store(file, in: target, cost: &cost) }
       success.start = start
       status.last = success
+      looks.withLock { $0[name] = nil }
       status.error = ""
       status.consecutiveErrors = 0
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
-      if upload.permitsDeleting(in: storage) {
-        deleteExpired(schedule, newest: newest, after: previous, in: storage, &status)
-      }
+      if upload.permitsDeleting(in: storage) { deleteExpired(in: folder, newest: newest, &status) }
     } catch {
       if error is SnapshotUpload.Cancelled || workers.isStopping { return nil }
       status.error = ProblemList.text(error)
@@ -292,13 +323,14 @@ package final class SnapshotScheduler: NodePart {
   }
 
   private func deleteExpired(
-    _ schedule: SnapshotSchedule, newest: SnapshotName, after previous: SnapshotScheduleStatus,
-    in storage: any SnapshotStorage,
-    _ status: inout SnapshotScheduleStatus
+    in folder: SnapshotLineage.Folder, newest: SnapshotName, _ status: inout SnapshotScheduleStatus
   ) {
+    let (schedule, storage) = (folder.schedule, folder.storage)
     var failures: [String] = []
     do {
       let names = try storage.names(beginningWith: schedule.filePrefix)
+      var previous = folder.status
+      previous.passedOver += try upload.lineage.compare(names, beginningWith: schedule.filePrefix, in: folder).lacking
       let retention = SnapshotRetention(
         names, newest: newest, retain: schedule.retain, previous: previous, restoredFrom: restore?.snapshotTime
       ) { name in

@@ -21,6 +21,7 @@ struct SnapshotUpload: NodePart {
 
   let context: NodeContext
   let snapshots: SnapshotWriter
+  let lineage: SnapshotLineage
   let isStopping: @Sendable () -> Bool
 
   var claims: LeaderClaims { snapshots.claims }
@@ -38,14 +39,16 @@ struct SnapshotUpload: NodePart {
 
   /// A server that may be a copy deletes nothing that its original may need. Nor does one whose clock is ahead.
   func permitsDeleting(in storage: any SnapshotStorage) -> Bool {
-    !time.isAhead && !(storage.isBucket && claims.withholdsWork)
+    !time.isAhead && !(storage.isBucket && claims.delaysTimedWork)
   }
 
   /// Makes sure that an upload is allowed, and that it is worth trying. Call it before `store`.
   func prepare(_ target: Target) throws {
-    if target.storage.isBucket { try claims.refresh(target.schedule, in: target.storage) }
+    if target.storage.isBucket { try claims.refresh(FolderID(target.schedule), in: target.storage) }
     guard permits(target.storage), !isStopping() else { throw Cancelled() }
     if target.isRetry { try probe(target) }
+    // Without an epoch, the snapshot does not say which state it has. A server that cannot write still needs it.
+    try? snapshots.history.begin()
   }
 
   /// Stores a snapshot, whose values `SnapshotWriter` has decrypted, and compares it with what the storage gives back.
@@ -56,6 +59,7 @@ struct SnapshotUpload: NodePart {
     let seal = try sealDigest()
     let digest = try send(file, to: target, cost: &cost)
     try readBack(file, from: target.storage, digest: digest, cost: &cost)
+    lineage.noteOwn(file, of: target.schedule)
     return SnapshotScheduleStatus.Success(
       start: start, end: composition.clock.now(), url: target.storage.url(of: file), bytes: cost.sentBytes,
       sha256: Hex.encode(digest), seal: seal)

@@ -7,6 +7,23 @@ import Primitives
 struct ClaimSimulation {
   enum Phase { case waiting, sealed, leading, down, gone }
 
+  /// What `DataHistory` stores.
+  struct History {
+    var epoch: String?
+    var index: UInt64 = 0
+    var ends: StringMap<UInt64> = [:]
+
+    func includes(_ state: DataState) -> Bool {
+      state.isIncluded(in: epoch.map { DataState(epoch: $0, index: index) }) { ends[$0] }
+    }
+  }
+
+  /// A copy of a server's data folder.
+  struct Disk {
+    var standing: ServerStanding
+    var history: History
+  }
+
   struct Server {
     var phase: Phase
     /// It runs Coffer 0.4, which renews a marker and knows no claims.
@@ -19,7 +36,14 @@ struct ClaimSimulation {
     var clockError: Int64 = 0
     /// For a waiting server: whose snapshot it will restore.
     var source = 0
+    var history = History()
+    /// A snapshot that is taken, but has not arrived. It can still arrive after a crash.
+    var upload: SnapshotState?
+    /// How often it has taken its disk for one from the past.
+    var rollbacks = 0
   }
+
+  static let folder = FolderID("a")
 
   private let random: RandomSource
   private(set) var now: Int64 = 0
@@ -27,6 +51,7 @@ struct ClaimSimulation {
   /// Whether each object is authentic.
   private(set) var objects: [ClaimObject: Bool] = [:]
   private var everWritten: [ClaimObject] = []
+  private(set) var snapshots: [SnapshotState] = []
   private var marker: Timestamp?
   private(set) var requests = 0
   private(set) var writes = 0
@@ -48,7 +73,7 @@ struct ClaimSimulation {
   /// Whether the server changes other systems now.
   func acts(_ index: Int) -> Bool {
     guard servers[index].phase == .leading else { return false }
-    return !isPaused(index) && servers[index].machine?.withholdsUntil.map { $0 <= time } != false
+    return servers[index].machine.map { !$0.withholdsWork(now: time) && !$0.awaitsFirstLook(now: time) } ?? true
   }
 
   func isReplaced(_ index: Int) -> Bool {
@@ -62,14 +87,77 @@ struct ClaimSimulation {
 
   // MARK: What people and machines do
 
-  /// Also a failover, or an unsealing.
-  mutating func start(_ index: Int) {
-    note("start \(index)")
+  /// Also an unsealing.
+  mutating func start(_ index: Int, isFailover: Bool = false) {
+    note(isFailover ? "failover of \(index)" : "start \(index)")
     servers[index].phase = .leading
     servers[index].pending = []
     servers[index].nextLook = now
     if servers[index].isLegacy { return }
-    servers[index].machine = ClaimProtocol(servers[index].stored, schedules: ["a"], now: time)
+    servers[index].machine = ClaimProtocol(
+      servers[index].stored, buckets: [Self.folder], isStart: !isFailover, now: time)
+    var history = servers[index].history
+    if let last = history.epoch { history.ends[last] = history.index }
+    history.epoch = Hex.encode(random.bytes(8))
+    history.index += 1
+    servers[index].history = history
+  }
+
+  func disk(of index: Int) -> Disk { Disk(standing: servers[index].stored, history: servers[index].history) }
+
+  /// Whether the bucket has a snapshot that gives the disk away.
+  func hasEvidence(against disk: Disk) -> Bool {
+    snapshots.contains {
+      $0.server == disk.standing.id && !disk.history.includes($0.data)
+        && !disk.standing.reportedEpochs.contains($0.data.epoch)
+    }
+  }
+
+  mutating func rollBack(_ index: Int, to disk: Disk) {
+    note("roll back \(index)")
+    servers[index].stored = disk.standing
+    servers[index].history = disk.history
+    start(index)
+  }
+
+  /// One node of three gets an old disk, and all restart. The others refuse their votes to a shorter log.
+  mutating func rollBackOneNode(of index: Int, to old: Disk) {
+    let nodes = [old, disk(of: index), disk(of: index)]
+    rollBack(index, to: nodes.max { $0.history.index < $1.history.index } ?? old)
+  }
+
+  mutating func clone(_ disk: Disk) {
+    note("\(servers.count) is a clone")
+    servers.append(Server(phase: .down, stored: disk.standing, history: disk.history))
+    start(servers.count - 1)
+  }
+
+  mutating func setClock(of index: Int, error: Int64) {
+    note("the clock of \(index) is off by \(error)")
+    servers[index].clockError = error
+  }
+
+  /// Changes the data, and takes a snapshot of it. `finishUpload` stores that.
+  mutating func beginUpload(_ index: Int) {
+    guard servers[index].phase == .leading, !servers[index].isLegacy else { return }
+    servers[index].history.index += 1
+    if servers[index].machine?.isExamined(Self.folder) != true { look(index) }
+    guard servers[index].cutOffUntil <= now, !isPaused(index), let epoch = servers[index].history.epoch else { return }
+    note("\(index) takes a snapshot")
+    servers[index].upload = SnapshotState(
+      server: servers[index].stored.id, data: DataState(epoch: epoch, index: servers[index].history.index))
+  }
+
+  mutating func finishUpload(_ index: Int) {
+    guard let upload = servers[index].upload.take(), servers[index].cutOffUntil <= now else { return }
+    note("a snapshot of \(index) arrives")
+    snapshots.append(upload)
+    if servers[index].machine?.isExamined(Self.folder) == true { examine(index) }
+  }
+
+  mutating func save(_ index: Int) {
+    beginUpload(index)
+    finishUpload(index)
   }
 
   mutating func crash(_ index: Int) {
@@ -97,7 +185,7 @@ struct ClaimSimulation {
   mutating func restoreInPlace(_ index: Int) {
     note("\(index) restores in place")
     restore(index, from: 0, isOriginalGone: [.owner, .reclaiming].contains(servers[index].stored.role))
-    start(index)
+    start(index, isFailover: true)
   }
 
   private mutating func restore(_ index: Int, from source: Int, isOriginalGone: Bool = false, claim: ServerID? = nil) {
@@ -105,12 +193,14 @@ struct ClaimSimulation {
       snapshotTime: nil, isOriginalGone: isOriginalGone, originalSeesClaims: !servers[source].isLegacy, claim: claim)
     let record = RestoreRecord(id: Hex.encode(random.bytes(8)), time: calendar(servers[index]), circumstances)
     servers[index].stored = servers[source].stored.after(record)
+    servers[index].history = servers[source].history
   }
 
-  mutating func resume(_ index: Int) {
-    note("resume \(index)")
+  mutating func resume(_ index: Int, force: Bool) {
+    note("resume \(index), force: \(force)")
     let id = ServerID(at: calendar(servers[index]), random: random)
-    servers[index].machine?.resume(as: id)
+    let time = time
+    servers[index].machine?.resume(as: id, force: force, now: time)
     servers[index].stored = servers[index].machine?.standing ?? servers[index].stored
     servers[index].nextLook = now
   }
@@ -167,9 +257,10 @@ struct ClaimSimulation {
   private mutating func request(by index: Int) -> Bool {
     requests += 1
     if servers[index].cutOffUntil <= now { return true }
-    servers[index].machine?.noteFailure(in: "a")
+    servers[index].machine?.noteFailure(in: Self.folder)
+    servers[index].machine?.noteFailedExamination(of: Self.folder, isRefusal: false)
     servers[index].pending = []
-    servers[index].nextLook = now + ClaimProtocol.interval.seconds
+    servers[index].nextLook = now + (servers[index].machine?.pauseAfterFailure(now: time).seconds ?? 0)
     return false
   }
 
@@ -181,13 +272,14 @@ struct ClaimSimulation {
       !hasKeys || $0.key.kind == .claim || $0.value && machine.needsVerification($0.key, among: all)
     }
     let listing = ClaimListing(objects: Set(believed.keys), marker: machine.needsMarker ? marker : nil)
-    let actions = machine.observe(listing, in: "a", now: time)
+    let actions = machine.observe(listing, in: Self.folder, now: time)
     if machine.standing.role != servers[index].machine?.standing.role { note("\(index) is \(machine.standing.role)") }
     servers[index].machine = machine
     servers[index].pending = actions
     servers[index].nextLook = now + machine.pause(after: actions).seconds
     if hasKeys {
       servers[index].stored = machine.standing
+      if !machine.isExamined(Self.folder) { examine(index) }
     } else if machine.standing.role == .paused {
       crash(index)
     } else if machine.hasWaited {
@@ -198,6 +290,22 @@ struct ClaimSimulation {
       servers[index].phase = .sealed
       if below(4) > 0 { start(index) }
     }
+  }
+
+  private mutating func examine(_ index: Int) {
+    guard var machine = servers[index].machine else { return }
+    let lacking = snapshots.filter { !servers[index].history.includes($0.data) }.map {
+      LackingSnapshot(state: $0, url: $0.data.description)
+    }
+    if let evidence = machine.examine(lacking, in: Self.folder, now: time) {
+      note("\(index) has a disk from the past")
+      let record = RestoreRecord(id: Hex.encode(random.bytes(8)), time: calendar(servers[index]), lacking: evidence)
+      machine.noteRollback(record, now: time)
+      servers[index].rollbacks += 1
+      servers[index].nextLook = now
+    }
+    servers[index].machine = machine
+    servers[index].stored = machine.standing
   }
 
   private mutating func perform(_ index: Int) {

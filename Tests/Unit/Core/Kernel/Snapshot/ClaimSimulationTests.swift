@@ -12,13 +12,16 @@ import Testing
       var isBroken = false
       for _ in 0..<12 {
         let other = world.below(world.servers.count)
-        switch world.below(7) {
+        switch world.below(8) {
         case 0: world.restoreFolder(from: 0)
         case 1: world.restoreFile(from: world.servers[0].isLegacy || world.servers[other].phase == .gone ? 0 : other)
         case 2 where other > 0: world.crash(other)
-        case 3 where [.down, .sealed, .leading].contains(world.servers[other].phase): world.start(other)
+        case 3 where [.down, .sealed, .leading].contains(world.servers[other].phase):
+          world.start(other, isFailover: world.below(2) == 0)
         case 4 where !world.servers[0].isLegacy: world.restoreInPlace(0)
         case 5: world.forge()
+        case 6 where other > 0 && world.isPaused(other) && world.servers[other].phase == .leading:
+          world.resume(other, force: false)
         default: break
         }
         world.run(for: world.below(3) == 0 ? world.below(4) : world.below(130)) { world in
@@ -40,7 +43,7 @@ import Testing
         let server = world.servers[index]
         let hasData = [.down, .sealed, .leading].contains(server.phase)
         wasReplacedAtStart.remove(index)
-        switch world.below(9) {
+        switch world.below(10) {
         case 0:
           for _ in 0...world.below(2) { world.restoreFolder(from: hasData ? index : 0) }
         case 1: world.restoreFile(from: hasData ? index : 0)
@@ -51,8 +54,9 @@ import Testing
           }
           world.start(index)
         case 6: world.cutOff(index, for: world.below(300))
-        case 7 where server.phase == .leading && world.isPaused(index): world.resume(index)
+        case 7 where server.phase == .leading && world.isPaused(index): world.resume(index, force: world.below(2) == 0)
         case 8: world.forge()
+        case 9: world.save(index)
         default: break
         }
         world.run(for: world.below(3) == 0 ? world.below(4) : world.below(160)) { world in
@@ -60,6 +64,7 @@ import Testing
         }
       }
       #expect(!replacedActs, "seed \(seed): \(world.trace)")
+      #expect(world.servers.allSatisfy { $0.rollbacks == 0 && !$0.stored.hasDiverged }, "seed \(seed): \(world.trace)")
       checkEnd(of: &world, seed)
     }
   }
@@ -115,17 +120,33 @@ import Testing
     #expect(world.servers[1].phase != .waiting && world.servers[1].phase != .gone)
   }
 
-  @Test func aLeaderWaitsTenSecondsForABucketThatHangs() {
-    let start = Timestamp(seconds: 5)
-    #expect(ClaimProtocol(ServerStanding(), schedules: ["a"], now: start).withholdsUntil == start + .seconds(10))
-    #expect(ClaimProtocol(ServerStanding(role: .claiming), now: start).withholdsUntil == nil)
+  @Test(arguments: [false, true]) func aLeaderWaitsForItsFirstLook(isStart: Bool) {
+    let (start, folder) = (Timestamp(seconds: 5), FolderID("a"))
+    let end = start + (isStart ? .minutes(10) : .seconds(10))
+    var machine = ClaimProtocol(ServerStanding(), buckets: [folder], isStart: isStart, now: start)
+    #expect(machine.awaitsFirstLook(now: end - .seconds(1)) && !machine.awaitsFirstLook(now: end))
+    #expect(!machine.withholdsWork(now: start))
+    for isRefusal in [false, true] {
+      machine.noteFailure(in: folder, isRefusal: isRefusal)
+      machine.noteFailedExamination(of: folder, isRefusal: isRefusal)
+      #expect(machine.awaitsFirstLook(now: start) == (isStart && !isRefusal))
+    }
+    #expect(!ClaimProtocol(ServerStanding(role: .claiming), now: start).withholdsWork(now: start))
+  }
+
+  /// The threads for claims and for snapshots can both look before the claim is written.
+  @Test func aSecondLookBeforeTheClaimStandsReleasesNothing() {
+    let (now, folder) = (Timestamp(seconds: 5), FolderID("a"))
+    var machine = ClaimProtocol(ServerStanding(role: .claiming), buckets: [folder], now: now)
+    for _ in 0..<2 { _ = machine.observe(ClaimListing(), in: folder, now: now) }
+    #expect(machine.withholdsWork(now: now))
   }
 
   @Test func anOlderRecordStopsNoServer() {
     let ids = [1, 2].map { ServerID(at: Timestamp(seconds: $0), nonce: 7) }
     var machine = ClaimProtocol(ServerStanding(id: ids[1]), now: Timestamp(seconds: 0))
     let actions = machine.observe(
-      ClaimListing(objects: [ClaimObject(.record, ids[0])]), in: "a", now: .init(seconds: 0))
+      ClaimListing(objects: [ClaimObject(.record, ids[0])]), in: FolderID("a"), now: .init(seconds: 0))
     #expect(machine.standing.role == .owner && actions == [.write(ClaimObject(.record, ids[1]))])
   }
 

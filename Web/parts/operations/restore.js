@@ -13,7 +13,7 @@ import { attempt, button, check, field, form } from '../fields.js';
 import { forgetMounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { ago, exactTime } from '../time.js';
-import { toast } from '../toast.js';
+import { toast, warn } from '../toast.js';
 
 const t = operations.snapshots;
 const TAR_BLOCK = 512;
@@ -22,11 +22,13 @@ const HEAD_BYTES = 16_384;
 
 /** @param {File} file @param {boolean} isForced */
 async function restore(file, isForced) {
-  await request('POST', `sys/storage/raft/snapshot${isForced ? '-force' : ''}`, { file });
+  const answer = await request('POST', `sys/storage/raft/snapshot${isForced ? '-force' : ''}`, { file });
   forgetMounts();
   forgetRights();
   // A snapshot with other keys leaves the server sealed.
   await checkServer();
+  for (const url of answer.data?.previous_snapshots ?? []) warn(t.previous(url));
+  for (const warning of answer.warnings) warn(warning);
 }
 
 /** What a restore of the file would go back to. @param {File} file */
@@ -73,6 +75,8 @@ export const restoreDialog = (canForce, stored) =>
       return form(
         { label: t.restoreAction, kind: 'primary danger', more: cancel, submit },
         message('warning', t.restoreText),
+        h('p', null, t.recoverHint, ' ', h('code', null, 'coffer operator raft snapshot recover')),
+        h('p', null, t.savesFirst),
         stored ? h('p', null, h('code', null, stored.name)) : field(t.file, { control: picker }),
         h('div', { role: 'status' }, () => preview.value),
         canForce && h('div', null, check(t.force, { name: 'force' }), h('p', { class: 'small muted' }, t.forceHint)),

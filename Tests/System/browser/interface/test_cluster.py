@@ -132,6 +132,7 @@ def test_downloads_and_restores_a_listed_snapshot(root, person, tmp_path):
     person.press(f"Actions for {file.name}")
     person.press("Restore")
     person.await_text("It is a snapshot of this cluster")
+    person.await_text("snapshot recover")
     person.fill("Type restore to confirm", "yes")
     person.confirm("Restore")
     person.await_quiet()
@@ -139,6 +140,8 @@ def test_downloads_and_restores_a_listed_snapshot(root, person, tmp_path):
     person.fill("Type restore to confirm", "restore")
     person.confirm("Restore")
     person.await_text(f"Restored {file.name}")
+    (before,) = stored.glob("*-before-restore-*.snap")
+    person.await_text(before.name)
     assert root.read("kv/a") == {"value": "old"}
 
 

@@ -42,7 +42,7 @@ preset:
     retain: 14
     # Also saves a snapshot after each change, and keeps these snapshots for up to two days. A new secret is normally
     # saved within seconds. Once the upload budget (follow_max_bytes_per_day in `limits`, by default 1 GB) is spent,
-    # changes can wait for minutes, or over an hour in a large store: see docs/operate/snapshots.md.
+    # changes can wait for minutes, or over an hour in a large store: see docs/operate/backup.md.
     followChanges: true
     # Do that even if the bucket has Object Lock, which keeps each of these files until its lock ends.
     followChangesIfLocked: false
@@ -157,6 +157,7 @@ server:
   # If all volumes are empty, the first pod starts from this snapshot, and the others join it.
   restore:
     # s3://BUCKET/NAME, an https URL, or a file in the pod. In a folder, such as s3://BUCKET/FOLDER/, the newest.
+    # If a restore stops and names two snapshots, set this to the one that you want.
     url: ""
     # In a folder, the last snapshot until this time instead, such as 2027-01-15T09:30:00Z. Remove it after the restore.
     at: ""

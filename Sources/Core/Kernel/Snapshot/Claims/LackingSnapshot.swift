@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// An authentic snapshot whose state the server's data does not include. If it has the server's own ID, the server's
 /// disk was rolled back or cloned.
 struct LackingSnapshot: Sendable, Equatable {

@@ -1,9 +1,10 @@
 internal import Barrier
 internal import Primitives
 internal import SnapshotStorageAPI
+internal import StorageAPI
 
-/// Compares the snapshots in the schedules' folders with the history of the server's data, and hands those that the data
-/// lacks to `LeaderClaims`. The times of files play no part. A leader reads the beginning of each file only once.
+/// Compares the snapshots in the schedules' folders with the history of the server's data, and hands those that the
+/// data lacks to `LeaderClaims`. The times of files play no part. A leader reads the beginning of each file only once.
 final class SnapshotLineage: Sendable {
   /// A schedule with its storage and its stored status.
   struct Folder {
@@ -42,10 +43,12 @@ final class SnapshotLineage: Sendable {
   func noteOwn(_ file: String, of schedule: String) { note(.included, file, of: schedule) }
 
   /// Examines the folder unless this leader has done so. A rolled-back server must not save under its former ID.
-  /// - Throws: if the storage is unreachable. Snapshots do not depend on a listing that it merely refuses.
+  /// - Throws: if the storage is unreachable. Snapshots depend neither on a listing that it refuses, nor on a commit.
   func examineOnce(_ folder: Folder) throws {
     if claims.isExamined(FolderID(folder.name)) { return }
-    do { try examine(folder) } catch  where error is SnapshotStorageError || !folder.storage.isBucket {}
+    do { try examine(folder) } catch {
+      if folder.storage.isBucket, !(error is SnapshotStorageError), !(error is StoreError) { throw error }
+    }
   }
 
   /// Compares all snapshots of the schedule.

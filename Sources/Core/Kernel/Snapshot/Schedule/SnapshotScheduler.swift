@@ -325,7 +325,8 @@ package final class SnapshotScheduler: NodePart {
   private func deleteExpired(
     in folder: SnapshotLineage.Folder, newest: SnapshotName, _ status: inout SnapshotScheduleStatus
   ) {
-    let (schedule, storage) = (folder.schedule, folder.storage)
+    let schedule = folder.schedule
+    let storage = folder.storage
     var failures: [String] = []
     do {
       let names = try storage.names(beginningWith: schedule.filePrefix)

@@ -26,10 +26,10 @@ def test_two_providers_may_have_the_same_bucket_and_folder(servers, bucket):
 
 def test_thinned_files_that_come_back_are_deleted_again(servers, bucket):
     backup, replica = Backup(servers.start(), bucket.address, follow_retain_files=3), {}
-    for number in range(4):
+    for number in range(5):
         write_and_save(backup.node, str(number))
         replica.update(bucket.objects)
-    eventually(lambda: replica.keys() - bucket.objects.keys(), "a file is thinned out")
+    eventually(lambda: len(replica.keys() - bucket.objects.keys()) >= 2, "the status has forgotten a thinned file")
     bucket.objects.update(replica)
     write_and_save(backup.node, "last")
     eventually(lambda: sum("/recent/" in key for key in list(bucket.objects)) == 3, "three files are left")

@@ -71,6 +71,9 @@ extension SystemEngine {
         server has or can unwrap the snapshot's root key, it also authenticates the file and decrypts every value, \
         even with `-force`. Otherwise, it logs that it had to skip this check. A failed check changes nothing.
 
+        Each snapshot schedule first saves the present data, for 30 seconds at most. The response then has status 200, \
+        with those files in `previous_snapshots` and a warning for each failure. Without a schedule, it has status 204.
+
         Each node needs at most 30 MB of extra memory, whatever the snapshot's size. A 1 GB snapshot needs 3 GB of \
         free space, or 5 GB on each node of a cluster, which only the leader checks. The upload must finish within \
         `http_read_timeout`. Requests wait while nodes write the new state.

@@ -14,6 +14,7 @@ extension AccountCreations {
   package func cleanUp(
     now: Timestamp, systemMember: String? = nil, loggedMembers: [String] = [], delete: Deletion
   ) throws -> Timestamp? {
+    if context.delaysTimedWork(), !context.isLeaving() { return now + .seconds(1) }
     let ids = try context.storage.list(Self.folder)
     running.withLock { $0.removeExpired(StringSet(ids), now) }
     let waiting = context.isLeaving() ? [] : ids

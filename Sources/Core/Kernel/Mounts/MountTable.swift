@@ -222,6 +222,7 @@ package final class MountTable: Sendable {
     context.isLeaving = { [weak self, accessor = entry.accessor] in self?.mount(accessor: accessor)?.isLeaving == true }
     context.lastRestore = dependencies.lastRestore
     context.withholdsWork = dependencies.withholdsWork
+    context.delaysTimedWork = dependencies.delaysTimedWork
     context.verifiesCredentials = dependencies.verifiesCredentials
     context.leaseData = { [store = dependencies.store] folder in
       try LeaseStore.data(below: current.withLock { $0.requestPath } + folder, in: namespace, of: store)

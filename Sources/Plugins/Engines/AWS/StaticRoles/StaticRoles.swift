@@ -196,6 +196,7 @@ extension AWSMount {
       var outcome: Rotation.Outcome? = try resume(name, isBackground: true)
       if let reason = outcome?.failure { throw AccountError(reason) }
       if outcome == nil, let role = try staticRoles[name].get(), role.due(at: now) <= now {
+        if context.delaysTimedWork() { return rotations.queue.withLock { $0.postpone(name, until: now + .seconds(1)) } }
         var rotation = try KeyRotation(self, name, makeRoom(role), isBackground: true)
         outcome = try rotation.run(isResumed: false)
       }

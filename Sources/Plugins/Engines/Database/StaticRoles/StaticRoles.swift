@@ -50,6 +50,9 @@ extension DatabaseMount {
       } else if !isInterrupted {
         return rotations.queue.withLock { $0.cancel(name) }
       }
+      if !isInterrupted, context.delaysTimedWork() {
+        return rotations.queue.withLock { $0.postpone(name, until: now + .seconds(1)) }
+      }
       if unavailable.contains(connection) { return rotations.queue.withLock { $0.failed(name, at: now) } }
       try rotate(name)
     } catch {

@@ -132,6 +132,7 @@ extension LDAPMount {
       if account.newPassword == nil {
         guard let due = account.due(at: now) else { return schedule(id, at: nil) }
         if due > now { return rotations.queue.withLock { $0.schedule(id, at: due) } }
+        if context.delaysTimedWork() { return rotations.queue.withLock { $0.postpone(id, until: now + .seconds(1)) } }
       }
       try rotate(id, isBackground: true)
     } catch {

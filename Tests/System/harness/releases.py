@@ -13,7 +13,7 @@ BEFORE_MARKER = "a1c33878"
 # Coffer 0.4.0, whose leaders renew a marker in their bucket.
 WITH_MARKER = "42dc0df2"
 # Coffer 0.5.0, in which variables override each of several seals of one type.
-OVERRIDES_SEALS = "4a76ba9b"
+OVERRIDES_SEALS = "9ea345a9"
 LATEST = WITH_MARKER
 # The protocol versions of the recent releases, which docs/operate/upgrading.md lists.
 PROTOCOLS = {LATEST: 6, BEFORE_MARKER: 5}

@@ -90,6 +90,23 @@ def test_the_lease_of_a_deleted_user_can_be_revoked(mount, account):
     mount.revoke(credentials["lease_id"])
 
 
+def test_ttl_only_shortens_the_lease_of_a_user(mount):
+    leases = [mount.issue({"credential_type": "iam_user"}, ttl=ttl) for ttl in ("20m", "9000h", 0)]
+    for lease in leases:
+        mount.revoke(lease["lease_id"])
+    short, long, usual = (lease["lease_duration"] for lease in leases)
+    assert (short, long) == (1200, usual)
+
+
+def test_the_maximum_of_the_mount_limits_temporary_credentials(mount):
+    try:
+        for limit, seconds in (("30m", 1800), ("1m", 900)):
+            mount.write("sys/mounts/aws/tune", max_lease_ttl=limit)
+            assert seconds - 120 < mount.issue({"credential_type": "session_token"}, ttl="2h")["data"]["ttl"] <= seconds
+    finally:
+        mount.write("sys/mounts/aws/tune", max_lease_ttl="system")
+
+
 def test_a_failed_creation_leaves_no_user(mount, account):
     role = {"credential_type": "iam_user", "policy_arns": f"{ARN}:policy/read", "iam_groups": "absent"}
     assert "AWS refused AddUserToGroup: NoSuchEntity" in mount.issue(role, expected=[400])["errors"][0]

@@ -9,7 +9,12 @@ extension AWSMount {
 
   private enum Fields {
     static let role = Field.string("role_arn", "One of the role's ARNs, if it has several.")
-    static let ttl = Field.duration("ttl", "How long temporary credentials last. Default: one hour.")
+    static let ttl = Field.duration(
+      "ttl",
+      """
+      How long temporary credentials last: one hour by default, and at most the role's `max_sts_ttl`, or else the \
+      mount's maximum. For an IAM user, it can shorten the first lease.
+      """)
     static let session = Field.string("role_session_name", "The name of the session in logs of AWS.")
     static let code = Field.string("mfa_code", "The current code of the device in mfa_serial_number.", secret: true)
   }
@@ -41,7 +46,9 @@ extension AWSMount {
         try service(.tokens).call("GetSessionToken", [("DurationSeconds", "900")] + secondFactor(role, call))
       }
       let issuesUser = role.type == .user || role.type == .userOrFederationToken && prefersUser
-      return try issuesUser ? createUser(name, role, call) : temporaryCredentials(name, role, call)
+      guard issuesUser else { return try temporaryCredentials(name, role, call) }
+      // Clients of Vault can send any ttl for a user, even an invalid one.
+      return try createUser(name, role, call, ttl: (try? call[Fields.ttl]) ?? .zero)
     } catch let error as AccountError { throw error.response }
   }
 
@@ -55,11 +62,14 @@ extension AWSMount {
 
   static let temporaryKind = "sts"
   private static let defaultTTL = TimeSpan.hours(1)
+  /// STS refuses shorter times.
+  private static let minTTL: TimeSpan = .minutes(15)
 
   private func temporaryCredentials(_ name: String, _ role: RoleRecord, _ call: Call) throws -> Reply {
     var ttl = try call[Fields.ttl] ?? .zero
     if ttl == .zero { ttl = role.defaultTTL > .zero ? role.defaultTTL : Self.defaultTTL }
-    if role.maxTTL > .zero { ttl = min(ttl, role.maxTTL) }
+    // Nothing can revoke these credentials, so the end of a shorter lease would not end them.
+    ttl = min(ttl, role.maxTTL > .zero ? role.maxTTL : max(context.settings().maxTTL, Self.minTTL))
     let time: QueryService.Parameters = [("DurationSeconds", String(ttl.seconds))]
     var session = RootConfiguration.sanitized(try call[Fields.session] ?? "")
     if session.isEmpty { session = "coffer-\(call.now.seconds)-\(context.random.base62(12))" }

@@ -72,13 +72,16 @@ extension AWSMount {
   /// What is needed to delete a user.
   static func account(_ name: String) -> JSONObject { [username: .string(name)] }
 
-  func createUser(_ name: String, _ role: RoleRecord, _ call: Call) throws -> Reply {
+  /// - Parameter requested: shortens the lease. Zero for the usual one.
+  func createUser(_ name: String, _ role: RoleRecord, _ call: Call, ttl requested: TimeSpan) throws -> Reply {
     guard let configuration = try rootConfiguration.get() else {
       throw EngineError.invalid(Self.unconfigured)
     }
     let username = try configuration.username(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
     let settings = try leaseSettings.get() ?? LeaseSettings()
+    let usual = settings.ttl > .zero ? settings.ttl : context.settings().defaultTTL
+    let ttl = requested > .zero && requested < usual ? requested : settings.ttl
     return try creations.create(Self.account(username), now: call.now, delete: deleteUser) {
       let key = try service(.users).createUser(username, role)
       var reply = Reply.data([
@@ -87,7 +90,7 @@ extension AWSMount {
         "session_token": .null,
       ])
       reply.lease = LeaseRequest(
-        kind: Self.userKind, internalData: [:], ttl: settings.ttl, maxTTL: settings.maxTTL, renewable: true)
+        kind: Self.userKind, internalData: [:], ttl: ttl, maxTTL: settings.maxTTL, renewable: true)
       return reply
     }
   }

@@ -69,6 +69,8 @@ struct ExecCommand: Command, ForwardsFlags {
     the program, the exit status is 128 plus its number. With -redact, the program's output is closed
     when it cannot be passed on, and the status is then not 0.
 
+    With -output-policy or -output-curl-string, the command only warns, and starts no program.
+
     As in a shell, the status is 127 if the program does not exist, and 126 if it cannot be started.
     """
   let arity = Arity.custom(1 ... .max, few: "Missing the program: use -- PROGRAM [ARGUMENT…]", many: "")
@@ -77,6 +79,9 @@ struct ExecCommand: Command, ForwardsFlags {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let client = try call.configuration()
+    if try call.client(withToken: false).showsInstead != nil {
+      return call.warn("WARNING! exec cannot show its requests. It has sent none, and has not started the program.")
+    }
     let status: Int32
     do throws(ExecError) { status = try run(settings(call), client, call.environment.inheritedVariables) } catch {
       throw error.status.map { CommandFailure(status: $0, error.description) } ?? .remote(error.description)
@@ -140,6 +145,9 @@ struct ExecCommand: Command, ForwardsFlags {
   private func login(_ call: Invocation) throws(ExecError) -> LoginMaterial {
     let method = call[Self.method]
     if method.isEmpty {
+      for flag in [Self.role, Self.credentials] where !call[flag].isEmpty {
+        call.warn("WARNING! -\(flag.name) has no effect without -method: the command uses the current token.")
+      }
       let token: String
       do throws(CommandFailure) { token = try call.client().configuration.token } catch {
         throw ExecError(error.message)

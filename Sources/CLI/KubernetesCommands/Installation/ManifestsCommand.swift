@@ -78,6 +78,12 @@ struct ManifestsCommand: Command {
     let image = call[Self.image].isEmpty ? Self.ownImage(call.environment.version) : call[Self.image]
     if !image.utf8.allSatisfy({ $0.isASCIIGraphic }) { throw .local("\"\(image)\" is not the name of an image") }
 
+    if call[Self.injector] {
+      let ofOperator = [Self.namespace].filter(call.isSet).map(\.name) + TenantOptions.givenFlags(call)
+      for name in ofOperator {
+        call.warn("WARNING! -\(name) has no effect with -injector: it restricts only the operator.")
+      }
+    }
     let documents =
       if call[Self.injector] {
         try Self.injectorDocuments(call, namespace: home, image: image, address: addresses.first)

@@ -39,6 +39,11 @@ package struct TenantOptions: Sendable, Equatable {
     if !call[Self.identity].isEmpty { identityNamespaces = Self.parts(call[Self.identity]) }
   }
 
+  /// The names of the flags that the command line has.
+  static func givenFlags(_ call: Invocation) -> [String] {
+    [identity, allow, mount].filter(call.isSet).map(\.name) + (call[strict] ? [strict.name] : [])
+  }
+
   /// The flags that give these options.
   var arguments: [String] {
     var arguments: [String] = []

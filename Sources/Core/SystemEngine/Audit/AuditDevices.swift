@@ -79,7 +79,7 @@ extension SystemEngine {
       throw EngineError.invalid("file_path already in use: invalid configuration")
     }
     try audit.enable(entry)
-    return .none
+    return Reply(.none, warnings: entry.ignoredOptions, status: 204)
   }
 
   private static func disableDevice(_ call: Call) throws -> Reply {

@@ -64,7 +64,8 @@ extension AppRoleMethod {
         "token_max_ttl is greater than the backend mount's maximum TTL value; issued tokens' max TTL value will be "
           + "truncated")
     }
-    return .warnings(warnings)
+    if warnings.isEmpty { return Reply(.none, warnings: role.ignoredSettings, status: 204) }
+    return .warnings(warnings + role.ignoredSettings)
   }
 
   func checkPeriod(_ role: Role) throws(EngineError) {
@@ -108,14 +109,15 @@ extension AppRoleMethod {
 
   /// Changes an existing role in a transaction, for the endpoints of single fields.
   func change(_ call: Call, _ body: (inout Role) throws -> Void) throws -> Reply {
-    try storage.transaction { transaction in
+    let ignored = try storage.transaction { (transaction: inout Transaction) -> [String] in
       let stored = try role(call, &transaction, orThrow: .unsupportedPath)
       var role = stored
       try body(&role)
       try role.token.check()
       try role.checkConstraints()
       try save(role, replacing: stored, &transaction)
+      return role.ignoredSettings
     }
-    return .none
+    return Reply(.none, warnings: ignored, status: 204)
   }
 }

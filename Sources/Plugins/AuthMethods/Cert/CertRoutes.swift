@@ -23,7 +23,11 @@ extension CertMethod {
         `required_extensions` must match.
         """,
       [.read: { engine, call in try engine.role(name(call)).map { .data($0.responseFields) } ?? .none }]
-    ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in .warnings(engine.warnings(about: role.token)) },
+    ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in
+      let warnings = engine.warnings(about: role.token)
+      if warnings.isEmpty { return Reply(.none, warnings: role.ocsp.ignoredSettings, status: 204) }
+      return .warnings(warnings + role.ocsp.ignoredSettings)
+    },
     Route(
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",
       [.list: { engine, call in try ListPage(call).reply(crlFolder, in: engine.storage) }]),

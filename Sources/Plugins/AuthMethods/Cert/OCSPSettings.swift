@@ -12,6 +12,15 @@ struct OCSPSettings: Record {
   private(set) var maxAge = TimeSpan.zero
   private(set) var maxRetries: Int64 = 4
 
+  /// Warnings about settings that suggest a check which does not happen.
+  var ignoredSettings: [String] {
+    let namesServers = servers?.contains { !$0.isEmpty } ?? false
+    guard !isEnabled, namesServers || queriesAllServers || maxAge > .zero || !authorities.text.isEmpty else {
+      return []
+    }
+    return ["the settings for OCSP have no effect without ocsp_enabled=true"]
+  }
+
   static let schema: RecordSchema<OCSPSettings> = RecordSchema("the OCSP settings", durations: .seconds) { ocsp in
     ocsp.field(\.isEnabled, "ocsp_enabled", "Ask an OCSP responder whether a certificate was revoked.")
     ocsp.field(

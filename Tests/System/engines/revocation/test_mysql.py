@@ -71,7 +71,9 @@ class Mount(API):
         return session
 
     def waiting(self):
-        return self.sql(f"select id from information_schema.processlist where state = 'User lock' and db = '{self.name}'")
+        return self.sql(
+            f"select id from information_schema.processlist where state = 'User lock' and db = '{self.name}'"
+        )
 
     def wait_at_the_gate(self, user, statement):
         session = self.session(user)

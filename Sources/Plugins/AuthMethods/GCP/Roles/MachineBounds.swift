@@ -14,6 +14,11 @@ struct MachineBounds: Record {
   /// Whether only Google Cloud can tell if a machine fulfils them.
   var needsCloud: Bool { !instanceGroups.isEmpty || !labels.isEmpty }
 
+  /// Warnings about restrictions that others replace.
+  var ignoredSettings: [String] {
+    zones.isEmpty || regions.isEmpty ? [] : ["bound_regions has no effect with bound_zones"]
+  }
+
   static let schema: RecordSchema<Self> = RecordSchema("a role") { bounds in
     bounds.restriction(
       \.zones, "bound_zones", olderName: "bound_zone", "For gce: the zones, one of which must contain the machine."

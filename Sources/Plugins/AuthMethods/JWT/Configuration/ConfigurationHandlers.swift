@@ -45,6 +45,7 @@ extension JWTMethod {
     }
     try storage.put(Self.configurationKey, settings.encoded)
     forgetRefusal(settings)
-    return .warnings(warnings)
+    let ignored = settings.ignoredAuthorities
+    return warnings.isEmpty ? Reply(.none, warnings: ignored, status: 204) : .warnings(warnings + ignored)
   }
 }

@@ -22,7 +22,9 @@ extension JWTMethod {
         "'period' of '\"\(role.token.period.goDescription)\"' is greater than the backend's maximum lease TTL of "
           + "'\"\(maxPeriod.goDescription)\"'")
     }
-    guard role.isVerbose else { return .none }
-    return .warning("verbose_oidc_logging writes the claims of users to the server's log; switch it off after use")
+    let ignored = role.kind == .jwt && role.maxAge > .zero ? ["max_age has no effect with role_type=jwt"] : []
+    guard role.isVerbose else { return Reply(.none, warnings: ignored, status: 204) }
+    return .warnings(
+      ["verbose_oidc_logging writes the claims of users to the server's log; switch it off after use"] + ignored)
   }
 }

@@ -14,7 +14,10 @@ extension LDAPMethod {
         .read: { engine, _ in
           let configuration = try engine.configuration()
           let warnings = configuration.warnings + (configuration.groupFilterWarning.map { [$0] } ?? [])
-          return .data(configuration.responseFields, warnings: warnings)
+          var reply = Reply.data(configuration.responseFields, warnings: warnings)
+          // Clients of Vault do not expect these in the body.
+          reply.headers += configuration.ignoredSettings.map { ("X-Coffer-Warning", $0) }
+          return reply
         },
         .update: { engine, call in try engine.configure(call) },
       ]),
@@ -35,7 +38,8 @@ extension LDAPMethod {
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try account.forgetRotation(in: &transaction) }
-      return .warnings(configuration.warnings)
+      if configuration.warnings.isEmpty { return Reply(.none, warnings: configuration.ignoredSettings, status: 204) }
+      return .warnings(configuration.warnings + configuration.ignoredSettings)
     }
   }
 

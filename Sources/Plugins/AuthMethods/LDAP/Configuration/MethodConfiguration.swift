@@ -13,6 +13,14 @@ struct MethodConfiguration: Record {
 
   subscript<Value>(dynamicMember path: KeyPath<LDAPConfiguration, Value>) -> Value { directory[keyPath: path] }
 
+  /// Warnings about settings that do not protect logins.
+  var ignoredSettings: [String] {
+    let isUsed = directory.account != nil || directory.searchesAnonymously
+    let hasFilter = !directory.userFilter.isEmpty && directory.userFilter != LDAPConfiguration.defaultUserFilter
+    let filter = "userfilter has no effect without binddn and bindpass, or discoverdn: it keeps nobody from logging in"
+    return directory.ignoredTLSSettings + (hasFilter && !isUsed ? [filter] : [])
+  }
+
   static let schema: RecordSchema<MethodConfiguration> = RecordSchema("the configuration") { config in
     config.include(\.directory)
     LDAPConfiguration.refuseSchedule(in: config, rotationPath: "config/rotate-root")

@@ -74,6 +74,19 @@ struct RoleRecord: Record, Equatable {
     .invalid(#"error(s) validating supplied role data: "1 error occurred:\n\t* \#(reason)\n\n""#)
   }
 
+  /// Warnings about settings that belong to another type of credentials.
+  var ignoredSettings: [String] {
+    let createsUsers = type == .user || type == .userOrFederationToken
+    let fields: [(name: String, isIgnored: Bool)] = [
+      ("role_arns", type != .assumedRole && !roles.isEmpty),
+      ("external_id", type != .assumedRole && !externalID.isEmpty),
+      ("session_tags", type != .assumedRole && !sessionTags.isEmpty),
+      ("iam_tags", !createsUsers && !userTags.isEmpty),
+      ("default_sts_ttl", type == .user && defaultTTL > .zero),
+    ]
+    return fields.filter(\.isIgnored).map { "\($0.name) has no effect with credential_type=\(type.rawValue)" }
+  }
+
   private func check() throws(EngineError) {
     if maxTTL > .zero, defaultTTL > maxTTL {
       throw Self.invalid("\"default_sts_ttl\" value must be less than or equal to \"max_sts_ttl\" value")

@@ -23,7 +23,7 @@ extension AWSMount {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let older: RoleRecord? = try RoleRecord(olderFieldsOf: call)
-    try roles[call.capture("name")].change { role, isNew in
+    let ignored = try roles[call.capture("name")].change { (role: inout RoleRecord, isNew: Bool) -> [String] in
       if let older {
         role = older
       } else if isNew, try (call[RoleRecord.typeField] ?? "").isEmpty {
@@ -33,8 +33,10 @@ extension AWSMount {
       if let older, role != older {
         throw EngineError.invalid("cannot supply deprecated role or policy parameters with other settings")
       }
+      return role.ignoredSettings
     }
-    return older == nil ? .none : .warning("arn and policy are deprecated: use credential_type and its settings")
+    if older == nil { return Reply(.none, warnings: ignored, status: 204) }
+    return .warning("arn and policy are deprecated: use credential_type and its settings")
   }
 }
 

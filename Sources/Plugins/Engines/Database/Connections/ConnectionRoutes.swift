@@ -120,7 +120,8 @@ extension DatabaseMount {
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)
-    let reply = try Reply.written([Self.rootRotationStatements], call).reporting(event)
+    let ignored = type(record).map { record.ignoredProtections($0) } ?? []
+    let reply = try Reply.written([Self.rootRotationStatements], call, ignored: ignored).reporting(event)
     guard record.urlContainsPassword(urlFormat(record)) else { return reply }
     let warning =
       "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password "

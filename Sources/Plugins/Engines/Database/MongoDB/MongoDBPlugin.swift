@@ -20,8 +20,8 @@ struct MongoDBPlugin: DatabasePlugin {
   static let type = DatabasePluginType(
     name: "mongodb-database-plugin", credentialTypes: [.password],
     urlFormat: ConnectionURLFormat(credentialsAreEscaped: true), verificationError: "failed to verify connection",
-    listsRotationErrors: false
-  ) { (dependencies) throws(DatabaseError) in try MongoDBPlugin(dependencies) }
+    listsRotationErrors: false, usesOneStatement: true, appliedProtections: { _ in ["tls_ca", "tls_certificate_key"] },
+    make: { (dependencies) throws(DatabaseError) in try MongoDBPlugin(dependencies) })
 
   private static let defaultTemplate =
     #"{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) "#

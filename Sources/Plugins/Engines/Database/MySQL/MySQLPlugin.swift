@@ -24,7 +24,8 @@ struct MySQLPlugin: DatabasePlugin {
   private static func type(_ name: String, template: String) -> DatabasePluginType {
     DatabasePluginType(
       name: name, credentialTypes: [.password],
-      urlFormat: ConnectionURLFormat(masked: { MySQLAddress.masked($0) }), listsRotationErrors: false
+      urlFormat: ConnectionURLFormat(masked: { MySQLAddress.masked($0) }), listsRotationErrors: false,
+      appliedProtections: MySQLDetails.appliedProtections
     ) { (dependencies) throws(DatabaseError) in try MySQLPlugin(dependencies, template: template) }
   }
 

@@ -18,6 +18,10 @@ struct DatabasePluginType: Sendable {
   let verificationError: String
   /// Whether the errors of static roles are lists with one element. Clients know the texts of each database.
   let listsRotationErrors: Bool
+  /// Whether a role's creation statements after the first one are ignored.
+  let usesOneStatement: Bool
+  /// Those of `ConnectionRecord.protectiveFields` that take effect in a connection.
+  let appliedProtections: @Sendable (ConnectionRecord) -> [String]
   /// Reads and validates the connection's details without connecting.
   let make: @Sendable (PluginDependencies) throws(DatabaseError) -> any DatabasePlugin
 
@@ -25,6 +29,8 @@ struct DatabasePluginType: Sendable {
     name: String, credentialTypes: Set<CredentialType>, defaultCreationStatements: [String] = [],
     urlFormat: ConnectionURLFormat = ConnectionURLFormat(),
     verificationError: String = "error verifying connection", listsRotationErrors: Bool = true,
+    usesOneStatement: Bool = false,
+    appliedProtections: @escaping @Sendable (ConnectionRecord) -> [String] = { _ in [] },
     make: @escaping @Sendable (PluginDependencies) throws(DatabaseError) -> any DatabasePlugin
   ) {
     self.name = name
@@ -33,6 +39,8 @@ struct DatabasePluginType: Sendable {
     self.urlFormat = urlFormat
     self.verificationError = verificationError
     self.listsRotationErrors = listsRotationErrors
+    self.usesOneStatement = usesOneStatement
+    self.appliedProtections = appliedProtections
     self.make = make
   }
 }

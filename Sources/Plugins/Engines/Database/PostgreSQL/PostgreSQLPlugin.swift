@@ -7,7 +7,8 @@ internal import SecretMemory
 /// `postgresql-database-plugin`. Its users are roles of a PostgreSQL cluster.
 struct PostgreSQLPlugin: DatabasePlugin {
   static let type = DatabasePluginType(
-    name: "postgresql-database-plugin", credentialTypes: [.password, .clientCertificate]
+    name: "postgresql-database-plugin", credentialTypes: [.password, .clientCertificate],
+    appliedProtections: PostgreSQLDetails.appliedProtections
   ) {
     (dependencies) throws(DatabaseError) in try PostgreSQLPlugin(dependencies)
   }

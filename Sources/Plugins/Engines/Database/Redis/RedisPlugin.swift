@@ -23,8 +23,9 @@ struct RedisPlugin: DatabasePlugin {
   private static func named(_ name: String) -> DatabasePluginType {
     DatabasePluginType(
       name: name, credentialTypes: [.password], defaultCreationStatements: [#"["~*", "+@read"]"#],
-      listsRotationErrors: false
-    ) { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) }
+      listsRotationErrors: false, usesOneStatement: true,
+      appliedProtections: { $0.sets("tls") ? ["tls", "ca_cert"] : [] },
+      make: { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) })
   }
 
   /// Only the names of token and role are cut to make space, so each user gets a different name.

@@ -28,9 +28,17 @@ extension DatabaseMount {
     StatementsField(field: Fields.renewStatements, placeholders: [.name, .username, .expiration]),
   ]
 
+  /// A further statement may be meant to take rights away.
+  private func ignoredStatements(of role: RoleRecord) throws -> [String] {
+    guard role.creationStatements.count > 1, let connection = try connections[role.connection].get(),
+      let plugin = type(connection), plugin.usesOneStatement
+    else { return [] }
+    return ["creation_statements after the first have no effect with \(plugin.name)"]
+  }
+
   private func writeRole(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    try storage.transaction { transaction in
+    let written = try storage.transaction { (transaction: inout Transaction) -> RoleRecord in
       let existing: RoleRecord? = try roles[name].get(in: &transaction)
       if try existing == nil && transaction.get(Folder.staticRoles + name) != nil {
         throw EngineError.invalid("Role and Static Role names must be unique")
@@ -38,8 +46,9 @@ extension DatabaseMount {
       var role: RoleRecord = existing ?? RoleRecord()
       try role.update(from: call)
       roles[name].put(role, in: &transaction)
+      return role
     }
-    return try .written(Self.roleStatements, call)
+    return try .written(Self.roleStatements, call, ignored: ignoredStatements(of: written))
       .reporting(Self.event(call.operation == .create ? "role-create" : "role-update", "roles/", name))
   }
 }

@@ -25,8 +25,10 @@ struct StatementsField {
 
 extension Reply {
   /// The response to a write of statements: empty, or with a warning for each field that has unknown placeholders.
-  static func written(_ fields: [StatementsField], _ call: Call) throws -> Reply {
+  /// - Parameter ignored: warnings about settings without effect, which do not change the status.
+  static func written(_ fields: [StatementsField], _ call: Call, ignored: [String] = []) throws -> Reply {
     let warnings = try fields.compactMap { try $0.warning(call) }
-    return warnings.isEmpty ? .none : Reply(.data(.null), warnings: warnings)
+    if warnings.isEmpty { return ignored.isEmpty ? .none : Reply(.none, warnings: ignored, status: 204) }
+    return .warnings(warnings + ignored)
   }
 }

@@ -7,9 +7,12 @@ internal import Rotations
 internal import SecretMemory
 
 extension LDAPMount {
+  private static let olderTTL: Field<TimeSpan> = .duration("ttl", "Has no effect.", deprecated: true)
+  private static let olderMaxTTL: Field<TimeSpan> = .duration("max_ttl", "Has no effect.", deprecated: true)
+
   static let configurationRoutes: [Route<LDAPMount>] = [
     Route(
-      "config", fields: ["ttl", "max_ttl"].map { Field.duration($0, "Has no effect.", deprecated: true).description },
+      "config", fields: [olderTTL.description, olderMaxTTL.description],
       summary: "The directory, and the account that changes it",
       help: "A write changes only the fields that it contains. The connection is not tested.",
       [
@@ -34,7 +37,7 @@ extension LDAPMount {
   func configuration() throws -> Configuration? { try storedConfiguration.get() }
 
   private func configure(_ call: Call) throws -> Reply {
-    try storage.transaction { transaction in
+    var ignored = try storage.transaction { (transaction: inout Transaction) -> [String] in
       let stored = try storedConfiguration.get(in: &transaction)
       var configuration = stored ?? Configuration()
       try configuration.update(from: call)
@@ -52,9 +55,13 @@ extension LDAPMount {
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try bindAccount.forgetRotation(in: &transaction) }
+      return configuration.directory.ignoredTLSSettings
     }
     requestIdentification()
-    return .none
+    if let limit = try? call[Self.olderMaxTTL], limit > .zero {
+      ignored.append("max_ttl has no effect in the config: set it in each role and library set")
+    }
+    return Reply(.none, warnings: ignored, status: 204)
   }
 
   private func rotateBindPassword() throws -> Reply {

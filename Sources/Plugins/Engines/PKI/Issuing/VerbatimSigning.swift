@@ -64,6 +64,32 @@ extension PKIMount {
     if !role.isNotStored { try store(issued) }
     issued.warnings += try LeafRequest.ignoredFields(call, role: Role.anyNames)
     return try reply(issued, key: nil, call, role: role, format)
+      .warningInHeaders(Self.ignoredRestrictions(call, request, role: role))
+  }
+
+  private static func ignoredRestrictions(
+    _ call: Call, _ request: CertificateSigningRequest, role: Role
+  ) throws(EngineError) -> [String] {
+    typealias ID = CertificateExtension.TypeID
+    var warnings: [String] = []
+    if !role.domains.allowsAnyName {
+      warnings.append("the role's rules for names and keys have no effect in sign-verbatim: use sign/ROLE")
+    }
+    let keyUsage = try call[Fields.keyUsage] ?? []
+    if !request.extensions.contains(where: { $0.type == ID.keyUsage }) {
+      warnings += UsageNames.warnings(keyUsage: keyUsage)
+    } else if !keyUsage.allSatisfy(\.isEmpty) {
+      warnings.append("key_usage has no effect, because the certificate request has its own")
+    }
+    let names = try call[Fields.purposes] ?? []
+    let ids = try call[Fields.purposeIDs] ?? []
+    if (names + ids).allSatisfy(\.isEmpty) { return warnings }
+    if request.extensions.contains(where: { $0.type == ID.extendedKeyUsage }) {
+      warnings.append("ext_key_usage has no effect, because the certificate request has its own")
+    } else if UsageNames.purposes(names, ids: ids).isEmpty {
+      warnings.append("ext_key_usage has no effect, because it has no known name: the certificate allows every purpose")
+    }
+    return warnings
   }
 }
 

@@ -40,7 +40,7 @@ extension PKIMount {
   private func check(_ role: inout Role, _ call: Call) throws -> Reply {
     var warnings = try role.check()
     warnings += issuerWarnings(&role, try authorities(), setsSignatureBits: call.fields["signature_bits"] != nil)
-    return .data(role.responseFields, warnings: warnings)
+    return Reply.data(role.responseFields, warnings: warnings).warningInHeaders(role.ignoredSettings)
   }
 
   /// Checks the role's issuer, and sets the hash length for its signatures if the request has none.

@@ -18,10 +18,12 @@ import Testing
     try write(["bound_projects": "shop", "token_policies": "shop"])
   }
 
-  private func write(_ fields: JSONObject, role: String = "vm") throws {
+  private func write(_ fields: JSONObject, role: String = "vm", warnings: [String] = []) throws {
     var fields = fields
     fields["type"] = "gce"
-    #expect(try mount.call(.update, "role/" + role, fields) == TestResponse(status: 204))
+    var expected = TestResponse(status: 204)
+    expected.warnings = warnings
+    #expect(try mount.call(.update, "role/" + role, fields) == expected)
   }
 
   private func login(
@@ -133,7 +135,8 @@ import Testing
   func tokensSayTheRest(restriction: JSONObject, isAdmitted: Bool) throws {
     var fields = restriction
     fields["bound_projects"] = "shop"
-    try write(fields, role: "bound")
+    let hasBoth = fields["bound_regions"] != nil && fields["bound_zones"] != nil
+    try write(fields, role: "bound", warnings: hasBoth ? ["bound_regions has no effect with bound_zones"] : [])
     #expect((try login(role: "bound").grant != nil) == isAdmitted)
     #expect(google.http.requests.count == 1)
   }

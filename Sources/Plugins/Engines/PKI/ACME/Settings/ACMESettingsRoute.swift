@@ -8,7 +8,7 @@ extension PKIMount {
       [.read: { engine, _ in .data(try engine.acmeSettings().responseFields) }]
     ).storing(one: \.storedACMESettings, [.update]) { engine, settings, _ in
       try engine.check(settings)
-      return .data(settings.responseFields)
+      return Reply.data(settings.responseFields).warningInHeaders(try engine.ignoredRoleSettings(with: settings))
     }
   ]
 
@@ -48,6 +48,17 @@ extension PKIMount {
         "default directory policy role:\(name) was not specified in allowed_roles: "
           + "[\(settings.allowedRoles.joined(separator: " "))]")
     }
+  }
+
+  private func ignoredRoleSettings(with settings: ACMESettings) throws -> [String] {
+    guard settings.isEnabled, !settings.usesRoleExtendedKeyUsage else { return [] }
+    for name in try roles.names() where settings.allows(role: name) {
+      guard let role = try roles[name].get(), !role.isNotStored, !role.isForServers else { continue }
+      return [
+        "server_flag=false of a role has no effect in ACME: set allow_role_ext_key_usage, or narrow allowed_roles"
+      ]
+    }
+    return []
   }
 
   /// Why a role cannot be used for ACME; nil if it can.

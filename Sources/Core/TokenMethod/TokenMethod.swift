@@ -139,10 +139,7 @@ struct TokenEndpoints: Engine {
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
       identityPolicies: try state.identityPolicies(of: parent))
     if Self.isLasting(issued.entry) { state.snapshotScheduler.hurry() }
-    var reply = Self.reply(issued)
-    // Clients of Vault expect no warnings in the bodies of these responses.
-    reply.headers += request.ignoredSettings(in: issued.entry, role: role).map { (WireResponse.warningHeader, $0) }
-    return reply
+    return Self.reply(issued).warningInHeaders(request.ignoredSettings(in: issued.entry, role: role))
   }
 
   /// Whether the token is made to outlast its maker's session. Its holder cannot get another by logging in, so it

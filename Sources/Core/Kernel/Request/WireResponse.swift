@@ -10,7 +10,7 @@ package struct WireResponse: Sendable {
     case messages(any MessageStream)
   }
   /// Carries warnings where the body has no place for them.
-  package static let warningHeader = "X-Coffer-Warning"
+  package static let warningHeader: String = Reply.warningHeader
 
   package var status: Int
   /// Empty for a response without a body.

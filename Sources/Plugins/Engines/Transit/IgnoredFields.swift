@@ -19,11 +19,4 @@ extension Reply {
     }
     return warningInHeaders(warnings)
   }
-
-  /// For responses in whose bodies clients of Vault expect no warnings. The texts must be printable ASCII.
-  func warningInHeaders(_ warnings: [String]) -> Reply {
-    var reply = self
-    reply.headers += warnings.map { ("X-Coffer-Warning", $0) }
-    return reply
-  }
 }

@@ -87,6 +87,15 @@ package struct Reply: Sendable {
     return reply
   }
 
+  package static let warningHeader: String = "X-Coffer-Warning"
+
+  /// For responses in whose bodies clients of Vault expect no warnings. The texts must be printable ASCII.
+  package func warningInHeaders(_ warnings: [String]) -> Reply {
+    var reply = self
+    reply.headers += warnings.map { (Self.warningHeader, $0) }
+    return reply
+  }
+
   /// The response to a write that has no data: none without warnings.
   package static func warnings(_ texts: [String]) -> Reply { texts.isEmpty ? .none : .data(.null, warnings: texts) }
 

@@ -14,10 +14,8 @@ extension LDAPMethod {
         .read: { engine, _ in
           let configuration = try engine.configuration()
           let warnings = configuration.warnings + (configuration.groupFilterWarning.map { [$0] } ?? [])
-          var reply = Reply.data(configuration.responseFields, warnings: warnings)
-          // Clients of Vault do not expect these in the body.
-          reply.headers += configuration.ignoredSettings.map { ("X-Coffer-Warning", $0) }
-          return reply
+          return Reply.data(configuration.responseFields, warnings: warnings)
+            .warningInHeaders(configuration.ignoredSettings)
         },
         .update: { engine, call in try engine.configure(call) },
       ]),

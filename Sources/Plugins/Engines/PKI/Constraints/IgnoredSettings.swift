@@ -30,12 +30,3 @@ extension UsageNames {
     return ["key_usage has no effect, because it has no known name: certificates allow every usage"]
   }
 }
-
-extension Reply {
-  /// For responses in whose bodies clients of Vault expect no warnings. The texts must be printable ASCII.
-  func warningInHeaders(_ warnings: [String]) -> Reply {
-    var reply = self
-    reply.headers += warnings.map { ("X-Coffer-Warning", $0) }
-    return reply
-  }
-}

@@ -93,7 +93,7 @@ struct ClientSecretTests {
   @Test func aRefusalThatVersion050StoredDoesNotCount() throws {
     let people = try People()
     let settings = try #require(try people.mount.method.configuration()).settings
-    people.mount.method.refused.brake(for: ["shop"], passwords: [settings.clientSecret]).noteRefusal("old", .checks)
+    people.mount.method.refused.brake(for: ["shop"], passwords: [settings.clientSecret]).noteRefusal("old")
     #expect(try people.probe() == .works)
   }
 

@@ -344,6 +344,25 @@ def test_after_a_start_only_expiries_wait_for_the_bucket(bucket, backup, databas
     eventually(lambda: not exists(expiring) and not exists(of_short), "a refusal ends the wait")
 
 
+def test_an_interrupted_rotation_does_not_wait_for_the_bucket(bucket, backup, database):
+    manage(backup.node, database)
+    database.query("create role broken login; create table trap ()")
+    statements = [
+        "SELECT pg_terminate_backend(pg_backend_pid()) FROM trap",
+        "ALTER ROLE broken PASSWORD '{{password}}'",
+    ]
+    role = {"db_name": "main", "username": "broken", "rotation_period": "24h", "rotation_statements": statements}
+    backup.root.write("db/static-roles/broken", **role)
+    first = backup.root.read("db/static-creds/broken")["password"]
+    database.query("insert into trap default values")
+    backup.root.is_refused("POST", "db/rotate-role/broken", status=500, error="unable to finish")
+    backup.node.kill()
+    database.query("delete from trap")
+    bucket.is_away = True
+    backup.node.start()
+    eventually(lambda: backup.root.read("db/static-creds/broken")["password"] != first, "the rotation is finished")
+
+
 @pytest.mark.parametrize("change", ["move", "delete"])
 def test_a_copy_gets_around_its_claim_neither_by_its_schedule_nor_by_resume(servers, bucket, backup, change):
     source = backup.root.write(SAVE)["url"]

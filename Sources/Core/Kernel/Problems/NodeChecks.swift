@@ -32,7 +32,7 @@ extension Node {
     problemList.run(.storage) { .complete(composition.cluster?.problems ?? []) }
     problemList.run(.clock) { .complete(timekeeper.problems) }
     problemList.run(.audit, auditProblems)
-    problemList.run(.sealTokens) { .complete(sealTokenProblems) }
+    problemList.run(.sealTokens) { .complete(sealTokenProblems + wrapping.standbyCheck.problems) }
     problemList.remindSubscribers()
   }
 

@@ -17,6 +17,7 @@ final class RootKeyWrapping: NodePart {
 
   let context: NodeContext
   let firstCheck: BackgroundJob = BackgroundJob()
+  let standbyCheck: StandbySealCheck = StandbySealCheck()
   private let sealStore: SealStore
   private let lifecycle: Lifecycle
   private let keySets: UnsealKeyStore
@@ -37,7 +38,12 @@ final class RootKeyWrapping: NodePart {
     let now = composition.clock.now()
     let longest = sealStore.longestFailure(now: now)
     composition.metrics.gauge("vault.seal.unreachable.time").set(Double(longest.nanoseconds) / 1_000_000)
-    // A standby checks nothing, so a check is due as soon as it leads.
+    if lifecycle.standby == nil {
+      standbyCheck.reset()
+    } else if let stored = try? sealStore.configuration() {
+      standbyCheck.run(stored, composition.seals)
+    }
+    // A standby rewraps nothing, so a check is due as soon as it leads.
     guard lifecycle.state != nil else { return wrappings.withLock { $0.checked = nil } }
     guard let checked = lastReport.checked else {
       update()

@@ -189,7 +189,8 @@ extension SystemEngine {
     let session = try call.session
     let file = session.inbound.spooledBody ?? ByteSource(call.rawBody)
     let replaced = try session.node.restorer.restore(file, force: force, leaving: 1)
-    if replaced.urls.isEmpty, replaced.warnings.isEmpty { return .none }
-    return .data(["previous_snapshots": .strings(replaced.urls)], warnings: replaced.warnings)
+    let sealed = replaced.isSealed ? ["the server is sealed now, because its seal cannot open the restored data"] : []
+    if replaced.urls.isEmpty, replaced.warnings.isEmpty { return Reply(.none, warnings: sealed, status: 204) }
+    return .data(["previous_snapshots": .strings(replaced.urls)], warnings: replaced.warnings + sealed)
   }
 }

@@ -2,10 +2,11 @@
 
 import pytest
 
+from harness.client import Client
 from harness.waiting import eventually
 
 from .installation import Installation
-from .key_systems import AWS, Google
+from .key_systems import AWS, Google, Static
 
 pytestmark = pytest.mark.independent
 
@@ -59,3 +60,37 @@ def test_a_new_leader_checks_the_seals(servers, tmp_path):
     eventually(
         lambda: any("wrapped the root key again" in node.log_tail(100) for node in nodes[1:]), "the leader follows"
     )
+
+
+def test_a_standby_that_lacks_the_new_key_reports_that(servers, tmp_path):
+    system = Static(servers, tmp_path)
+    nodes = servers.start_three(seal=system.stanza())
+    root, standby, others = Client(nodes[0], nodes[0].root), nodes[2], nodes[:2]
+    system.rotate()
+    for node in others:
+        node.stop()
+        node.seal = system.stanza()
+        node.configure()
+        node.start()
+
+    def is_reported():
+        if Client(standby).answer("GET", "sys/health").status == 200:
+            root.answer("POST", "sys/step-down")
+        listed = (root.answer("GET", "sys/problems").json or {}).get("data", {}).get("problems", [])
+        return [each["node"] for each in listed if each["kind"] == "seal_failing"] == [standby.node]
+
+    eventually(is_reported, "the standby reports its seal", every=1)
+
+
+def test_a_forced_restore_keeps_the_data_if_the_key_of_the_snapshot_is_gone(servers, tmp_path):
+    system = Static(servers, tmp_path)
+    site, old = Installation(servers, system), tmp_path / "old.snap"
+    site.cli.output("operator", "raft", "snapshot", "save", str(old))
+    system.rotate()
+    site.restart(system.stanza())
+    system.retire()
+    site.restart(system.stanza())
+    assert site.rekey().status == 200
+    done = site.cli.run("operator", "raft", "snapshot", "restore", "-force", str(old))
+    assert done.returncode == 2 and 'give the seal its key "one" again' in done.stderr
+    site.restart()

@@ -28,9 +28,10 @@ package struct SnapshotRestorer: NodePart {
     do { (contents, rootKey) = try accept(file, force: force) } catch let damage as DamagedSnapshot {
       throw EngineError.invalid(damage.description)
     }
-    let replaced = lifecycle.state?.snapshotScheduler.saveBeforeRestore() ?? ReplacedData()
+    var replaced = lifecycle.state?.snapshotScheduler.saveBeforeRestore() ?? ReplacedData()
     try replace(with: contents, rootKey: rootKey, leaving: remaining)
     wrapping.update()
+    replaced.isSealed = lifecycle.state == nil && rootKey == nil && composition.seals.isAutomatic
     return replaced
   }
 
@@ -54,6 +55,14 @@ package struct SnapshotRestorer: NodePart {
     let matchesCurrentKey = contents.isSealed(by: rootKey)
     // Call the seals before changing anything, because they may take long.
     let snapshotRootKey = matchesCurrentKey ? rootKey : try? sealStore.askSeals(configuration)
+    // A snapshot of this cluster needs an old key of this seal. If that is gone, the restore would lose everything.
+    if force, snapshotRootKey == nil, !configuration.seals.isEmpty, configuration.keySets.isEmpty,
+      let cluster = contents.clusterID, cluster == lifecycle.state?.cluster.id
+    {
+      let keys = configuration.seals.map { "\"\($0.key.keyID)\"" }.joined(separator: " or ")
+      throw EngineError.invalid(
+        "the seal cannot open this snapshot, so the server would stay sealed: give the seal its key \(keys) again")
+    }
     guard force || snapshotRootKey.map(contents.isSealed) == true else {
       throw EngineError.invalid(
         "could not verify hash file, possibly the snapshot is using a different set of unseal keys; "

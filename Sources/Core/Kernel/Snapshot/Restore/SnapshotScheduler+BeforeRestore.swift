@@ -7,6 +7,8 @@ package struct ReplacedData: Sendable {
   package var urls: [String] = []
   /// One for each schedule that has not saved it.
   package var warnings: [String] = []
+  /// Whether the seal cannot open the restored data.
+  package var isSealed: Bool = false
 }
 
 extension SnapshotScheduler {

@@ -81,6 +81,26 @@ def test_a_rolled_back_disk_is_a_restore_that_can_be_undone(bucket, backup, data
     assert value(node) == "new"
 
 
+@pytest.mark.parametrize("kind", ["restored", "second_cluster"])
+def test_a_second_rollback_to_one_disk_names_the_work_in_between(bucket, backup, tmp_path, kind):
+    node = backup.node
+    write_and_save(node, "old")
+    disk = image(node, tmp_path / "disk")
+    write_and_save(node, "new")
+    node.kill()
+    await_problem(boot(node, disk), "restored")
+    if kind == "second_cluster":
+        backup.root.write(RESUME, force=True)
+        eventually(lambda: claims(bucket, "record"), "it takes over")
+    # Names have whole seconds.
+    time.sleep(1)
+    write_and_save(node, "latest")
+    node.kill()
+    last = newest(bucket)
+    boot(node, disk)
+    eventually(lambda: last in problems(node).get(kind, ""), lambda: problems(node), every=0.5)
+
+
 def test_a_local_folder_shows_a_rollback_too(servers, tmp_path):
     node = servers.start()
     root = Client(node, node.root)

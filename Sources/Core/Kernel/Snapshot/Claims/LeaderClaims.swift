@@ -21,6 +21,8 @@ package final class LeaderClaims: NodePart {
   private struct View {
     var machine: ClaimProtocol
     var restore: RestoreRecord?
+    /// The newest snapshot that a later server has saved.
+    var ofSuccessor: LackingSnapshot?
     var errors: [FolderID: String] = [:]
     var isStopped: Bool = false
     var roleChanged: @Sendable () -> Void = {}
@@ -29,7 +31,7 @@ package final class LeaderClaims: NodePart {
   private static let maxDownloads: Int = 16
   static let warning: String =
     "This server is paused, because another server of its cluster has taken over. It saves this change in no bucket, "
-    + "and delays revocations and rotations. See `coffer doctor`."
+    + "and delays the revocations and rotations that nobody asks for. See `coffer doctor`."
 
   let context: NodeContext
   private let barrier: Barrier
@@ -110,7 +112,7 @@ package final class LeaderClaims: NodePart {
   /// Why the last look into the schedule's folder has failed, or an empty text.
   func error(of schedule: String) -> String { view.withLock { $0.errors[FolderID(schedule)] ?? "" } }
 
-  var problem: ServerProblem? { standing.problem }
+  var problem: ServerProblem? { view.withLock { $0.machine.standing.problem(lacking: $0.ofSuccessor) } }
 
   // MARK: Changes
 
@@ -149,9 +151,14 @@ package final class LeaderClaims: NodePart {
     if !lacking.isEmpty { try composition.cluster?.confirmReads() }
     try state.withLock { (state) throws in
       var next = state
+      let ofSuccessor = view.withLock { [id = state.machine.standing.id] view in
+        view.ofSuccessor = (lacking + [view.ofSuccessor].compactMap(\.self)).newest(after: id)
+        return view.ofSuccessor
+      }
       if let evidence = next.machine.examine(lacking, in: id, now: ClaimProtocol.now()) {
         let restore = RestoreRecord(
-          id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), lacking: evidence)
+          id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), lacking: evidence,
+          ofSuccessor: ofSuccessor)
         // The standing follows from this record, so a crash after it loses nothing.
         try RestoreRecord.stored(in: barrier).put(restore)
         next.restore = restore

@@ -5,16 +5,24 @@ extension ServerStanding {
   private static let resumeCommand: String = "coffer write -f sys/storage/raft/snapshot-auto/resume"
 
   /// What a person must decide.
-  var problem: ServerProblem? { role == .paused ? pause : hasDiverged ? divergence : nil }
+  /// - Parameter snapshot: the newest one that a later server has saved.
+  func problem(lacking snapshot: LackingSnapshot?) -> ServerProblem? {
+    role == .paused ? pause(lacking: snapshot) : hasDiverged ? divergence : nil
+  }
 
-  private var pause: ServerProblem {
+  private func pause(lacking snapshot: LackingSnapshot?) -> ServerProblem {
     let reason =
       successor.map { "another server of this cluster has taken over at \($0.time.rfc3339)" }
       ?? "the server that this one was cloned or restored from is running"
+    let rollback =
+      snapshot.map {
+        "; but if there is no other server, this disk was rolled back, so bring the newer state back with: "
+          + $0.restoreCommand
+      } ?? ""
     let cause =
       "\(reason), so this one is paused: it saves no snapshot in a bucket, and withholds revocations and rotations. "
       + "If this one is a copy, stop it: resuming it harms production, whose database users it would drop and whose "
-      + "passwords it would change. If it is production, stop the other one, and run: \(Self.resumeCommand)"
+      + "passwords it would change. If it is production, stop the other one, and run: \(Self.resumeCommand)" + rollback
     return ServerProblem(.secondCluster, cause, of: schedule)
   }
 

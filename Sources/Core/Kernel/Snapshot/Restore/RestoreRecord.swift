@@ -31,6 +31,8 @@ package struct RestoreRecord: Record {
   /// If the restore was that of a disk: the newest snapshot that the disk lacks, and the command that restores it.
   private var newerSnapshot: String = ""
   private var restoreCommand: String = ""
+  /// The newest snapshot of a later server. Only a person knows whether that was production or a clone.
+  private var successorSnapshot: String = ""
   private(set) var isAccepted: Bool = false
   /// The values that configuration files have generated since, each as `PATH#FIELD`.
   private var generated: [String] = []
@@ -47,11 +49,12 @@ package struct RestoreRecord: Record {
   }
 
   /// For a server that has started with a disk from its past. The server that the disk is a copy of may still run.
-  init(id: String, time: Timestamp, lacking snapshot: LackingSnapshot) {
+  init(id: String, time: Timestamp, lacking snapshot: LackingSnapshot, ofSuccessor: LackingSnapshot?) {
     self.init(
       id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false, originalSeesClaims: true))
     newerSnapshot = snapshot.url
     restoreCommand = snapshot.restoreCommand
+    successorSnapshot = ofSuccessor?.url ?? ""
   }
 
   package static let schema: RecordSchema<RestoreRecord> = RecordSchema("the last restore") { restore in
@@ -63,6 +66,7 @@ package struct RestoreRecord: Record {
     restore.state(\.claim, "claim")
     restore.state(\.newerSnapshot, "newer_snapshot").stored(.unlessDefault)
     restore.state(\.restoreCommand, "restore_command").stored(.unlessDefault)
+    restore.state(\.successorSnapshot, "successor_snapshot").stored(.unlessDefault)
     restore.state(\.isAccepted, "accepted")
     restore.state(\.generated, "generated")
   }
@@ -75,9 +79,14 @@ package struct RestoreRecord: Record {
   private var loss: ServerProblem {
     let when = Timestamp(seconds: time.seconds).rfc3339
     guard newerSnapshot.isEmpty else {
+      let successor =
+        successorSnapshot.isEmpty
+        ? ""
+        : "After an earlier rollback or restore, a server has saved \(successorSnapshot). If you have worked with that "
+          + "server, restore this file instead. "
       let cause =
         "the server started at \(when) with a rolled-back or cloned disk, which lacks the changes in \(newerSnapshot). "
-        + "That snapshot is kept. Unless this server is a clone, bring its state back with: \(restoreCommand)"
+        + "That snapshot is kept. \(successor)Unless this server is a clone, bring its state back with: \(restoreCommand)"
       return ServerProblem(.restored, cause, of: "disk-" + when)
     }
     let taken = snapshotTime.map { Timestamp(seconds: $0.seconds).rfc3339 }

@@ -299,7 +299,8 @@ struct ClaimSimulation {
     }
     if let evidence = machine.examine(lacking, in: Self.folder, now: time) {
       note("\(index) has a disk from the past")
-      let record = RestoreRecord(id: Hex.encode(random.bytes(8)), time: calendar(servers[index]), lacking: evidence)
+      let record = RestoreRecord(
+        id: Hex.encode(random.bytes(8)), time: calendar(servers[index]), lacking: evidence, ofSuccessor: nil)
       machine.noteRollback(record, now: time)
       servers[index].rollbacks += 1
       servers[index].nextLook = now

@@ -70,7 +70,7 @@ import Testing
     world.save(1)
     world.save(0)
     world.save(1)
-    #expect(world.servers.allSatisfy { $0.stored.problem?.kind == .dataDiverged })
+    #expect(world.servers.allSatisfy { $0.stored.problem(lacking: nil)?.kind == .dataDiverged })
     world.start(0)
     world.run(for: 300)
     #expect(world.acts(0) && world.acts(1) && world.servers[0].rollbacks == 0)
@@ -80,7 +80,7 @@ import Testing
     world.run(for: 300)
     world.start(1)
     world.run(for: 300)
-    #expect(world.acts(0) && world.servers[0].stored.problem == nil && world.isPaused(1))
+    #expect(world.acts(0) && world.servers[0].stored.problem(lacking: nil) == nil && world.isPaused(1))
   }
 
   @Test func evidenceIsOnlyReportedAfterAFailoverOrLateOrIfPassedOver() {

@@ -32,13 +32,13 @@ private struct KVTransfer {
       if isTree { KVTree(root: source, client: client).require(below: Self.folder(source), &policy) }
     }
     let pairs = try pairs(call, client, source, destination)
+    let isInPlace = isInPlace(call, source, destination)
     var done: [JSONValue] = []
     for (index, (from, to)) in pairs.enumerated() {
       call.environment.showProgress(removes ? "Moving" : "Copying", done: index, of: pairs.count)
       let old = "\(source.mount)/\(from)"
       let new = "\(destination.mount)/\(to)"
-      // Doubled slashes and dot segments do not reach the server.
-      if RequestTarget.path(old) == RequestTarget.path(new) { throw .local("\(old) cannot be copied to itself") }
+      if isInPlace || old == new { throw .local("\(old) cannot be copied to itself") }
       guard let content = try copier.read(from) else {
         guard isTree(call, source) else { throw .remote("No value found at \(source.api("data", from))") }
         call.warn("Skipped, because its newest version is deleted: \(old)")
@@ -74,6 +74,15 @@ private struct KVTransfer {
     }
     if keys.isEmpty { throw .remote("No value found at \(source.api("metadata", top))") }
     return keys.map { ($0, folder + String(decoding: $0.utf8.dropFirst(top.utf8.count), as: UTF8.self)) }
+  }
+
+  /// Whether both arguments name one place. Doubled slashes and dot segments do not reach the server.
+  private func isInPlace(_ call: Invocation, _ source: KVPath, _ destination: KVPath) -> Bool {
+    let (from, to) =
+      isTree(call, source)
+      ? (Self.folder(source) + "key", Self.folder(destination) + "key")
+      : (source.key, Self.target(call, source, destination))
+    return RequestTarget.path("\(source.mount)/\(from)") == RequestTarget.path("\(destination.mount)/\(to)")
   }
 
   private func isTree(_ call: Invocation, _ source: KVPath) -> Bool {

@@ -80,6 +80,12 @@ def original(module_servers):
 @pytest.fixture
 def single(original, servers):
     """A stopped single node with secrets and a snapshot."""
+    # A newer snapshot from another test would show that the copy's disk is old.
+    snapshots, kept = Path(original.folder, "snapshots"), Path(original.folder, "original-snapshots")
+    if not kept.exists():
+        shutil.copytree(snapshots, kept)
+    shutil.rmtree(snapshots)
+    shutil.copytree(kept, snapshots)
     return copy_of(original, servers)
 
 

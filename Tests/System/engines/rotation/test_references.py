@@ -295,16 +295,18 @@ def test_apply_finishes_a_rotation_that_was_killed_before_it_published(servers, 
     owner.run("config apply")
     runs = []
 
-    def kill_at_the_check_of_the_new_key(method, status):
-        if method == "GET" and len(vendor.keys) > 1:
-            eventually(lambda: runs, "it runs")[0].process.kill()
-        return status
+    class Killer(Handler):
+        def do_GET(self):
+            """The command checks the new key."""
+            if len(vendor.keys) > 1:
+                eventually(lambda: runs, "it runs")[0].process.kill()
+            super().do_GET()
 
-    vendor.after = kill_at_the_check_of_the_new_key
+    vendor.RequestHandlerClass = Killer
     with owner.start("config rotate own") as run:
         runs.append(run)
         assert run.process.wait(HANG_LIMIT) == -9
-    del vendor.after
+    vendor.RequestHandlerClass = Handler
     # Ends the lock.
     clock.shift(11)
     owner.run("config drift", status=2, says=["is unfinished"])

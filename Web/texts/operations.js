@@ -260,8 +260,6 @@ export const operations = {
       'since then work again, and people who were offboarded or lost access get it back. You may have to log in again.',
     recoverHint: 'To bring back only some secrets, and leave all other data alone, use',
     savesFirst: 'Each snapshot schedule saves the present data first. Without a schedule, download a snapshot now.',
-    /** @param {string} url */
-    previous: (url) => `The data from before the restore is in ${url}`,
     file: 'Snapshot file',
     /** @param {string} schedule */
     storedBy: (schedule) => `In the folder of ${schedule}`,

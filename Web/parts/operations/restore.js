@@ -13,7 +13,7 @@ import { attempt, button, check, field, form } from '../fields.js';
 import { forgetMounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { ago, exactTime } from '../time.js';
-import { toast, warn } from '../toast.js';
+import { toast } from '../toast.js';
 
 const t = operations.snapshots;
 const TAR_BLOCK = 512;
@@ -22,13 +22,11 @@ const HEAD_BYTES = 16_384;
 
 /** @param {File} file @param {boolean} isForced */
 async function restore(file, isForced) {
-  const answer = await request('POST', `sys/storage/raft/snapshot${isForced ? '-force' : ''}`, { file });
+  await request('POST', `sys/storage/raft/snapshot${isForced ? '-force' : ''}`, { file });
   forgetMounts();
   forgetRights();
   // A snapshot with other keys leaves the server sealed.
   await checkServer();
-  for (const url of answer.data?.previous_snapshots ?? []) warn(t.previous(url));
-  for (const warning of answer.warnings) warn(warning);
 }
 
 /** What a restore of the file would go back to. @param {File} file */

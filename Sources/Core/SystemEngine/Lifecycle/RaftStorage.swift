@@ -71,8 +71,8 @@ extension SystemEngine {
         server has or can unwrap the snapshot's root key, it also authenticates the file and decrypts every value, \
         even with `-force`. Otherwise, it logs that it had to skip this check. A failed check changes nothing.
 
-        Each snapshot schedule first saves the present data, for 30 seconds at most. The response then has status 200, \
-        with those files in `previous_snapshots` and a warning for each failure. Without a schedule, it has status 204.
+        Each snapshot schedule first saves the present data, for 30 seconds at most. The response names each of \
+        those files, and each failure, in a header `X-Coffer-Warning`.
 
         Each node needs at most 30 MB of extra memory, whatever the snapshot's size. A 1 GB snapshot needs 3 GB of \
         free space, or 5 GB on each node of a cluster, which only the leader checks. The upload must finish within \
@@ -190,7 +190,8 @@ extension SystemEngine {
     let file = session.inbound.spooledBody ?? ByteSource(call.rawBody)
     let replaced = try session.node.restorer.restore(file, force: force, leaving: 1)
     let sealed = replaced.isSealed ? ["the server is sealed now, because its seal cannot open the restored data"] : []
-    if replaced.urls.isEmpty, replaced.warnings.isEmpty { return Reply(.none, warnings: sealed, status: 204) }
-    return .data(["previous_snapshots": .strings(replaced.urls)], warnings: replaced.warnings + sealed)
+    let saved = replaced.urls.map { "The data from before the restore is in \($0)" }
+    // Scripts expect status 204, which has no body.
+    return Reply.none.warningInHeaders(saved + replaced.warnings + sealed)
   }
 }

@@ -165,9 +165,10 @@ extension SystemEngine {
 
   private static func resumeServer(_ call: Call) throws -> Reply {
     guard try call.active.state.snapshotScheduler.resume(force: try call[Fields.force] ?? false) else { return .none }
-    return .warning(
+    return Reply.none.warningInHeaders([
       "This server takes over if no other one objects within \(RestoreClaim.wait.seconds) seconds. Otherwise, it is "
-        + "paused. Run `coffer doctor` afterwards.")
+        + "paused. Run `coffer doctor` afterwards."
+    ])
   }
 
   private static func saveSnapshot(_ call: Call) throws -> Reply {

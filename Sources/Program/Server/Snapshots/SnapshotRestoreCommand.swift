@@ -53,14 +53,9 @@ struct SnapshotRestoreCommand: Command {
       client = environment.client(client.configuration)
     }
     call.environment.showProgress("Installing the snapshot (\((upload?.count ?? request.body?.count ?? 0) >> 10) KiB)")
-    let response = try call.attempt("Error installing the snapshot") { () throws(APIError) in
+    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in
       try client.accepted(request)
     }
-    // Scripts expect nothing on standard output.
-    for url in response?.data?["previous_snapshots"]?.arrayValue?.compactMap(\.stringValue) ?? [] {
-      call.warn("The data from before the restore is in \(url)")
-    }
-    for warning in response?.warnings ?? [] { call.warn("Warning: \(warning)") }
   }
 
   /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.

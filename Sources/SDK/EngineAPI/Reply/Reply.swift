@@ -89,10 +89,12 @@ package struct Reply: Sendable {
 
   package static let warningHeader: String = "X-Coffer-Warning"
 
-  /// For responses in whose bodies clients of Vault expect no warnings. The texts must be printable ASCII.
+  /// For responses in whose bodies clients of Vault expect no warnings. Only printable ASCII is sent.
   package func warningInHeaders(_ warnings: [String]) -> Reply {
     var reply = self
-    reply.headers += warnings.map { (Self.warningHeader, $0) }
+    reply.headers += warnings.map { text in
+      (Self.warningHeader, String(decoding: text.utf8.map { (32...126).contains($0) ? $0 : 63 }, as: UTF8.self))
+    }
     return reply
   }
 

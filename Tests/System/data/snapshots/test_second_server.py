@@ -381,7 +381,7 @@ def test_a_copy_gets_around_its_claim_neither_by_its_schedule_nor_by_resume(serv
     assert "resuming it harms production" in await_pause(copy)
 
     before = set(claims(bucket, "claim"))
-    assert "if no other one objects" in ask(copy, "POST", RESUME).json["warnings"][0]
+    assert "if no other one objects" in ask(copy, "POST", RESUME).headers["x-coffer-warning"]
     (claim,) = eventually(
         lambda: [key for key in set(claims(bucket, "claim")) - before if "/prod/" in key], "it claims"
     )

@@ -28,7 +28,7 @@ def test_a_restore_can_be_undone(bucket, backup):
     assert (done.returncode, done.stdout, value(node)) == (0, "", "first"), done
     assert not [key for method, key in bucket.requests if method == "DELETE" and key.endswith(".snap")]
     backup.root.write("sys/storage/raft/snapshot-auto/save/nightly")
-    cli.output(*RESTORE, re.search(r"before the restore is in (\S+)", done.stderr)[1], **backup.variables)
+    cli.output(*RESTORE, re.search(r"before the restore is in\s+(\S+)", done.stderr)[1], **backup.variables)
     assert value(node) == "in no snapshot"
 
 
@@ -41,5 +41,5 @@ def test_a_failure_to_save_only_warns(bucket, backup, hangs):
         answer = ask(backup.node, "POST", SNAPSHOT, snapshot)
     finally:
         released.set()
-    assert answer.status == 200 and "not saved by the schedule nightly" in answer.json["warnings"][0]
+    assert answer.status == 204 and "not saved by the schedule nightly" in answer.headers["x-coffer-warning"]
     assert value(backup.node) == "first"

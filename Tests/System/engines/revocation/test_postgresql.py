@@ -76,9 +76,9 @@ class Mount(API):
 
     def warnings_of(self, *words):
         variables = os.environ | {"VAULT_ADDR": self.server.url, "VAULT_TOKEN": self.server.root}
-        return subprocess.run(
-            [self.server.binary, *words], env=variables, capture_output=True, text=True, check=True
-        ).stderr
+        done = subprocess.run([self.server.binary, *words], env=variables, capture_output=True, text=True, check=True)
+        # The command wraps its warnings.
+        return " ".join(done.stderr.split())
 
     def problems(self):
         return [each["id"] for each in self.read("sys/problems/mounts")["problems"] if f":{self.path}/" in each["id"]]

@@ -88,6 +88,8 @@ def test_a_forced_restore_keeps_the_data_if_the_key_of_the_snapshot_is_gone(serv
     site.cli.output("operator", "raft", "snapshot", "save", str(old))
     system.rotate()
     site.restart(system.stanza())
+    # The server serves before it has wrapped the root key again, so the manual has this step.
+    eventually(lambda: "no longer needs the key" in site.warnings(), "the old key may be removed")
     system.retire()
     site.restart(system.stanza())
     assert site.rekey().status == 200

@@ -103,12 +103,7 @@ struct SnapshotStorages {
       name, first(endpoint, environment["AWS_ENDPOINT_URL_S3"], environment["AWS_ENDPOINT_URL"]))
     // The certificate of AWS does not cover bucket names with dots.
     let isInPath = isInPath || !custom.isEmpty || name.utf8.contains(UInt8(ascii: "."))
-    var address = custom.isEmpty ? aws.service(isInPath ? "s3" : name + ".s3", region: region) : custom
-    // Only these addresses of S3 have IPv6.
-    if custom.isEmpty, environment["AWS_USE_DUALSTACK_ENDPOINT"]?.lowercased() == "true" {
-      let host = environment["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true" ? "s3-fips" : "s3"
-      address = "https://" + AWSPartition.host(of: (isInPath ? "" : name + ".") + host + ".dualstack", region: region)
-    }
+    let address = custom.isEmpty ? aws.service(isInPath ? "s3" : name + ".s3", region: region) : custom
     let credentials =
       keys.map { FixedCredentials($0) }
       ?? aws.credentials(region: region, http: http).source()

@@ -15,8 +15,7 @@ extension TokenEndpoints {
       [.read: { engine, call in try engine.role(call.capture("role_name")).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles) { engine, role, call in
       let warnings = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
-      if warnings.isEmpty { return Reply(.none, warnings: role.ignoredSettings, status: 204) }
-      return .warnings(warnings + role.ignoredSettings)
+      return .warnings(warnings, ignored: role.ignoredSettings)
     },
   ]
 

@@ -68,10 +68,8 @@ extension Exchange {
     case .none:
       // Where clients rely on the status 204, only headers can carry warnings.
       if reply.warnings.isEmpty || reply.status == 204 {
-        for warning in reply.warnings {
-          let printable = warning.utf8.prefix(500).map { (32...126).contains($0) ? $0 : UInt8(ascii: "?") }
-          reply.headers.append((WireResponse.warningHeader, String(decoding: printable, as: UTF8.self)))
-        }
+        let headers = reply.warnings.map { Reply.header(forWarning: $0.utf8.prefix(500)) }
+        reply.headers += headers
         let isRead = operation == .read || operation.listsNames || operation == .header
         return Outcome(.none, status: reply.status ?? (isRead ? 404 : 204), headers: reply.headers + unusedFieldHeaders)
       }

@@ -219,8 +219,7 @@ extension SystemEngine {
       if let changedOptions, !changedOptions.isEmpty { upgrade = try Self.changeOptions(of: &entry, changedOptions) }
       warnings = try ignoredSettings(of: entry, call)
     }
-    guard let upgrade else { return Reply(.none, warnings: warnings, status: 204) }
-    return .warnings([upgrade] + warnings)
+    return .warnings(upgrade.map { [$0] } ?? [], ignored: warnings)
   }
 
   /// Warnings about what seems to protect a mount, but does not.

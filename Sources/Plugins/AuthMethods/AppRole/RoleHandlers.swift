@@ -64,8 +64,7 @@ extension AppRoleMethod {
         "token_max_ttl is greater than the backend mount's maximum TTL value; issued tokens' max TTL value will be "
           + "truncated")
     }
-    if warnings.isEmpty { return Reply(.none, warnings: role.ignoredSettings, status: 204) }
-    return .warnings(warnings + role.ignoredSettings)
+    return .warnings(warnings, ignored: role.ignoredSettings)
   }
 
   func checkPeriod(_ role: Role) throws(EngineError) {

@@ -25,8 +25,7 @@ extension CertMethod {
       [.read: { engine, call in try engine.role(name(call)).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in
       let warnings = engine.warnings(about: role.token)
-      if warnings.isEmpty { return Reply(.none, warnings: role.ocsp.ignoredSettings, status: 204) }
-      return .warnings(warnings + role.ocsp.ignoredSettings)
+      return .warnings(warnings, ignored: role.ocsp.ignoredSettings)
     },
     Route(
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",

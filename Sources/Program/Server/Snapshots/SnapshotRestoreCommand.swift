@@ -53,9 +53,8 @@ struct SnapshotRestoreCommand: Command {
       client = environment.client(client.configuration)
     }
     call.environment.showProgress("Installing the snapshot (\((upload?.count ?? request.body?.count ?? 0) >> 10) KiB)")
-    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in
-      try client.accepted(request)
-    }
+    // Scripts expect nothing on standard output.
+    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
   }
 
   /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.

@@ -92,14 +92,22 @@ package struct Reply: Sendable {
   /// For responses in whose bodies clients of Vault expect no warnings. Only printable ASCII is sent.
   package func warningInHeaders(_ warnings: [String]) -> Reply {
     var reply = self
-    reply.headers += warnings.map { text in
-      (Self.warningHeader, String(decoding: text.utf8.map { (32...126).contains($0) ? $0 : 63 }, as: UTF8.self))
-    }
+    reply.headers += warnings.map { Self.header(forWarning: $0.utf8) }
     return reply
+  }
+
+  /// Replaces what is not printable ASCII.
+  package static func header(forWarning text: some Sequence<UInt8>) -> (name: String, value: String) {
+    (warningHeader, String(decoding: text.map { (32...126).contains($0) ? $0 : UInt8(ascii: "?") }, as: UTF8.self))
   }
 
   /// The response to a write that has no data: none without warnings.
   package static func warnings(_ texts: [String]) -> Reply { texts.isEmpty ? .none : .data(.null, warnings: texts) }
+
+  /// The same with warnings about settings without effect. Alone, those keep the status 204, which clients rely on.
+  package static func warnings(_ texts: [String], ignored: [String]) -> Reply {
+    texts.isEmpty ? Reply(.none, warnings: ignored, status: 204) : .warnings(texts + ignored)
+  }
 
   /// Only a warning: an envelope with `data: null`.
   package static func warning(_ text: String, status: Int? = nil) -> Reply {

@@ -45,7 +45,6 @@ extension JWTMethod {
     }
     try storage.put(Self.configurationKey, settings.encoded)
     forgetRefusal(settings)
-    let ignored = settings.ignoredAuthorities
-    return warnings.isEmpty ? Reply(.none, warnings: ignored, status: 204) : .warnings(warnings + ignored)
+    return .warnings(warnings, ignored: settings.ignoredAuthorities)
   }
 }

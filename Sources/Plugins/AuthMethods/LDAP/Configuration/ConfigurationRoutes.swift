@@ -36,8 +36,7 @@ extension LDAPMethod {
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try account.forgetRotation(in: &transaction) }
-      if configuration.warnings.isEmpty { return Reply(.none, warnings: configuration.ignoredSettings, status: 204) }
-      return .warnings(configuration.warnings + configuration.ignoredSettings)
+      return .warnings(configuration.warnings, ignored: configuration.ignoredSettings)
     }
   }
 

@@ -119,19 +119,23 @@ struct ExecCommand: Command, ForwardsFlags {
     let server = ServerAccess(client, http: CurlHTTPClient(variables: variables), warn: Self.warn)
     let session = ExecSession(
       settings, AgentEnvironment(server: server, variables: variables, log: LogSink(level: .error)))
-    let isInterrupted = Locked(false)
+    let isInterrupted = ConditionLocked<Bool?>(nil)
     BackgroundThread {
       while true {
         let signal = signals.next()
-        if signal.number == SIGINT, signal.isForGroup { isInterrupted.withLock { $0 = true } }
+        if signal.isMark { return isInterrupted.update { $0 = $0 ?? false } }
+        if signal.number == SIGINT, signal.isForGroup { isInterrupted.update { $0 = true } }
         let hasProgram = session.signal(signal.number, hasReachedProgram: signal.isForGroup)
         // Nobody should have to wait for a server that does not respond.
         if !hasProgram, InheritedSignals.atStart.ends(signal.number) { exit(128 + signal.number) }
       }
     }?.detach()
     let status = try session.run()
-    // After Ctrl-C, a shell ends its script or loop only if the command has died of the signal.
-    if status == 128 + SIGINT, isInterrupted.withLock({ $0 }) { ProcessSignals.raise(SIGINT) }
+    guard status == 128 + SIGINT else { return status }
+    // After Ctrl-C, a shell ends its script or loop only if the command has died of the signal. The program can be gone
+    // before the other thread has seen that signal.
+    ProcessSignals.sendMark()
+    if isInterrupted.wait(atMost: .seconds(10), until: { $0 }) == true { ProcessSignals.raise(SIGINT) }
     return status
   }
 

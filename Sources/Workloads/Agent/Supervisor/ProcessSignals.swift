@@ -8,12 +8,17 @@ package struct ProcessSignals: Sendable {
     /// Whether the terminal has sent it to all programs of the group, as for Ctrl-C. Its hangup reaches only the leader
     /// of the session.
     package let isForGroup: Bool
+    /// Whether it comes from `sendMark`.
+    package let isMark: Bool
   }
 
   /// Those that a wrapper passes on: all that another process sends to end or tell a program. Ctrl-Z stops both.
   package static let forwarded: [Int32] =
     [SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH, SIGALRM, SIGVTALRM, SIGPROF, SIGIO, SIGPWR, SIGURG]
     + Array(35...64)
+
+  /// Linux delivers the highest number last.
+  private static let mark: Int32 = 64
 
   private let set: sigset_t
 
@@ -37,6 +42,9 @@ package struct ProcessSignals: Sendable {
     Glibc.raise(number)
   }
 
+  /// Sends this process a signal that `next` gives after all that have arrived so far. It is one of `forwarded`.
+  package static func sendMark() { kill(getpid(), mark) }
+
   /// Waits for the next signal.
   package func next() -> Received {
     var set = set
@@ -45,7 +53,8 @@ package struct ProcessSignals: Sendable {
       let number = sigwaitinfo(&set, &info)
       guard number > 0 else { continue }
       let isOfTerminal = [SIGINT, SIGQUIT, SIGWINCH].contains(number) || (number == SIGHUP && getsid(0) != getpid())
-      return Received(number: number, isForGroup: info.si_code > 0 && isOfTerminal)
+      let isMark = number == Self.mark && info._sifields._kill.si_pid == getpid()
+      return Received(number: number, isForGroup: info.si_code > 0 && isOfTerminal, isMark: isMark)
     }
   }
 }

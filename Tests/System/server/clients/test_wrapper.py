@@ -9,6 +9,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
+from harness.preloading import preload
 from harness.waiting import HANG_LIMIT, eventually
 
 WAITS = "echo $$ > pid; while :; do sleep 0.05; done"
@@ -146,6 +147,14 @@ def test_the_program_behaves_as_without_exec(binary, environment, tmp_path, case
             name: case(Run(prefix, environment, tmp_path / name, processes)) for name, prefix in prefixes.items()
         }
     assert results == dict.fromkeys(prefixes, results["bare"])
+
+
+def test_ctrl_c_ends_a_script_even_if_the_program_is_gone_before_exec_sees_the_signal(binary, environment, tmp_path):
+    environment = dict(environment)
+    preload(environment, "late_signals")
+    wrapper = [binary, "exec", "-env=KEY=secret/wrapped#key", "--"]
+    with contextlib.ExitStack() as processes:
+        assert ends_a_script_at_ctrl_c(Run(wrapper, environment, tmp_path / "run", processes)) == 128 + signal.SIGINT
 
 
 @pytest.mark.parametrize(("program", "expected"), [("./missing", 127), ("./notes.txt", 126)])

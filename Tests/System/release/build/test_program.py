@@ -11,6 +11,7 @@ import pytest
 from harness.paths import ROOT, cache
 
 from ..commands import output_of, readelf
+from ..hardening import assert_is_hardened
 
 STRIP = ROOT / "Scripts/Release/strip-program"
 LOADER = {"x86_64": "/lib64/ld-linux-x86-64.so.2", "aarch64": "/lib/ld-linux-aarch64.so.1"}[platform.machine()]
@@ -37,6 +38,14 @@ def stripped(binary, tmp_path_factory):
 
 def test_a_stripped_program_names_the_standard_loader_and_not_the_cache(stripped):
     assert_runs_anywhere(stripped)
+
+
+def test_a_stripped_program_keeps_its_mitigations(stripped):
+    assert_is_hardened(stripped)
+
+
+def test_the_linker_is_that_of_the_toolchain(binary):
+    assert "Linker: LLD 17" in readelf("--string-dump=.comment", binary)
 
 
 def test_stripping_again_changes_nothing(stripped, tmp_path):

@@ -10,6 +10,7 @@ import pytest
 from harness.other_checkout import other_checkout
 from harness.paths import cache
 
+from ..hardening import assert_is_hardened
 from .image import SIZE_LIMIT, Image, blob_path, sha256
 
 pytestmark = pytest.mark.xdist_group("image")
@@ -67,6 +68,10 @@ def test_the_image_is_small(image):
     """Only the unoptimised program brings Swift's shared libraries. A released image has none, so they do not count."""
     for_tests = sum(len(gzip.compress(file.read_bytes(), 6)) for file in image.root.glob("usr/lib/*/libswift*.so"))
     assert image.archive.stat().st_size - for_tests < SIZE_LIMIT
+
+
+def test_the_program_is_hardened(image):
+    assert_is_hardened(image.root / "usr/bin/coffer")
 
 
 def test_the_image_is_debian_13_on_any_machine(image):

@@ -16,6 +16,7 @@ from harness.programs import find
 from harness.waiting import HANG_LIMIT
 
 from ..commands import output_of
+from ..hardening import assert_is_hardened
 from .image import SIZE_LIMIT, Image
 
 # The first test waits for the compiler.
@@ -84,6 +85,10 @@ def test_everything_is_for_arm64(image, root, elf_headers):
     assert root / "usr/bin/coffer" in elf_headers
     for path, header in elf_headers.items():
         assert int.from_bytes(header[18:], "little") == AARCH64, path
+
+
+def test_the_program_is_hardened(root):
+    assert_is_hardened(root / "usr/bin/coffer")
 
 
 def test_the_libraries_are_complete(root, elf_headers):

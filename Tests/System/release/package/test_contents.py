@@ -19,6 +19,7 @@ from harness.programs import find
 from harness.waiting import eventually
 
 from ..commands import output_of
+from ..hardening import assert_is_hardened
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("package")]
 
@@ -54,6 +55,12 @@ def installed(installer, tmp_path):
     """The files that the archive installs."""
     output_of(installer, "--root", tmp_path / "root", umask=0o077)
     return tmp_path / "root"
+
+
+def test_the_programs_are_hardened(unpacked, installed):
+    for folder in (unpacked, installed):
+        (program,) = folder.glob("usr/**/bin/coffer")
+        assert_is_hardened(program)
 
 
 def test_the_same_program_gives_the_same_bytes(packages, binary):

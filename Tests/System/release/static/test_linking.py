@@ -10,6 +10,7 @@ from harness.other_checkout import other_checkout
 from harness.paths import ROOT, cache
 
 from ..commands import output_of, readelf
+from ..hardening import assert_is_hardened
 
 STATIC = ROOT / "Scripts/Release/Static"
 LIBRARY = re.compile(r'"(lib[\w.+-]+\.so\.[\d.]*\d)"')
@@ -36,11 +37,7 @@ def test_the_file_needs_no_loader_and_names_no_folder_of_the_build(static):
 
 @pytest.mark.long
 def test_the_file_is_hardened(static):
-    headers = readelf("--program-headers", static)
-    assert "Position-Independent Executable" in headers
-    assert "GNU_RELRO" in headers
-    assert re.search(r"GNU_STACK .* RW +0", headers)
-    assert "RWE" not in headers
+    assert_is_hardened(static)
 
 
 @pytest.mark.long

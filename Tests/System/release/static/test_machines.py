@@ -10,6 +10,7 @@ from harness.paths import ROOT
 from harness.programs import find
 
 from ..commands import output_of
+from ..hardening import assert_is_hardened
 from .machine import DEBIAN_BUNDLE, Machine, busybox_root
 from .smoke import smoke_test, trusting_clients
 
@@ -83,6 +84,7 @@ def test_arm64_under_emulation(tmp_path):
     """Emulation shows no faults of memory order, because it keeps the stricter order of this machine."""
     emulator = find("qemu-aarch64")
     program = ROOT / output_of(ROOT / "Scripts/Release/static-program", "arm64").strip()
+    assert_is_hardened(program)
     launcher = tmp_path / "coffer"
     launcher.write_text(f'#!/bin/sh\nexec {emulator} /coffer-arm64 "$@"\n')
     with busybox_root() as root:

@@ -29,7 +29,11 @@ PATHS: dict[str, tuple[str, ...]] = {
     "packages": ("release",),
     "arm64": ("release/image/test_arm64.py", "release/static/test_machines.py"),
     "build-cache": ("release/build/test_cache.py",),
-    "fresh-machine": ("release/build/test_fresh_machine.py", "release/build/test_own_toolchain.py"),
+    "fresh-machine": (
+        "release/build/test_fresh_machine.py",
+        "release/build/test_debian_13.py",
+        "release/build/test_own_toolchain.py",
+    ),
     "editor": ("release/build/test_editor.py", "release/build/test_swift_test.py"),
     "container": ("release/build/test_container.py",),
     "rebuild": ("release/build/test_rebuild.py",),

@@ -12,12 +12,20 @@ from harness.programs import Missing, find, require_root
 from .commands import output_of
 
 # The mounts and all processes end with the command. Of the machine's /dev, only single devices are shared, so that
-# /dev/shm belongs to the new system.
+# /dev/shm belongs to the new system. After a chroot, tests could not make namespaces of their own.
 ENTER = r"""
 set -e
-mount -t proc proc "$1/proc"
-for device in null zero full random urandom; do mount --bind "/dev/$device" "$1/dev/$device"; done
-exec chroot "$@"
+mount --bind "$1" "$1"
+cd "$1"
+shift
+mount -t proc proc proc
+mount -t sysfs -o ro sysfs sys
+mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
+for device in null zero full random urandom; do mount --bind "/dev/$device" "dev/$device"; done
+pivot_root . mnt
+hash -r
+umount --lazy /mnt
+exec "$@"
 """
 NETWORK_SETTINGS = ("http_proxy", "https_proxy", "no_proxy", "COFFER_DEBIAN_MIRROR", "COFFER_DEBIAN_SECURITY_MIRROR")
 

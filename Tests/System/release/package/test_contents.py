@@ -59,8 +59,7 @@ def installed(installer, tmp_path):
 
 def test_the_programs_are_hardened(unpacked, installed):
     for folder in (unpacked, installed):
-        (program,) = folder.glob("usr/**/bin/coffer")
-        assert_is_hardened(program)
+        assert_is_hardened(folder / "usr/bin/coffer")
 
 
 def test_the_same_program_gives_the_same_bytes(packages, binary):

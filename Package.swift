@@ -1,7 +1,7 @@
 // swift-tools-version: 6.0
 import PackageDescription
 
-// The thirteen folders of Sources, lowest first. A module may import only from its own folder and from earlier ones,
+// The folders of Sources, lowest first. A module may import only from its own folder and from earlier ones,
 // and only what is named here. `make lint` checks both. The types of this table are at the end of the file.
 
 /// The only C code. A library without `links` is loaded when it is first needed, or is not one of the system's.
@@ -14,6 +14,7 @@ let cLibraries: [Target] = [
     "CCommit", settings: [.define("COFFER_COMMIT", to: "\"\(Context.environment["COFFER_COMMIT"] ?? "unknown")\"")]),
   cLibrary("CCrypt", links: ["crypt"]),
   cLibrary("CCurl"),
+  cLibrary("CEmptyNormalization"),
   cLibrary("CExpat", links: ["expat"], isStatic: true),
   cLibrary("CFileSpace"),
   cLibrary("CLockedSection"),
@@ -464,7 +465,7 @@ let program = Folder(
   "Program",
   [
     Module(
-      "coffer", at: "",
+      "Program", at: "",
       imports: [
         "Agent", "AppRoleMethod", "AuditAPI", "AutoAuth", "AWSClient", "AWSEngine", "AWSKMSSeal", "AWSMethod",
         "AWSSignature", "AzureKeyVaultSeal", "AzureMethod", "AzureSnapshotStorage", "CCommit", "CertMethod",
@@ -487,6 +488,12 @@ let program = Folder(
       ],
       tests: ["CheckoutFixture", "EngineFixture"])
   ])
+
+/// The program has a target of its own, because unit tests would inherit its linker settings. Its runtime is static,
+/// because the shared one ignores CEmptyNormalization. With RELRO, the loader makes the table of symbols read-only.
+let executable = Target.executableTarget(
+  name: "coffer", dependencies: dependencies(["CEmptyNormalization", "Primitives", "Program"]), path: "Sources/coffer",
+  swiftSettings: swiftSettings(), linkerSettings: [.unsafeFlags(["-static-stdlib", "-Xlinker", "-zrelro", "-Xlinker", "-znow"])])
 
 /// What several test targets share, in Tests/Support.
 let fixtures: [Target] = [
@@ -522,7 +529,7 @@ let folders = [base, crypto, formats, network, clients, sdk, plugins, core, serv
 let package = Package(
   name: "coffer",
   products: [.executable(name: "coffer", targets: ["coffer"])],
-  targets: cLibraries + folders.flatMap(\.targets) + fixtures + [clusterTests, benchmark])
+  targets: cLibraries + folders.flatMap(\.targets) + fixtures + [executable, clusterTests, benchmark])
 
 // The package manager compiles a target again only if a direct dependency has changed, and code that expects an older
 // layout of a type crashes. So each target depends on all that it reaches. Lint asks for the table as it is written.
@@ -556,7 +563,7 @@ if Context.environment["COFFER_QUICK_BUILD"] == nil {
     "Commands", "CommandTable", "ConfigurationAsCode", "ConfigurationCommands", "EmergencyCommands", "EventCommands",
     "Handover", "KubernetesCommands", "ManifestCheck", "MigrationCommands", "WorkloadStatus",
     // The start of a server.
-    "coffer", "PodCertificates", "SelfInitialization", "ServerConfiguration", "ServiceRegistration",
+    "PodCertificates", "Program", "SelfInitialization", "ServerConfiguration", "ServiceRegistration",
     // Plugins that call another system.
     "AWSEngine", "AWSKMSSeal", "AWSMethod", "AzureKeyVaultSeal", "AzureMethod", "DatabaseEngine", "DirectoryAccess",
     "GCPCKMSSeal", "GCPMethod", "GitHubMethod", "KubernetesEngine", "LDAPEngine", "LDAPMethod", "RabbitMQEngine",
@@ -630,14 +637,9 @@ struct Module {
   private static var engineContract: [String] { ["Cryptography", "EngineAPI", "HTTPClientAPI", "StorageAPI"] }
 
   func targets(in folder: String, implied: [String]) -> [Target] {
-    let (needed, sources) = (dependencies(implied + imports), "Sources/\(folder)/\(path)")
-    // Full RELRO: the loader resolves all symbols at the start, and then makes their table read-only.
-    let relro = LinkerSetting.unsafeFlags(["-z", "relro", "-z", "now"].flatMap { ["-Xlinker", $0] })
-    let target: Target =
-      name == "coffer"
-      ? .executableTarget(
-        name: name, dependencies: needed, path: sources, swiftSettings: swiftSettings(), linkerSettings: [relro])
-      : .target(name: name, dependencies: needed, path: sources, swiftSettings: swiftSettings())
+    let target = Target.target(
+      name: name, dependencies: dependencies(implied + imports), path: "Sources/\(folder)/\(path)",
+      swiftSettings: swiftSettings())
     guard let tests else { return [target] }
     return [target, testTarget("\(name)Tests", at: "\(folder)/\(path)", [name] + tests)]
   }

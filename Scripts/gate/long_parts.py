@@ -27,7 +27,7 @@ PATHS: dict[str, tuple[str, ...]] = {
     "crashes": ("data/crash",),
     "raft": ("data/raft",),
     "packages": ("release",),
-    "arm64": ("release/image/test_arm64.py", "release/static/test_machines.py"),
+    "arm64": ("release/image/test_arm64.py", "release/static/test_machines.py", "release/build/test_string_runtime.py"),
     "build-cache": ("release/build/test_cache.py",),
     "fresh-machine": (
         "release/build/test_fresh_machine.py",

@@ -3,7 +3,7 @@ import Primitives
 import SnapshotStorageAPI
 import Testing
 
-@testable import coffer
+@testable import Program
 
 /// Notes the URL of a request, and refuses it.
 private struct RefusingClient: HTTPClient {

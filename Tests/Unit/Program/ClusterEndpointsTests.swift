@@ -2,7 +2,7 @@ import Primitives
 import ServerConfiguration
 import Testing
 
-@testable import coffer
+@testable import Program
 
 struct ClusterEndpointsTests {
   @Test(arguments: [

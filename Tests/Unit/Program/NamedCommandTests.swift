@@ -2,7 +2,7 @@ import Primitives
 import Testing
 
 @testable import CommandFramework
-@testable import coffer
+@testable import Program
 
 /// The parser accepts each command that a message, a help text or the web interface names.
 @Suite struct NamedCommandTests {

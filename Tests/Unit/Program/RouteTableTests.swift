@@ -5,7 +5,7 @@ import Glibc
 import Testing
 
 @testable import CommandFramework
-@testable import coffer
+@testable import Program
 
 /// Generates `CommandFramework/Routes/RouteTable.swift` from the routes of all engines. To update it, run
 /// `COFFER_WRITE_ROUTE_TABLE=1 make test FILTER=RouteTableTests`.

@@ -61,7 +61,7 @@ def test_the_program_of_the_debug_build_runs(built):
 @pytest.mark.parametrize(
     ("user", "name", "home"),
     [
-        ("Sources/Program/main.swift", "runCommand(", "Sources/CLI/CommandFramework/Invocation/RunCommand.swift"),
+        ("Sources/Program/RunProgram.swift", "runCommand(", "Sources/CLI/CommandFramework/Invocation/RunCommand.swift"),
         ("Sources/Core/Tokens/Roles/RolePolicies.swift", "Glob.matches", "Sources/Base/Primitives/Strings/Glob.swift"),
     ],
 )

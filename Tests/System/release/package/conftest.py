@@ -9,7 +9,7 @@ from ..commands import output_of
 
 @pytest.fixture(scope="session")
 def packages(binary, tmp_path_factory):
-    """The folder that Scripts/Release/package filled. It takes only a program with Swift's runtime inside."""
+    """The folder that Scripts/Release/package filled."""
     folder = tmp_path_factory.mktemp("packages")
     output_of(ROOT / "Scripts/Release/package", binary, folder)
     yield folder

@@ -1,0 +1,5 @@
+internal import Primitives
+internal import Program
+
+StringRuntime.requireByteComparison()
+runProgram()

@@ -512,6 +512,7 @@ let fixtures: [Target] = [
   fixture("ProgramFixture"),
   fixture("SampleFixture"),
   fixture("SocketFixture"),
+  fixture("StringFixture"),
   fixture("TimeFixture"),
 ]
 
@@ -675,7 +676,7 @@ func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -
 }
 
 func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target {
-  let common = ["FolderFixture", "ProgramFixture", "SampleFixture", "TimeFixture"]
+  let common = ["FolderFixture", "ProgramFixture", "SampleFixture", "StringFixture", "TimeFixture"]
   return .testTarget(
     name: name, dependencies: dependencies(imports + common), path: "Tests/Unit/\(path)", swiftSettings: swiftSettings()
   )

@@ -59,7 +59,8 @@ def count(summary: Summary, name: str, lines: Iterable[str]) -> bool:
         if result is None:
             continue
         test, outcome, rest = result.groups()
-        if outcome == "passed after":
+        # Tests of Unicode names report a known issue if the runtime is not that of Scripts/test-runtime.
+        if outcome == "passed after" and "known issue" not in rest:
             summary.passed += 1
             summary.figures[name] += 1
             if summary.figures[name] % PROGRESS_STEP == 0:

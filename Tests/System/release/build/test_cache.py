@@ -18,7 +18,8 @@ import PackageDescription
 let package = Package(name: "coffer", targets: [
   .target(name: "CNumber", path: "Sources/CLibraries/CNumber"),
   .target(name: "Other"),
-  .executableTarget(name: "coffer", dependencies: ["CNumber", "Other"]),
+  .executableTarget(name: "coffer", dependencies: ["CNumber", "Other"],
+    linkerSettings: [.unsafeFlags(["-static-stdlib"])]),
 ])
 """
 MAIN, WORD = "Sources/coffer/main.swift", "Sources/coffer/Word.swift"

@@ -1,78 +1,48 @@
 import Primitives
+import StringFixture
 import Testing
 
-/// Pairs of strings that Swift treats as equal, in two Unicode forms.
 enum Forms {
-  static let pairs: [(String, String)] = [("k\u{F6}ln", "ko\u{308}ln"), ("K", "\u{212A}"), ("\u{C5}", "\u{212B}")]
+  static let pairs = StringRuntime.equivalentPairs
 }
 
 struct StringComparisonTests {
-  private struct Named: Hashable {
-    let name: String
-    var parts: [String] = []
-    var other: String?
-    var options: StringMap<String>?
+  private enum Letter: String { case k = "K" }
+
+  @Test func theRuntimeComparesBytes() { withByteComparison { #expect(StringRuntime.comparesBytes) } }
+
+  @Test(arguments: Forms.pairs) func noFormCallsDifferentNamesEqual(a: String, b: String) {
+    withByteComparison { #expect(ComparisonForms.thatCallEqual(a, b) == []) }
   }
 
-  @Test(arguments: Forms.pairs) func formsOfATextAreNotEqual(a: String, b: String) {
-    #expect(!(a == b) && a != b && a == a && (a < b) != (b < a))
-    #expect(!(a[...] == b[...]) && !(a == b[...]) && !(a[...] == b) && a[...] == a)
-    #expect(!(a as String? == b) && !(a[...] as Substring? == b[...]))
-    #expect(!([a] == [b]) && !([a[...]] == [b[...]]))
-    #expect(![a].contains(b) && ![a[...]].contains(b[...]) && [a].firstIndex(of: b) == nil)
-    #expect(!"-\(a)-".hasPrefix("-" + b) && !"-\(a)-".hasSuffix(b + "-") && !"-\(a)-".contains(b))
-    switch a {
-    case b: Issue.record("a pattern of another form matches")
-    default: break
-    }
+  @Test(arguments: Forms.pairs.flatMap { [$0, $1] }) func everyFormCallsACopyEqual(name: String) {
+    #expect(ComparisonForms.thatCallEqual(name, String(decoding: Array(name.utf8), as: UTF8.self)).count == 37)
   }
 
-  @Test(arguments: Forms.pairs) func sequencesCompareTextsByTheirBytes(a: String, b: String) {
-    let list = [a]
-    for other in [[a], [b]] {
-      let text = other[0]
-      let results: [Bool] = [
-        list[...] == other[...], !(list[...] != other[...]), list.elementsEqual(other), list.starts(with: other),
-        list.lastIndex(of: text) != nil, [a[...]].firstIndex(of: text[...]) != nil, [a[...]].starts(with: [text[...]]),
-        a.starts(with: text), a[...].starts(with: text), a.elementsEqual(text),
-      ]
-      #expect(results == Array(repeating: a.hasSameBytes(as: text), count: results.count))
-    }
-  }
-
-  @Test func theCompilerPrefersTheOperatorsForBytes() {
-    #if compiler(>=6.0.3) && compiler(<6.0.4)
-      let isOtherCompiler = false
-    #else
-      let isOtherCompiler = true
-    #endif
+  @Test func theKelvinSignIsNoRawValueAndMatchesNoOptionalPattern() {
     let kelvin = "\u{212A}"
-    var results = [kelvin as String? == "K"]
-    results.append(kelvin[...] as Substring? == "K")
-    for (a, b) in Forms.pairs {
-      let (list, other) = ([a], [b])
-      results.append(list as [String]? == [b])
-      results.append(list.map { $0 } == other.map { $0 })
-      results.append(Array(list.prefix(1)) == other)
+    withByteComparison {
+      #expect(Letter(rawValue: kelvin) == nil)
+      if case "K" = kelvin as String? { Issue.record("the pattern matches") }
+      #expect([[kelvin]] != [["K"]])
+      #expect(![kelvin as String?].contains("K"))
     }
-    withKnownIssue("only Swift 6.0.3 may build the program", isIntermittent: true) {
-      #expect(!results.contains(true))
-    } when: {
-      isOtherCompiler
-    }
-  }
-
-  @Test(arguments: Forms.pairs) func typesWithTextsCompareThemByTheirBytes(a: String, b: String) {
-    #expect(Named(name: a) != Named(name: b))
-    #expect(Named(name: "", parts: [a]) != Named(name: "", parts: [b]))
-    #expect(Named(name: "", other: a) != Named(name: "", other: b))
-    #expect(Named(name: "", options: ["x": a]) != Named(name: "", options: ["x": b]))
-    #expect(Set([Named(name: a), Named(name: b), Named(name: a)]).count == 2)
   }
 
   @Test func textsAreSortedByTheirBytes() {
     let names = ["k\u{F6}ln", "z", "ko\u{308}ln", "a", "Z"]
-    #expect(names.sorted() == ["Z", "a", "ko\u{308}ln", "k\u{F6}ln", "z"])
-    #expect(names.min() == "Z" && names.max() == "z")
+    withByteComparison {
+      #expect(names.sorted().map { Array($0.utf8) } == [4, 3, 2, 0, 1].map { Array(names[$0].utf8) })
+    }
   }
+
+  @Test(arguments: Forms.pairs) func theseDoNotDependOnTheRuntime(a: String, b: String) {
+    #expect(!a.hasSameBytes(as: b))
+    #expect(!"-\(a)-".hasPrefix("-" + b))
+    #expect(!"-\(a)-".hasSuffix(b + "-"))
+    #expect(!"-\(a)-".contains(b))
+    #expect(!a[...].starts(with: b))
+  }
+
+  @Test func anAccentDoesNotHideThePrefixBeforeIt() { #expect("a/\u{301}x".hasPrefix("a/")) }
 }

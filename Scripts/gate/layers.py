@@ -36,7 +36,7 @@ def undeclared_imports(targets: Mapping[str, Target]) -> Iterator[str]:
             # See Sources/Base/Primitives/Strings.
             is_exempt = target.path.parts[0] != "Sources" or target.name in ("Primitives", "SecretMemory")
             if not is_exempt and "Primitives" not in imported:
-                yield f'{shown}: add "internal import Primitives", or strings are not compared by their bytes'
+                yield f'{shown}: add "internal import Primitives", or strings are not searched and split by their bytes'
 
 
 def problems() -> list[str]:

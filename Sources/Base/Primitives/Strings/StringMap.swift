@@ -19,8 +19,7 @@ public struct ByteKey: Hashable, Sendable {
   }
 }
 
-/// A dictionary that compares its string keys by bytes. A `Dictionary` would treat canonically equivalent keys as equal
-/// (see StringComparison.swift).
+/// A dictionary that compares and hashes its string keys by bytes, with any runtime of Swift.
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 public struct StringMap<Value> {
   @usableFromInline
@@ -189,28 +188,4 @@ extension StringMap: Equatable where Value: Equatable {
 extension StringMap: Hashable where Value: Hashable {
   @inlinable
   public func hash(into hasher: inout Hasher) { storage.hash(into: &hasher) }
-}
-
-// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
-extension StringMap where Value == String {
-  @inlinable
-  public static func == (a: StringMap, b: StringMap) -> Bool {
-    a.count == b.count && a.allSatisfy { b[$0.key] == $0.value }
-  }
-  @inlinable
-  public static func != (a: StringMap, b: StringMap) -> Bool { !(a == b) }
-}
-
-// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
-extension Optional where Wrapped == StringMap<String> {
-  @inlinable
-  public static func == (a: StringMap<String>?, b: StringMap<String>?) -> Bool {
-    switch (a, b) {
-    case (let a?, let b?): a == b
-    case (nil, nil): true
-    default: false
-    }
-  }
-  @inlinable
-  public static func != (a: StringMap<String>?, b: StringMap<String>?) -> Bool { !(a == b) }
 }

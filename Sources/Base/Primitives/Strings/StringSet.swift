@@ -1,5 +1,4 @@
-/// A set that compares its strings by bytes. A `Set` would treat canonically equivalent strings as equal (see
-/// StringComparison.swift).
+/// A set that compares and hashes its strings by bytes, with any runtime of Swift.
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 public struct StringSet: Hashable, Sendable {
   @usableFromInline

@@ -7,9 +7,8 @@ internal import SecretMemory
 
 /// One sync of an ExternalSecret: decides whether a refresh is due, reads the sources, and writes Secret and status.
 ///
-/// A resource with generators takes a separate path, because each call of a generator makes a new value. Values such as
-/// passwords are kept until the refresh policy asks for new ones. `GeneratedCredentials` decides when credentials from
-/// a server are replaced earlier.
+/// A resource with generators takes a separate path, because each call of a generator makes a new value. `GenerationDecision`
+/// says whether the values are kept or replaced.
 struct ExternalSecretSync {
   /// How outdated `status.refreshTime` may become while nothing changes. This saves requests to the API server.
   private static let statusInterval = TimeSpan.minutes(10)
@@ -106,23 +105,10 @@ struct ExternalSecretSync {
       last = attempt.now
       changes["refreshTime"] = refreshTime
     }
-    // Renaming the target must not generate new values: the former Secret has their only copy, and gets deleted.
-    let isRenamed = !binding.isEmpty && binding != resource.target.name
-    let isAsked = last != nil && decide(since: last, isUnchanged: isUnchanged || isRenamed) == .refresh
-    let needsRefresh: Bool
-    if isAsked || last == nil || object.condition("Ready")?.reason == Self.missingReason {
-      needsRefresh = true
-    } else if resource.generators.contains(where: \.isForVault) {
-      let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
-      let limit = RepairLimit(attempt)
-      needsRefresh = try credentials.needReplacement(isIntact: isIntact || limit.isReached)
-      if !isIntact, !needsRefresh, limit.isReached { throw limit.postpone() }
-    } else {
-      let isDue = !isIntact || !isSynced || (resource.followsStores && !resource.stores.isEmpty)
-      needsRefresh = isDue ? true : try hasOutdatedOrigin()
-    }
-    if needsRefresh {
-      let delivery = try refresh(keepsGenerated: !isAsked, isIntact: isIntact, status: changes)
+    let decision = try decideGeneration(since: last, isIntact: isIntact)
+    if decision == .wait { throw RepairLimit(attempt).postpone() }
+    if decision != .keep {
+      let delivery = try refresh(keepsGenerated: decision != .regenerate, isIntact: isIntact, status: changes)
       if delivery.awaitsSecret { return awaitingSecret }
       if waitsForEdits { writer.origin.followRestores() }
       if !delivery.hasKeptValues || last == nil { last = attempt.now }
@@ -135,6 +121,26 @@ struct ExternalSecretSync {
     if case .wait(let span?) = decide(since: last, isUnchanged: true) { attempt.lookAgain(after: span) }
     if hasUnwatchedInputs { attempt.lookAgain(after: Attempt.defaultInterval) }
     return attempt.refreshed(every: Attempt.defaultInterval)
+  }
+
+  /// Gathers the facts for `GenerationDecision`, and makes the inspection that it asks for.
+  private func decideGeneration(since last: Timestamp?, isIntact: Bool) throws(Interruption) -> GenerationDecision {
+    var state = GenerationDecision.State(lastRefresh: last)
+    let awaitsSecret = object.condition("Ready")?.reason == Self.missingReason
+    state.lastSync = awaitsSecret ? .awaitsSecret : isSynced ? .succeeded : .failed
+    state.isEdited = !isUnchanged
+    state.isRenamed = !binding.isEmpty && binding != resource.target.name
+    state.isSecretIntact = isIntact
+    state.isRepairLimitReached = RepairLimit(attempt).isReached
+    let decision = GenerationDecision.decide(resource, state, now: attempt.now)
+    switch decision {
+    case .keep, .rerender, .regenerate, .wait: return decision
+    case .inspect(.origin): state.isOutdated = try hasOutdatedOrigin()
+    case .inspect(.credentials(let repairs)):
+      let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
+      state.isOutdated = try credentials.needReplacement(isIntact: !repairs)
+    }
+    return GenerationDecision.decide(resource, state, now: attempt.now)
   }
 
   // MARK: Writing
@@ -250,7 +256,7 @@ struct ExternalSecretSync {
     guard !sources.credentials.isEmpty else {
       return isUnchanged && (resource.followsStores || resource.stores.isEmpty) ? .followed : .unknown
     }
-    // The record of the generators tells their inputs.
+    // Equal credentials and equal data from the stores mean that the template has had the same inputs.
     let last = attempt.object(.secret, writer.name).flatMap { GenerationRecord(in: $0, of: resource) }
     let isSame = last?.credentials == sources.credentials && last?.stored == DataHash.ofData(sources.stored)
     return isUnchanged && isSame ? .followed : .unknown

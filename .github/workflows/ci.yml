@@ -31,6 +31,23 @@ jobs:
       - run: .ci/prepare
       - run: ${{ matrix.command }}
 
+  # Releases have the pinned compiler. This job shows whether Coffer could move on: see docs/internals/strings.md.
+  newest-swift:
+    runs-on: ${{ vars.RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 120
+    container:
+      image: docker.io/library/swift:trixie
+    steps:
+      - name: Install the C libraries, and what the checkout and the unit tests call
+        run: apt-get update -q && apt-get install -y -q curl git gpg make nodejs python3 softhsm2
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - run: grep -E '^(lib|zlib).*-dev$' Scripts/Debian/packages.txt | xargs apt-get install -y -q
+      - run: Scripts/quick-build --product coffer && .build/quick/release/coffer version && make test FILTER=Tests
+        env:
+          COFFER_TOOLCHAIN: own
+
   release:
     if: startsWith(github.ref, 'refs/tags/v')
     needs: test

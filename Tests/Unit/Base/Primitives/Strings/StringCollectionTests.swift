@@ -1,4 +1,5 @@
 import Primitives
+import StringFixture
 import Testing
 
 struct StringCollectionTests {
@@ -13,9 +14,11 @@ struct StringCollectionTests {
   }
 
   @Test(arguments: Forms.pairs) func valuesOfAMapAreComparedToo(a: String, b: String) {
-    let map: StringMap<String> = ["x": a]
-    #expect(map == ["x": a] && map != ["x": b])
-    #expect(map as StringMap<String>? != ["x": b])
+    withByteComparison {
+      let map: StringMap<String> = ["x": a]
+      #expect(map == ["x": a] && map != ["x": b])
+      #expect(map as StringMap<String>? != ["x": b])
+    }
   }
 
   @Test func mapsAreMadeAndJoined() {

@@ -4,6 +4,7 @@ import Testing
 
 enum Forms {
   static let pairs = StringRuntime.equivalentPairs
+  static let names = pairs.flatMap { [$0, $1] }
 }
 
 struct StringComparisonTests {
@@ -15,7 +16,7 @@ struct StringComparisonTests {
     withByteComparison { #expect(ComparisonForms.thatCallEqual(a, b) == []) }
   }
 
-  @Test(arguments: Forms.pairs.flatMap { [$0, $1] }) func everyFormCallsACopyEqual(name: String) {
+  @Test(arguments: Forms.names) func everyFormCallsACopyEqual(name: String) {
     #expect(ComparisonForms.thatCallEqual(name, String(decoding: Array(name.utf8), as: UTF8.self)).count == 37)
   }
 

@@ -3,6 +3,7 @@ import EngineAPI
 import EngineFixture
 import JSONText
 import Primitives
+import StringFixture
 import Testing
 import X509
 
@@ -99,13 +100,15 @@ private let account = MachineEmulation.account
   }
 
   @Test func namesDifferByTheirBytes() throws {
-    let (composed, decomposed) = ("caf\u{E9}", "cafe\u{301}")
-    aws.start("i-1", ["imageId": .string(composed)])
-    try aws.write(["bound_ami_id": .string(decomposed)], role: "unicode")
-    #expect(try aws.login(role: "unicode").error.contains("bound_ami_id"))
-    try aws.write(["bound_ami_id": .string(composed)], role: "unicode")
-    #expect(try aws.login(role: "unicode", nonce: composed).grant != nil)
-    #expect(try aws.login(role: "unicode", nonce: decomposed).error == "client nonce mismatch")
+    try withByteComparison {
+      let (composed, decomposed) = ("caf\u{E9}", "cafe\u{301}")
+      aws.start("i-1", ["imageId": .string(composed)])
+      try aws.write(["bound_ami_id": .string(decomposed)], role: "unicode")
+      #expect(try aws.login(role: "unicode").error.contains("bound_ami_id"))
+      try aws.write(["bound_ami_id": .string(composed)], role: "unicode")
+      #expect(try aws.login(role: "unicode", nonce: composed).grant != nil)
+      #expect(try aws.login(role: "unicode", nonce: decomposed).error == "client nonce mismatch")
+    }
   }
 
   @Test func incompleteDocumentsAreRefused() throws {

@@ -3,6 +3,7 @@ import EngineAPI
 import EngineFixture
 import JSONText
 import Primitives
+import StringFixture
 import Testing
 
 @testable import GCPMethod
@@ -104,14 +105,16 @@ import Testing
   }
 
   @Test func namesDifferByTheirBytes() throws {
-    let (composed, decomposed) = ("caf\u{E9}", "cafe\u{301}")
-    try write(["bound_projects": .string(composed)], role: "unicode")
-    #expect(try login(role: "unicode", machine: ["project_id": .string(decomposed)]).status == 400)
-    #expect(try login(role: "unicode", machine: ["project_id": .string(composed)]).grant != nil)
-    try write(["bound_projects": "shop", "bound_labels": .string(decomposed + ":1")], role: "unicode")
-    #expect(try login(role: "unicode").error.contains("lacks the label"))
-    try write(["bound_projects": "shop", "bound_labels": .string(composed + ":1")], role: "unicode")
-    #expect(try login(role: "unicode").grant != nil)
+    try withByteComparison {
+      let (composed, decomposed) = ("caf\u{E9}", "cafe\u{301}")
+      try write(["bound_projects": .string(composed)], role: "unicode")
+      #expect(try login(role: "unicode", machine: ["project_id": .string(decomposed)]).status == 400)
+      #expect(try login(role: "unicode", machine: ["project_id": .string(composed)]).grant != nil)
+      try write(["bound_projects": "shop", "bound_labels": .string(decomposed + ":1")], role: "unicode")
+      #expect(try login(role: "unicode").error.contains("lacks the label"))
+      try write(["bound_projects": "shop", "bound_labels": .string(composed + ":1")], role: "unicode")
+      #expect(try login(role: "unicode").grant != nil)
+    }
   }
 
   @Test func tokenWithoutMachineIsRefused() throws {

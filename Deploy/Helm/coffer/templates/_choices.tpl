@@ -154,3 +154,8 @@ readOnlyRootFilesystem: true
 capabilities:
   drop: ["ALL"]
 {{- end }}
+
+{{/* A budget would block the drain of a single machine forever. Only a server of several pods shows that there are more. */}}
+{{- define "coffer.hasDisruptionBudget" -}}
+{{- if and (include "coffer.hasServer" .) .Values.server.ha.disruptionBudget.enabled (gt (int (include "coffer.replicas" .)) 1) }}true{{ end }}
+{{- end }}

@@ -276,9 +276,16 @@ def test_the_operator_is_the_one_that_the_program_prints(helm, printed, settings
 
 @pytest.mark.parametrize("version", ["1.29", "1.30"])
 def test_the_injector_is_the_one_that_the_program_prints(helm, printed, version):
-    chart = helm.render("--set=global.tlsDisable=false,server.tls.secretName=coffer-tls", f"--kube-version={version}.0")
+    settings = "--set=global.tlsDisable=false,server.tls.secretName=coffer-tls,server.ha.enabled=true"
+    chart = helm.render(settings, f"--kube-version={version}.0")
     program = printed("-injector", "-kubernetes-version=" + version)
     assert operator_and_injector(chart) == operator_and_injector(program)
+
+
+@pytest.mark.parametrize(("nodes", "expected"), [(1, []), (3, ["coffer", "coffer-injector"])])
+def test_no_budget_blocks_the_drain_of_the_only_machine(helm, nodes, expected):
+    objects = helm.render(f"--set=preset.enabled=true,preset.nodes={nodes}")
+    assert sorted(name for kind, _, name in objects if kind == "PodDisruptionBudget") == expected
 
 
 def test_one_node_becomes_three(helm, install):

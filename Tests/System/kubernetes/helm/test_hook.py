@@ -235,3 +235,13 @@ def test_the_gitops_files_pass_and_give_the_same_manifests_as_the_pod(chart, too
         return subprocess.check_output([chart.binary, "app", "manifests", "shop", source], text=True)
 
     assert manifests(path) == manifests(tmp_path / "values.yaml") == manifests(tmp_path)
+
+
+def test_the_warnings_of_a_hook_that_succeeds_can_be_read(chart):
+    values = {"server": {"extraConfig": 'default_lease_tll = "12h"'}}
+    status, log = chart.check(**values)
+    assert status == 0
+    assert "default_lease_tll" in log
+    annotations = job_for("pre-upgrade", chart.render(**values))["metadata"]["annotations"]
+    assert "hook-succeeded" not in annotations["helm.sh/hook-delete-policy"]
+    assert "hook-succeeded" in annotations["helm.sh/hook-output-log-policy"]

@@ -2,7 +2,7 @@
 {{- $injector := .Values.injector }}
 {{- $home := include "coffer.namespace" . }}
 {{- $defaults := $injector.agentDefaults }}
-{{- if gt (int $injector.replicas) 1 }}
+{{- if and (gt (int $injector.replicas) 1) (include "coffer.hasDisruptionBudget" .) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -93,8 +93,9 @@ metadata:
   annotations:
     helm.sh/hook: {{ .events }}
     helm.sh/hook-weight: "1"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
+    # A Job that succeeds can have warnings, so it stays for a day, too.
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-output-log-policy: hook-failed,hook-succeeded
 spec:
   activeDeadlineSeconds: {{ $deadline }}
   backoffLimit: 0

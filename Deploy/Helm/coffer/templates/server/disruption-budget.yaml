@@ -1,5 +1,4 @@
-{{- /* For a single pod, a budget would block the maintenance of its machine forever. */}}
-{{- if and (include "coffer.hasServer" .) .Values.server.ha.disruptionBudget.enabled (gt (int (include "coffer.replicas" .)) 1) }}
+{{- if include "coffer.hasDisruptionBudget" . }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

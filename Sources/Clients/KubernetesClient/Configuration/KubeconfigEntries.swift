@@ -31,8 +31,12 @@ extension Kubeconfig.Entry {
         Kubeconfig.Entry(folder: folder, fields: exec), cluster: cluster, access, variables: variables)
       return PluginCredential(run: plugin.run)
     }
-    if fields["auth-provider"] != nil {
-      throw Kubeconfig.invalid("a user has an auth-provider, which Kubernetes 1.26 removed; use an exec plugin")
+    if let provider = fields["auth-provider"] {
+      guard provider["name"] == "oidc" else {
+        throw Kubeconfig.invalid(
+          "a user has an auth-provider other than oidc, which Kubernetes 1.26 removed; use an exec plugin")
+      }
+      return ProviderToken(secret(provider["config"]?["id-token"]?.stringValue ?? ""))
     }
     return stored
   }

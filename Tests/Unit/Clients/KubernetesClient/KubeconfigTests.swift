@@ -60,6 +60,14 @@ struct KubeconfigTests {
     #expect(access.credential.wasRefused(first))
   }
 
+  @Test func usesTheTokenOfTheOIDCProviderAndLeavesItsRefreshToKubectl() throws {
+    let access = try access(config(user: "auth-provider: {name: oidc, config: {id-token: t1, refresh-token: r}}"))
+    #expect(try token(access) == "t1")
+    #expect(access.credential.wasRefused(try access.credential.current()))
+    #expect { try token(access) } throws: { "\($0)".contains("kubectl version") }
+    #expect(throws: KubernetesError.self) { try self.access(config(user: "auth-provider: {name: gcp}")) }
+  }
+
   @Test func theFirstOfSeveralFilesCounts() throws {
     folder.write("config", config(user: "token: t1"))
     folder.write(

@@ -18,6 +18,8 @@ struct AppManifestsCommand: Command {
 
         $ coffer app manifests billing values.yaml > billing.yaml
 
+    It cannot see your workloads. "coffer kubernetes check" tells whether those of -restart exist.
+
     With -delivery=injector, it prints the ServiceAccount, and the annotations with which an agent
     writes the secrets into files in /vault/secrets.
     """
@@ -29,16 +31,32 @@ struct AppManifestsCommand: Command {
   private let namespace = Flag<String>("namespace", "The namespace. By default, all that the application names.")
   private let account = Flag<String>(
     "service-account", "The ServiceAccount. By default, the first that the application names.")
-  private let deployment = Flag<String>("restart", "A Deployment that the operator restarts when a Secret changes.")
-  var flags: [any AnyFlag] { [ConfigurationFolder.variable, delivery, namespace, account, deployment] }
+  private let restart = Flag<[String]>(
+    "restart",
+    """
+    A workload that the operator restarts when a Secret changes, as KIND/NAME: a Deployment, StatefulSet, DaemonSet or \
+    argo.Rollout. A name alone is a Deployment. Repeatable.
+    """)
+  var flags: [any AnyFlag] { [ConfigurationFolder.variable, delivery, namespace, account, restart] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let usesOperator = call[delivery] == "operator"
     guard usesOperator || call[delivery] == "injector" else { throw .local("-delivery must be operator or injector") }
-    guard usesOperator || !call.isSet(deployment) else { throw .local("-restart needs -delivery=operator") }
+    guard usesOperator || !call.isSet(restart) else { throw .local("-restart needs -delivery=operator") }
+    let workloads = try call[restart].filter { !$0.isEmpty }.withoutDuplicates().map { text throws(CommandFailure) in
+      guard let workload = RestartedWorkload(text) else {
+        throw .local("-restart needs KIND/NAME, with the kind Deployment, StatefulSet, DaemonSet or argo.Rollout")
+      }
+      return workload
+    }
     let manifests = try manifests(call)
+    if usesOperator, manifests.hasLease, workloads.isEmpty {
+      call.warn(
+        "The database login ends after a day at the latest, and environment variables do not change in a running pod. "
+          + "Name its workload with -restart=KIND/NAME.")
+    }
     for namespace in manifests.namespaces {
-      let resources = usesOperator ? manifests.resources(in: namespace, restarting: call[deployment]) : []
+      let resources = usesOperator ? manifests.resources(in: namespace, restarting: workloads) : []
       for object in [manifests.serviceAccount(in: namespace)] + resources {
         call.environment.writeOutput(Array(("---\n" + YAMLWriter.text(object)).utf8))
       }

@@ -9,6 +9,13 @@ extension Application {
   /// Warnings about settings that may be intended, and about errors that leave the application's other parts working.
   var warnings: [String] { [grantsWarning, kubernetesWarning, namespaceRisk, pipelineWarning].compactMap { $0 } }
 
+  /// `coffer kv` takes paths with their mount, so people also write them that way here.
+  func mountWarning(_ mount: String) -> String? {
+    (secrets.map(\.path) + folders).first { $0.hasPrefix(mount + "/") }.map {
+      "\(HCLText.quoted($0)) is \(mount)/\($0), because these paths begin after the mount"
+    }
+  }
+
   private var namespaceRisk: String? {
     let isAny = namespaces.contains { !$0.isEmpty && $0.allSatisfy { $0 == "*" } }
     guard isAny, !serviceAccounts.isEmpty else { return nil }
@@ -16,8 +23,8 @@ extension Application {
   }
 
   private var valueError: String? {
-    let keys = generated.map(\.key) + entered.map(\.key) + copies.map(\.key)
-    return StringSet(keys).count == keys.count ? nil : "two values of the application \"\(name)\" have the same name"
+    let areDistinct = ([values] + secrets.map(\.values)).allSatisfy { StringSet($0.keys).count == $0.keys.count }
+    return areDistinct ? nil : "two values of the application \"\(name)\" have the same name"
   }
 
   private var roleError: String? {

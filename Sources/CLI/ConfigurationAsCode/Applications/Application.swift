@@ -25,9 +25,11 @@ package struct Application: Sendable {
   /// Paths of other applications, as `APP/NAME`.
   var reads: [String] = []
   var shares: [(name: String, with: [String])] = []
-  var generated: [GeneratedValue] = []
-  var entered: [EnteredValue] = []
-  var copies: [(key: String, source: FieldAddress)] = []
+  /// Those of the secret at `kv_path`.
+  var values: SecretValues = SecretValues()
+  /// Further secrets and folders of its own, by their paths in the KV engine.
+  var secrets: [(path: String, values: SecretValues)] = []
+  var folders: [String] = []
   var rotations: [DeclaredRotation] = []
 
   /// Whether its database users get roles of other applications.
@@ -39,6 +41,15 @@ package struct Application: Sendable {
     namespaces = [name]
     serviceAccounts = [name]
   }
+}
+
+/// The values that are declared for one secret.
+struct SecretValues: Sendable {
+  var generated: [GeneratedValue] = []
+  var entered: [EnteredValue] = []
+  var copies: [(key: String, source: FieldAddress)] = []
+
+  var keys: [String] { generated.map(\.key) + entered.map(\.key) + copies.map(\.key) }
 }
 
 /// A value that is created once.

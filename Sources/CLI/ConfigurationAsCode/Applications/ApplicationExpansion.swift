@@ -46,17 +46,28 @@ struct ApplicationExpansion {
   }
 
   func secrets(_ app: Application) -> [ApplicationSecret] {
-    func secret(_ path: String, _ generated: [GeneratedValue], _ entered: [EnteredValue]) -> ApplicationSecret {
-      ApplicationSecret(
-        app: app.name, mount: value("kv_mount", app), path: path, generated: generated, entered: entered,
-        position: app.position)
+    func secret(_ path: String, _ values: SecretValues, isFurther: Bool = false) -> ApplicationSecret {
+      var secret = ApplicationSecret(
+        app: app.name, mount: value("kv_mount", app), path: path, generated: values.generated, entered: values.entered,
+        position: app.position, isFurther: isFurther)
+      secret.copies = values.copies.map {
+        FieldCopy(source: $0.source, target: FieldAddress(secret: secret.address, field: $0.key))
+      }
+      return secret
     }
-    let shared = app.shares.map { secret(defaults.value("shared_path", app.name, name: $0.name), [], []) }
-    var own = secret(value("kv_path", app), app.generated, app.entered)
-    own.copies = app.copies.map {
-      FieldCopy(source: $0.source, target: FieldAddress(secret: own.address, field: $0.key))
+    let shared = app.shares.map { secret(defaults.value("shared_path", app.name, name: $0.name), SecretValues()) }
+    return [secret(value("kv_path", app), app.values)] + shared
+      + app.secrets.map { secret($0.path, $0.values, isFurther: true) }
+  }
+
+  func folders(_ app: Application) -> [ApplicationFolder] {
+    app.folders.map {
+      ApplicationFolder(app: app.name, mount: value("kv_mount", app), path: $0, position: app.position)
     }
-    return [own] + shared
+  }
+
+  private func owns(_ app: Application, _ address: String) -> Bool {
+    secrets(app).contains { $0.address == address } || folders(app).contains { $0.contains(address) }
   }
 
   private func sharedSecrets(readBy app: Application) throws(ConfigurationFileError) -> [(mount: String, path: String)]
@@ -95,9 +106,10 @@ struct ApplicationExpansion {
   /// A copy is written with an administrator's token, too. So its source must be no secret of another application, and
   /// no credential of a rotation, unless the application can read that anyway.
   func checkCopies(of app: Application, _ rotations: [DeclaredRotation]) throws(ConfigurationFileError) {
-    let readable = secrets(app).map(\.address) + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" })
-    for source in app.copies.map(\.source.secret) where !readable.contains(source) {
-      if let owner = apps.values.first(where: { secrets($0).contains { $0.address == source } }) {
+    let shared = try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" }
+    for source in secrets(app).flatMap(\.copies).map(\.source.secret)
+    where !owns(app, source) && !shared.contains(source) {
+      if let owner = apps.values.first(where: { owns($0, source) }) {
         let isShared = owner.shares.contains { share in
           share.with.contains(app.name)
             && source == "\(value("kv_mount", owner))/\(defaults.value("shared_path", owner.name, name: share.name))"
@@ -136,10 +148,13 @@ struct ApplicationExpansion {
     if !app.database.isEmpty { paths.append("\(value("database_mount", app))/creds/\(value("database_role", app))") }
     paths += try sharedSecrets(readBy: app).map { "\($0.mount)/data/\($0.path)" }
     // Variables in app_defaults come here, too.
-    if let path = paths.first(where: Variables.hasPolicySyntax) {
+    if let path = (paths + folders(app).map(\.address)).first(where: Variables.hasPolicySyntax) {
       throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be the path of a secret", at: app.position)
     }
-    return Self.policy(paths.map { ($0, ["read"]) }, "What the application \"\(app.name)\" reads.")
+    let below = folders(app).flatMap {
+      [("\($0.mount)/data/\($0.path)/*", ["read"]), ("\($0.mount)/metadata/\($0.path)/*", ["list"])]
+    }
+    return Self.policy(paths.map { ($0, ["read"]) } + below, "What the application \"\(app.name)\" reads.")
   }
 
   private func opsPolicy(_ app: Application) -> String {
@@ -148,6 +163,11 @@ struct ApplicationExpansion {
       rules.append(("\(secret.mount)/data/\(secret.path)", ["create", "read", "update", "patch"]))
       rules.append(("\(secret.mount)/metadata/\(secret.path)", ["read"]))
       rules.append(("\(secret.mount)/subkeys/\(secret.path)", ["read"]))
+    }
+    for folder in folders(app) {
+      rules.append(("\(folder.mount)/data/\(folder.path)/*", ["create", "read", "update", "patch"]))
+      rules.append(("\(folder.mount)/metadata/\(folder.path)/*", ["read", "list"]))
+      rules.append(("\(folder.mount)/subkeys/\(folder.path)/*", ["read"]))
     }
     if let folder = defaults.folder("kv_path", app.name) {
       rules.append(("\(value("kv_mount", app))/metadata/\(folder)/", ["list"]))

@@ -19,6 +19,7 @@ extension DeclaredConfiguration {
         "    \($0.source.field): copied to \($0.target)"
       }
     }
+    lines += folders.filter { $0.app == name }.map { "  all below \(namespace)\($0.address)" }
     let holders = PolicyHolders(self.objects)
     lines += ["", "Who can use it"]
     for object in objects where object.kind.name == "policy" {

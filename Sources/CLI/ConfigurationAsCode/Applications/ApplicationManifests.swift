@@ -74,16 +74,20 @@ package struct ApplicationManifests {
           path: "creds/" + defaults.value("database_role", app.name), isDatabase: true))
     }
     // Pods would wait for a secret that nobody writes.
-    guard sources.isEmpty || !app.generated.isEmpty || !app.entered.isEmpty || !app.copies.isEmpty else {
-      return sources
+    let mount = defaults.value("kv_mount", app.name)
+    if (sources.isEmpty && app.secrets.isEmpty) || !app.values.keys.isEmpty {
+      sources.insert(Source(label: "config", mount: mount, path: defaults.value("kv_path", app.name)), at: 0)
     }
-    let own = Source(
-      label: "config", mount: defaults.value("kv_mount", app.name), path: defaults.value("kv_path", app.name))
-    return [own] + sources
+    let names = app.secrets.map { objectName(String($0.path.split(separator: "/").last ?? "")) }
+    let taken = sources.map(\.label) + names
+    return sources
+      + zip(app.secrets, names).map { secret, name in
+        Source(label: taken.count { $0 == name } == 1 ? name : objectName(secret.path), mount: mount, path: secret.path)
+      }
   }
 
   /// Lower-case letters, digits, and dots and dashes between them.
-  private static func objectName(_ text: String) -> String {
+  static func objectName(_ text: String) -> String {
     func isWord(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte) || byte.isASCIIDigit }
     var bytes = text.lowercased().utf8.map { isWord($0) || $0 == UInt8(ascii: ".") ? $0 : UInt8(ascii: "-") }
       .drop { !isWord($0) }
@@ -106,8 +110,11 @@ package struct ApplicationManifests {
 
   // MARK: For the operator
 
-  /// - Parameter deployment: restarts when a Secret changes. Empty for none.
-  package func resources(in namespace: String, restarting deployment: String) -> [JSONValue] {
+  /// Whether the pods get a login that ends.
+  package var hasLease: Bool { sources.contains(where: \.isDatabase) }
+
+  /// - Parameter workloads: restart when a Secret changes.
+  package func resources(in namespace: String, restarting workloads: [RestartedWorkload]) -> [JSONValue] {
     func resource(_ kind: JSONValue, _ name: JSONValue, _ spec: JSONObject) -> JSONValue {
       [
         "apiVersion": "secrets.hashicorp.com/v1beta1", "kind": kind,
@@ -125,7 +132,7 @@ package struct ApplicationManifests {
         // With `envFrom`, `_raw` would put all values into one more variable.
         "destination": ["name": secretName(source), "create": true, "transformation": ["excludeRaw": true]],
       ]
-      if !deployment.isEmpty { spec["rolloutRestartTargets"] = [["kind": "Deployment", "name": .string(deployment)]] }
+      if !workloads.isEmpty { spec["rolloutRestartTargets"] = .array(workloads.map(\.json)) }
       if source.isDatabase { return resource("VaultDynamicSecret", secretName(source), spec) }
       spec["type"] = "kv-v2"
       spec["refreshAfter"] = "5m"

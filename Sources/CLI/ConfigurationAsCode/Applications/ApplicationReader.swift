@@ -47,11 +47,19 @@ struct ApplicationReader {
   }
 
   private func add(_ item: HCLItem, to app: inout Application) throws(ConfigurationFileError) {
-    if case .block(let labels, _) = item.content {
-      guard labels.count == 1, Self.isKey(labels[0]) else {
-        throw ConfigurationFileError("expected \(item.key) \"NAME\" { … }")
+    if case .block(let labels, let body) = item.content {
+      switch item.key {
+      case "secret": app.secrets.append(try secret(labels, body))
+      case "share":
+        let settings = try settings(item)
+        try check(settings, ["with"])
+        app.shares.append((try name(of: item), try texts(settings["with"] ?? .null)))
+      case "generate", "value", "copy": try addValue(item, to: &app.values)
+      default:
+        throw ConfigurationFileError(
+          "an application has no block \"\(item.key)\". It has copy, generate, rotation, secret, share and value")
       }
-      return try addBlock(item.key, labels[0], try settings(item), to: &app)
+      return
     }
     let value = try blocks.json(item)
     switch item.key {
@@ -65,19 +73,43 @@ struct ApplicationReader {
     case "create_role": app.createsRole = try flag(value)
     case "share_role_with": app.sharesRoleWith = try texts(value)
     case "reads": app.reads = try texts(value)
+    case "folders": app.folders = try texts(value).map(folder)
     default:
       throw ConfigurationFileError(
-        "an application has no field \"\(item.key)\". It has branch, create_role, database, environment, grants, "
-          + "namespaces, reads, repository, service_accounts and share_role_with, and the blocks copy, generate, "
-          + "rotation, share and value"
+        "an application has no field \"\(item.key)\". It has branch, create_role, database, environment, folders, "
+          + "grants, namespaces, reads, repository, service_accounts and share_role_with, and the blocks copy, generate, "
+          + "rotation, secret, share and value"
       )
     }
   }
 
-  private func addBlock(
-    _ kind: String, _ name: String, _ settings: JSONObject, to app: inout Application
-  ) throws(ConfigurationFileError) {
-    switch kind {
+  private func secret(_ labels: [String], _ body: HCLBody) throws(ConfigurationFileError) -> (String, SecretValues) {
+    guard labels.count == 1 else { throw ConfigurationFileError("expected secret \"PATH\" { … }") }
+    if labels[0].hasSuffix("*") { throw ConfigurationFileError("a secret block names one secret. Use \"folders\"") }
+    var values = SecretValues()
+    for item in body.items { try addValue(item, to: &values) }
+    return (try blocks.path(labels[0]), values)
+  }
+
+  /// A slash at an end is refused, because `team/${var.app}` without a value would take in the whole team.
+  private func folder(_ text: String) throws(ConfigurationFileError) -> String {
+    let path = text.hasSuffix("/*") ? String(text.dropLast(2)) : text
+    guard ConfigurationObject.isPath(path) else {
+      throw ConfigurationFileError("\(HCLText.quoted(text)) is not a valid folder. Write it like \"team/shop\"")
+    }
+    return path
+  }
+
+  private func name(of item: HCLItem) throws(ConfigurationFileError) -> String {
+    guard case .block(let labels, _) = item.content, labels.count == 1, Self.isKey(labels[0]) else {
+      throw ConfigurationFileError("expected \(item.key) \"NAME\" { … }")
+    }
+    return labels[0]
+  }
+
+  private func addValue(_ item: HCLItem, to values: inout SecretValues) throws(ConfigurationFileError) {
+    let settings = try settings(item)
+    switch item.key {
     case "generate":
       try check(settings, ["format", "length"])
       let text = settings["format"]?.stringValue ?? "password"
@@ -86,27 +118,22 @@ struct ApplicationReader {
       }
       let length = FieldValue.canonical(settings["length"] ?? 32, .number).int64Value ?? 0
       guard (16...1024).contains(length) else { throw ConfigurationFileError("\"length\" must be from 16 to 1024") }
-      app.generated.append(GeneratedValue(key: name, format: format, length: Int(length)))
+      values.generated.append(GeneratedValue(key: try name(of: item), format: format, length: Int(length)))
     case "value":
       try check(settings, ["description", "kind"])
       guard let kind = EnteredValue.Kind(rawValue: settings["kind"]?.stringValue ?? "text") else {
         throw ConfigurationFileError(
           "\"kind\" must be text, number, port, url, email, hostname, boolean or json")
       }
-      app.entered.append(
-        EnteredValue(key: name, description: settings["description"]?.stringValue ?? "", kind: kind))
+      values.entered.append(
+        EnteredValue(key: try name(of: item), description: settings["description"]?.stringValue ?? "", kind: kind))
     case "copy":
       try check(settings, ["from"])
       guard let source = settings["from"]?.stringValue.flatMap({ FieldAddress($0) }),
         !source.secret.containsByte(where: { "*+".utf8.contains($0) })
       else { throw ConfigurationFileError("\"from\" must be PATH#FIELD, such as secret/shared/smtp#password") }
-      app.copies.append((name, source))
-    case "share":
-      try check(settings, ["with"])
-      app.shares.append((name, try texts(settings["with"] ?? .null)))
-    default:
-      throw ConfigurationFileError(
-        "an application has no block \"\(kind)\". It has copy, generate, rotation, share and value")
+      values.copies.append((try name(of: item), source))
+    default: throw ConfigurationFileError("a secret has no \"\(item.key)\". It has the blocks copy, generate and value")
     }
   }
 

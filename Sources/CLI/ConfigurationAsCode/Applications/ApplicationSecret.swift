@@ -9,6 +9,8 @@ package struct ApplicationSecret: Sendable {
   package let generated: [GeneratedValue]
   package let entered: [EnteredValue]
   let position: FilePosition
+  /// Whether a `secret` block names it, and not a rule of `app_defaults`.
+  var isFurther: Bool = false
   /// As for `ConfigurationObject`.
   package var namespace: String = ""
 

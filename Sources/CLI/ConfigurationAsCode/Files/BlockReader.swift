@@ -238,7 +238,7 @@ struct BlockReader {
 
   /// A path with its variables, and without slashes around it. If a shell variable is not set, `${var.env}/kv` must not
   /// become the mount `kv`.
-  private func path(_ text: String) throws(ConfigurationFileError) -> String {
+  func path(_ text: String) throws(ConfigurationFileError) -> String {
     let path = try variables.expand(text)
     for segment in text.utf8.split(separator: UInt8(ascii: "/")) {
       if try variables.expand(String(Substring(segment))).isEmpty {

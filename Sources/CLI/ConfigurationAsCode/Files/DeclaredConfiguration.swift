@@ -27,6 +27,7 @@ package struct DeclaredConfiguration: Sendable {
   package private(set) var objects: [ConfigurationObject] = []
   package private(set) var applications: [Application] = []
   package private(set) var secrets: [ApplicationSecret] = []
+  private(set) var folders: [ApplicationFolder] = []
   package private(set) var rotations: [DeclaredRotation] = []
   /// Where the versions of secrets are stored that were sent.
   package private(set) var versionStore: VersionStore?
@@ -41,7 +42,12 @@ package struct DeclaredConfiguration: Sendable {
 
   /// Parts of declarations that cannot work, each with its position.
   package var warnings: [String] {
-    tree.flatMap(\.applications).flatMap { app in app.warnings.map { "\(app.position): \($0)" } }
+    tree.flatMap { part in
+      part.applications.flatMap { app in
+        let misplaced = app.mountWarning(part.defaults.value("kv_mount", app.name))
+        return (app.warnings + [misplaced].compactMap(\.self)).map { "\(app.position): \($0)" }
+      }
+    }
   }
 
   /// Reads all files as one configuration. Their order does not matter.
@@ -128,12 +134,14 @@ package struct DeclaredConfiguration: Sendable {
         try reader.check(secret)
         secrets.append(secret)
       }
+      folders += expansion.folders(app)
     }
     for app in applications { try expansion.checkCopies(of: app, rotations) }
     for index in objects.indices { objects[index].namespace = namespace }
     for index in secrets.indices { secrets[index].namespace = namespace }
     for index in rotations.indices { rotations[index].namespace = namespace }
     try checkUniqueness()
+    try checkClaims()
     try checkCopies()
     if versionStore == nil, let object = objects.first(where: { $0.version > 1 }) {
       throw ConfigurationFileError(
@@ -161,6 +169,10 @@ package struct DeclaredConfiguration: Sendable {
     var secretPaths: StringMap<ApplicationSecret> = [:]
     for secret in secrets {
       if let other = secretPaths[secret.title] {
+        if other.app == secret.app {
+          throw ConfigurationFileError(
+            "the application \"\(secret.app)\" already has the secret \(secret.title)", at: secret.position)
+        }
         throw ConfigurationFileError(
           "the applications \"\(other.app)\" and \"\(secret.app)\" have the same secret, \(secret.title)",
           at: secret.position)

@@ -61,7 +61,12 @@ package struct TokenView: Sendable {
     }
     let others = allowed.map(\.pattern).filter { $0.hasPrefix(mount.path) }
     let instead = others.isEmpty ? "" : " (it may \(capability) \(Self.listed(others)))"
-    return "the role may not \(capability) \(path)\(instead): correct the path, or \(addition)"
+    // The policy of an application is generated, so an edit of it would not last.
+    let block =
+      mount.kvVersion == 2 && capability == "read" && rest.first == "data"
+      ? ". If an app block declares the role, add secret \"\(rest.dropFirst().joined(separator: "/"))\" {} to it instead"
+      : ""
+    return "the role may not \(capability) \(path)\(instead): correct the path, or \(addition)\(block)"
   }
 
   private func mount(of path: String) -> EngineMount? { mounts?.first { (path + "/").hasPrefix($0.path) } }

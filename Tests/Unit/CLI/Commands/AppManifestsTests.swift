@@ -40,6 +40,22 @@ import Testing
     #expect(fixture.requests.isEmpty)
   }
 
+  @Test func restartsWorkloadsOfAnyKindAndWarnsOfALoginWithoutOne() {
+    #expect(fixture.run("app", "manifests", "-namespace=shop", "-restart=sts/db", "-restart=web", "billing", "a") == 0)
+    #expect(fixture.output.contains("  - kind: StatefulSet\n    name: db\n  - kind: Deployment\n    name: web\n"))
+    #expect(!fixture.errors.contains("-restart"))
+    #expect(fixture.run("app", "manifests", "billing", "a") == 0)
+    #expect(fixture.errors.contains("-restart=KIND/NAME"))
+  }
+
+  @Test func printsAResourceForEachFurtherSecret() {
+    fixture.files["b/x.hcl"] = Array(
+      #"app "blog" { secret "blog/openai" {} secret "blog/a/key" {} secret "blog/b/key" {} folders = ["blog"] }"#.utf8)
+    #expect(fixture.run("app", "manifests", "blog", "b") == 0)
+    #expect(lines("  name: ") == ["blog", "blog", "blog-openai", "blog-blog-a-key", "blog-blog-b-key"])
+    #expect(lines("  path: ") == ["blog/openai", "blog/a/key", "blog/b/key"])
+  }
+
   @Test func printsAnnotationsForTheInjector() {
     #expect(fixture.run("app", "manifests", "-delivery=injector", "billing", "a") == 0)
     #expect(lines("kind: ") == ["ServiceAccount", "ServiceAccount"])
@@ -90,7 +106,8 @@ import Testing
     (["ledger"], "Choose one with -namespace"), (["-namespace=shop", "ledger"], "does not admit -namespace=shop"),
     (["-service-account=a", "billing"], "does not admit"), (["job"], "no service_accounts"),
     (["old_name"], "does not allow"), (["none"], "Declared are: billing"), (["-delivery=a", "billing"], "-delivery"),
-    (["-delivery=injector", "-restart=a", "billing"], "-restart"),
+    (["-delivery=injector", "-restart=a", "billing"], "-restart"), (["-restart=Job/a", "billing"], "KIND/NAME"),
+    (["-restart=Deployment/", "billing"], "KIND/NAME"),
   ])
   func refusesManifestsThatCannotWork(words: [String], reason: String) {
     #expect(fixture.runAll(["app", "manifests"] + words + ["a"]) == 1)

@@ -37,6 +37,66 @@ import Testing
     } catch { return "\(error)" }
   }
 
+  @Test(arguments: [
+    (
+      #"app "a" { folders = ["b"] } app "b" {}"#,
+      #""a" cannot have kvv2/b/config, which belongs to the application "b""#
+    ),
+    (#"app "a" { folders = ["x/*"] } app "b" { folders = ["x/y"] }"#, #""a" cannot have kvv2/x/y/"#),
+    (#"app "a" { folders = ["x"] } app "b" { folders = ["x"] }"#, "cannot have kvv2/x/"),
+    (#"app "a" { folders = ["x"] } app "b" { secret "x/y/z" {} }"#, "cannot have kvv2/x/y/z"),
+    (#"app "a" { secret "b/config" {} } app "b" {}"#, "have the same secret"),
+    (#"app "a" { secret "b/key" {} } app "b" { share "key" { with = ["a"] } }"#, "have the same secret"),
+    (#"app "a" { secret "a/config" {} }"#, "already has the secret"),
+    (
+      #"secret_versions { mount = "kvv2" path = "coffer/versions" } app "a" { folders = ["coffer"] }"#,
+      "secret_versions"
+    ),
+    (#"app "a" { folders = ["x"] } app "b" { copy "k" { from = "kvv2/x/y#k" } }"#, "does not share kvv2/x/y"),
+    (#"app "a" {} app "b" { secret "b/x" { copy "k" { from = "kvv2/a/config#k" } } }"#, "does not share"),
+    (#"app "a" { folders = ["*"] }"#, "cannot be the path"), (#"app "a" { folders = ["x/+"] }"#, "cannot be the path"),
+    (#"app "a" { folders = ["/*"] }"#, "not a valid folder"),
+    (#"app "a" { folders = ["x/../b"] }"#, "not a valid folder"),
+    (#"variable "v" { default = "" } app "a" { folders = ["team/${var.v}"] }"#, "not a valid folder"),
+    (#"app "a" { secret "a/*" {} }"#, #"Use "folders""#), (#"app "a" { secret "a/{{x}}" {} }"#, "cannot be the path"),
+    (#"app "a" { secret "a/b" { generate "k" {} value "k" {} } }"#, "the same name"),
+    (#"app "a" { secret "a/b" { with = [] } }"#, #"a secret has no "with""#),
+    (#"app "a" { folders = ["x"] secret "x/y" {} } app "b" { folders = ["xy"] secret "x" {} }"#, "accepted"),
+  ])
+  func twoApplicationsCannotClaimOnePath(text: String, reason: String) {
+    #expect(error(text).contains(reason), "\(error(text))")
+  }
+
+  @Test func aFolderCannotTakeInWhatAuthorizesARotation() {
+    let rotation = """
+      rotation "key" {
+        secret = "kvv2/a/key"
+        host   = "api.example.com"
+        interval = "30d"
+        inputs = { admin = "${kv.kvv2/vendor/admin#token}" }
+        create {
+          path    = "/keys"
+          headers = { Authorization = "{{input.admin}}" }
+          take    = { key = "/key" }
+        }
+        check {
+          path    = "/me"
+          headers = { Authorization = "{{value.key}}" }
+        }
+        revoke { path = "/keys/{{value.key}}" }
+      }
+
+      """
+    #expect(error(rotation + #"app "a" { folders = ["a"] }"#) == "accepted")
+    for claim in [#"folders = ["vendor"]"#, #"secret "vendor/admin" {}"#] {
+      #expect(error(rotation + "app \"a\" { \(claim) }").contains(#"belongs to the rotation "key""#))
+    }
+  }
+
+  @Test func aPathThatRepeatsTheMountGetsAWarning() throws {
+    #expect(try read(#"app "a" { folders = ["kvv2/a"] }"#).warnings.joined().contains("is kvv2/kvv2/a"))
+  }
+
   private func creationStatements(_ text: String) throws -> [String] {
     let role = try #require(try read(text).objects.first { $0.kind.name == "database_role" })
     return (role.fields["creation_statements"]?.arrayValue ?? []).compactMap(\.stringValue)

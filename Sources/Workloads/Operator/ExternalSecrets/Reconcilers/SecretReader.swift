@@ -108,7 +108,7 @@ final class SecretReader {
   private func first<Result>(
     _ places: [SecretPlace], _ read: (SecretPlace) throws(Interruption) -> Result?
   ) throws(Interruption) -> Result? {
-    var refusal: (error: Interruption, request: ServerRequest)?
+    var refusals: [(place: SecretPlace, error: Interruption, request: ServerRequest)] = []
     let ordered = PathMemory.order(places, attempt.memory.places)
     for place in ordered {
       do throws(Interruption) {
@@ -118,11 +118,15 @@ final class SecretReader {
       } catch {
         guard let request = lastRequest else { throw error }
         guard case .server(.refused(403, _)) = error else { throw attempt.explained(error, of: request) }
-        if place == places.first || place == ordered.first { refusal = (error, request) }
+        refusals.append((place, error, request))
       }
     }
-    if let refusal { throw attempt.explained(refusal.error, of: refusal.request) }
-    return nil
+    guard let refusal = refusals.first(where: { $0.place == places.first || $0.place == ordered.first }) else {
+      return nil
+    }
+    // A store's path that ends with `data` works, so the cause is the policy for the place that was meant.
+    let meant = refusal.place.mount.last == "data" ? refusals.first { $0.place.mount.last != "data" } : nil
+    throw attempt.explained((meant ?? refusal).error, of: (meant ?? refusal).request)
   }
 
   /// The member `data` of the response; nil if the server says that nothing is there.

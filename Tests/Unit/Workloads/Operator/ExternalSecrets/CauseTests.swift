@@ -9,13 +9,15 @@ import Testing
 /// What the Events of an ExternalSecret tell depends on whose login it has.
 @Suite struct CauseTests {
   /// The warnings for an ExternalSecret in `web`, whose store logs in with an account of this namespace.
-  private func warnings(accountIn namespace: String, refusesLogins: Bool = false) throws -> String {
+  private func warnings(accountIn namespace: String, refusesLogins: Bool = false, path: String = "secret") throws
+    -> String
+  {
     let shop = try SimulatedShop()
     try shop.create(.serviceAccount, "reader", "{}", namespace: namespace)
     try shop.create(
       .clusterSecretStore, "vault",
       #"""
-      {"provider": {"vault": {"server": "https://vault", "path": "secret", "auth": {"kubernetes": {
+      {"provider": {"vault": {"server": "https://vault", "path": "\#(path)", "auth": {"kubernetes": {
         "role": "platform", "serviceAccountRef": {"name": "reader", "namespace": "\#(namespace)"}}}}}}
       """#)
     shop.simulation.run(.seconds(2))
@@ -42,6 +44,13 @@ import Testing
     #expect(try warnings(accountIn: "web").contains("(it may read secret/data/merger/*)"))
     #expect(
       try warnings(accountIn: "web", refusesLogins: true).contains("does not admit the ServiceAccount web/reader"))
+  }
+
+  @Test func aStoreWhosePathEndsWithDataIsToldOfItsPolicy() throws {
+    let denial = try warnings(accountIn: "web", path: "secret/data")
+    #expect(denial.contains("the role may not read secret/data/web"))
+    #expect(denial.contains(#"add secret "web" {}"#))
+    #expect(!denial.contains("twice"))
   }
 
   @Test func aSharedLoginIsNot() throws {

@@ -86,7 +86,7 @@ bench: build ## throughput beside nginx, latency and memory of a server. VAULT=B
 	@Scripts/test-programs extended bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run
 	@Benchmarks/Counts/run .build/release/coffer $(AGAINST)
-	@Benchmarks/Operator/run && Benchmarks/Operator/run --namespaces 1000
+	@Benchmarks/Operator/run && Benchmarks/Operator/run --pods 10 && Benchmarks/Operator/run --namespaces 1000
 	@$(if $(VAULT),Benchmarks/Vault/run .build/release/coffer "$(VAULT)" --chart docs/pictures/beside-vault.svg)
 	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/Release/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \

@@ -365,7 +365,7 @@ let workloads = Folder(
       at: "Operator/ManifestCheck",
       imports: [
         "ExternalSecrets", "Injector", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
-        "VaultSecrets", "WorkloadAccess", "YAML",
+        "VaultSecrets", "WorkloadAccess", "WorkloadStatus", "YAML",
       ]),
     Module(
       "Reconciliation",
@@ -493,7 +493,8 @@ let program = Folder(
 /// because the shared one ignores CEmptyNormalization. With RELRO, the loader makes the table of symbols read-only.
 let executable = Target.executableTarget(
   name: "coffer", dependencies: dependencies(["CEmptyNormalization", "Primitives", "Program"]), path: "Sources/coffer",
-  swiftSettings: swiftSettings(), linkerSettings: [.unsafeFlags(["-static-stdlib", "-Xlinker", "-zrelro", "-Xlinker", "-znow"])])
+  swiftSettings: swiftSettings(),
+  linkerSettings: [.unsafeFlags(["-static-stdlib", "-Xlinker", "-zrelro", "-Xlinker", "-znow"])])
 
 /// What several test targets share, in Tests/Support.
 let fixtures: [Target] = [

@@ -62,6 +62,8 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case sessionsOpen = "sessions_open"
   case emergencyLogin = "emergency_login"
   case deliveryFailing = "delivery_failing"
+  case deadCredential = "dead_credential"
+  case restartFailed = "restart_failed"
   case operatorSilent = "operator_silent"
   case problemsOmitted = "problems_omitted"
 }

@@ -304,6 +304,16 @@ extension ProblemKind {
         summary: "a Kubernetes resource that was ready no longer delivers its secret",
         remedy: "remove the cause that `coffer kubernetes status` names", runbook: "a-secret-out-of-sync",
         end: "the resource no longer fails")
+    case .deadCredential:
+      ProblemDefinition(
+        .warning, [.acceptedTogether], group: "delivery", summary: "a pod still has a credential whose lease has ended",
+        remedy: "replace the pods that `coffer kubernetes status` names", runbook: "a-pod-with-a-dead-credential",
+        end: "no pod has an ended lease of the resource any more")
+    case .restartFailed:
+      ProblemDefinition(
+        .warning, [.acceptedTogether], group: "delivery", summary: "a workload was not restarted for its new Secret",
+        remedy: "remove the cause that `coffer kubernetes status` names", runbook: "a-pod-with-a-dead-credential",
+        end: "the workloads are restarted, or need no restart")
     case .operatorSilent:
       ProblemDefinition(
         .failure, [.pages], group: "delivery", summary: "the Kubernetes operator does not run, so no Secret is updated",

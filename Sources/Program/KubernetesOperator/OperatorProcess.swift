@@ -16,6 +16,7 @@ internal import SecretMemory
 internal import ServerLogging
 internal import ServerMetrics
 internal import VaultSecrets
+internal import WorkloadStatus
 
 /// Runs the operator until a signal ends it. Of several replicas, the leader works and the others wait.
 struct OperatorProcess {
@@ -44,7 +45,7 @@ struct OperatorProcess {
     /// A second address, without the metrics.
     var probeAddress = ""
     /// The name of the lease that the leader holds.
-    var lease = "coffer-operator"
+    var lease = OperatorLease.name
     /// Whether to leave resources to the original operators while they run.
     var noticesOtherOperators = true
     /// Whether tokens with leases are kept in Secrets for the next leader.
@@ -84,7 +85,9 @@ struct OperatorProcess {
     }
     let instance = "\(settings.instance)-\(RandomSource.system.base62(8))"
     let lease = ObjectName(namespace: settings.account.namespace, name: settings.lease)
-    let election = LeaderElection(client, lease: lease, identity: instance)
+    let election = LeaderElection(
+      client, lease: lease, identity: instance,
+      annotations: OperatorLease.annotations(namespaces: settings.namespaces, families: families))
     let work = LeaderWork {
       try leaderWork(limitedBy: election, instance: instance)
     } failed: {

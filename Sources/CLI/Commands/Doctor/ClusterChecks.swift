@@ -51,8 +51,8 @@ struct ClusterChecks {
   }
 
   private func failingAgents() throws(KubernetesError) -> [DoctorFinding] {
-    let pods = try ClusterStatus(cluster, namespace: nil).entries.filter {
-      $0.kind == ResourceType.pod.kind && $0.state != .ready && !$0.cause.isEmpty
+    let pods = try ClusterStatus(cluster, namespace: nil, pause: nil).entries.filter {
+      $0.hasAgent && $0.state != .ready && !$0.cause.isEmpty
     }
     if pods.isEmpty { return [] }
     let names = pods.prefix(10).map(\.name.description).joined(separator: ", ") + (pods.count > 10 ? ", …" : "")

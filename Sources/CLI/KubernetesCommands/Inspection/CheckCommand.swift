@@ -47,7 +47,10 @@ struct CheckCommand: Command {
     - Templates must have valid syntax.
     - An object fails if its SecretStore is in another Kubernetes namespace.
     - A store with the operator's own identity gets a warning, unless it is a ClusterSecretStore with
-    conditions. Warnings do not change the exit status.
+    conditions.
+    - A restart target that the manifests lack gets a warning. So does a workload that reads a dynamic
+    login as environment variables or by subPath, if nothing restarts it.
+    - Warnings do not change the exit status.
 
     The check skips:
 
@@ -96,7 +99,9 @@ struct CheckCommand: Command {
       for line in Self.lines(objects) { output.line(line) }
       // Pipelines search the output for these words, so they appear only if they apply.
       let counts = [(failures, "failed"), (skips, "skipped")].filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
-      let summary = counts.isEmpty ? "everything is fine" : counts.joined(separator: ", ")
+      var summary = counts.isEmpty ? "everything is fine" : counts.joined(separator: ", ")
+      let warnings = objects.flatMap(\.findings).count { $0.result == .warning }
+      if counts.isEmpty, warnings > 0 { summary += ", apart from \(warnings) warning\(warnings == 1 ? "" : "s")" }
       if !objects.isEmpty { output.line("\(objects.count) object\(objects.count == 1 ? "" : "s"): \(summary)") }
     } else {
       output.structured([

@@ -19,6 +19,9 @@ struct KubernetesStatusCommand: Command {
     paths on the server, and the workloads that get these. Below the table is the cause for each one
     that is not ready, and the exit status is then 2. It also names those whose watch is down.
 
+    A resource is not ready here, whatever its own condition says, if a pod still has one of its ended
+    leases, or if a rollout restart has failed. Its state is Unknown while no operator runs.
+
     With a path, it lists the workloads that get this secret. A folder ends with a slash.
 
         $ coffer kubernetes status -namespace=shop
@@ -62,8 +65,10 @@ struct KubernetesStatusCommand: Command {
       ].map(PlainText.oneLine)
     }
     output.line(Table.text(header: ["Namespace", "Object", "State", "Age", "Secrets", "Workloads"], rows: rows))
-    for entry in entries where !entry.cause.isEmpty {
-      output.line("\n" + PlainText.oneLine("\(entry.kind) \(entry.name): \(entry.cause)"))
+    for entry in entries {
+      for text in [entry.cause] + entry.deadCredentials.map(\.text) where !text.isEmpty {
+        output.line("\n" + PlainText.oneLine("\(entry.kind) \(entry.name): \(text)"))
+      }
     }
   }
 

@@ -21,16 +21,20 @@ package final class LeaderElection: Sendable {
 
   private let client: APIServerClient
   private let name: ObjectName
+  private let annotations: StringMap<String>
   private let times: LeaseTimes
   private let timing: Timing
   private let state: ConditionLocked<State>
 
   /// - Parameter identity: unique among the replicas, such as the pod's name with a random part.
+  /// - Parameter annotations: the leader writes them into the lease.
   package init(
-    _ client: APIServerClient, lease name: ObjectName, identity: String, times: LeaseTimes = LeaseTimes(),
+    _ client: APIServerClient, lease name: ObjectName, identity: String, annotations: StringMap<String> = [:],
+    times: LeaseTimes = LeaseTimes(),
     timing: Timing = Timing()
   ) {
     self.name = name
+    self.annotations = annotations
     self.times = times
     self.timing = timing
     let state = ConditionLocked(State(candidate: Candidate(identity: identity, times: times)))
@@ -103,7 +107,8 @@ package final class LeaderElection: Sendable {
       (state.candidate.mayWrite(old, now: now), state.candidate)
     }
     guard mayWrite else { return nil }
-    let new = candidate.lease(name, after: old, time: timing.wall.now())
+    var new = candidate.lease(name, after: old, time: timing.wall.now())
+    for (key, value) in annotations { new.annotations[key] = value }
     let written: KubernetesObject
     if old == nil {
       written = try client.create(.lease, new)

@@ -17,11 +17,13 @@ struct ClusterSurvey: Sendable {
   private static let lifetime: TimeSpan = .seconds(15)
 
   private let client: APIServerClient?
+  private let home: String
   private let clock: WallClock
   private let last: FiberMutex<Reading?> = FiberMutex(nil)
 
   init(_ access: ClusterAccess?, http: any HTTPClient, clock: WallClock) {
     client = access.map { APIServerClient($0, http: http, version: Version.number) }
+    home = access?.namespace ?? ""
     self.clock = clock
   }
 
@@ -55,7 +57,7 @@ struct ClusterSurvey: Sendable {
       if let last, !last.expiry.hasPassed { return last }
       let end = Deadline(after: Self.timeLimit)
       let result = Result { () throws(KubernetesError) in
-        try ClusterStatus(client.limited { end.remaining }, namespace: nil)
+        try ClusterStatus(client.limited { end.remaining }, namespace: nil, operatorNamespace: home, pause: nil)
       }
       let reading = Reading(result: result, time: clock.now(), expiry: Deadline(after: Self.lifetime))
       last = reading

@@ -55,23 +55,43 @@ final class DeliveryCheck: Sendable {
         .operatorSilent, "the operator in \(namespace) has not renewed its Lease since \(time.rfc3339)", of: namespace)
     }
     let failing: [ServerProblem] = report.failing.map { entry in
-      let subject = Self.subject(entry)
-      // The resource's editors choose its texts, so they come last, and on one line.
-      let text = String(decoding: entry.cause.utf8.prefix(300).map { max($0, 0x20) }, as: UTF8.self)
       let state = entry.awaitsOperator ? "is not synced" : "was ready, and now fails"
-      var problem = ServerProblem(.deliveryFailing, "\(subject) \(state): \(text)", of: subject)
-      problem.scope = ServerProblem.Scope(entry.name.namespace, limit: Self.maxOfNamespace)
+      var problem = Self.problem(.deliveryFailing, entry, state, cause: entry.cause)
       problem.isConsequence = failingMounts.contains { mount in
         mount.type == "kubernetes" && mount.path.hasPrefix("auth/")
           || entry.secrets.paths.contains { $0.hasPrefix(mount.path) }
       }
       return problem
     }
-    let unready = StringSet(report.unready.map(Self.subject))
-    return .limited(silent + failing) {
-      [knowsOperators = report.knowsOperators, isComplete = report.frozenSecrets != nil] in
-      $0.kind == .operatorSilent ? knowsOperators : isComplete && !unready.contains($0.subject)
+    let dead = report.withDeadCredentials.map {
+      Self.problem(.deadCredential, $0, "has a new lease", cause: DeadCredential.summary(of: $0.deadCredentials))
     }
+    let unrestarted = report.unrestarted.map {
+      Self.problem(.restartFailed, $0, "has a new secret", cause: $0.restartFailure ?? "")
+    }
+    let unready = StringSet(report.unready.map(Self.subject))
+    let isComplete = report.frozenSecrets != nil
+    return .limited(silent + failing + dead + unrestarted) {
+      [knowsOperators = report.knowsOperators, knowsPods = report.knowsPods] problem in
+      switch problem.kind {
+      case .operatorSilent: knowsOperators
+      case .deadCredential: isComplete && knowsPods
+      case .restartFailed: isComplete
+      default: isComplete && !unready.contains(problem.subject)
+      }
+    }
+  }
+
+  private static func problem(_ kind: ProblemKind, _ entry: StatusEntry, _ state: String, cause: String)
+    -> ServerProblem
+  {
+    let subject = subject(entry)
+    // The resource's editors choose its texts, so they come last, and on one line.
+    let text = String(
+      decoding: cause.utf8.prefix(kind == .deadCredential ? 900 : 300).map { max($0, 0x20) }, as: UTF8.self)
+    var problem = ServerProblem(kind, "\(subject) \(state): \(text)", of: subject)
+    problem.scope = ServerProblem.Scope(entry.name.namespace, limit: maxOfNamespace)
+    return problem
   }
 
   /// The API server allows no slash in these names.

@@ -78,6 +78,7 @@ package struct ManifestCheck {
       } while !questions.isEmpty
       responses.append(response)
     }
+    let restarts = RestartCheck(manifests.objects)
     return found.map { object, needs in
       var checked = CheckedObject(
         kind: object.kind, namespace: object.name.namespace, name: object.name.name, findings: needs.findings)
@@ -85,6 +86,7 @@ package struct ManifestCheck {
         for finding in responses.first(where: { $0.login == need.login })?.findings(need) ?? []
         where !checked.findings.contains(finding) { checked.findings.append(finding) }
       }
+      checked.findings += restarts.findings(for: object)
       return checked
     }
   }

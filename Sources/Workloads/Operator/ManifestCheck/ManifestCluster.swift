@@ -36,7 +36,7 @@ final class ManifestCluster {
     }
   }
 
-  private func object(_ key: ObjectKey) -> KubernetesObject? {
+  func object(_ key: ObjectKey) -> KubernetesObject? {
     // Their contents can come from elsewhere, even if the manifests have the objects.
     if key.type == .secret || key.type == .configMap { return standIn(key) }
     if let found = all(key.type, key.name.namespace).first(where: { $0.name == key.name }) { return found }

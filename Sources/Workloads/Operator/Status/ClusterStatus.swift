@@ -1,5 +1,4 @@
 internal import ExternalSecrets
-internal import Handover
 internal import JSONText
 package import KubernetesClient
 package import Primitives
@@ -14,30 +13,45 @@ package struct ClusterStatus {
   private static let types: [ResourceType] = ResourceKind.types(.reportsReady)
 
   /// By namespace.
-  package private(set) var entries: [StatusEntry] = []
+  package internal(set) var entries: [StatusEntry] = []
   /// The plurals of the types that the caller may not list.
   package private(set) var forbidden: [String] = []
   private var workloads: [Workload] = []
-  private let api: any KubernetesAPI
-  private let namespace: String?
+  let api: any KubernetesAPI
+  let namespace: String?
 
-  /// - Parameter namespace: nil for the whole cluster.
-  package init(_ api: any KubernetesAPI, namespace: String?, now: Timestamp = WallClock.system.now())
-    throws(KubernetesError)
-  {
+  /// - Parameters:
+  ///   - namespace: nil for the whole cluster.
+  ///   - operatorNamespace: where to look for the operator's Lease, if the caller may not list all.
+  ///   - pause: blocks for a time. Nil for a caller that may not wait, and whose clock is that of the cluster.
+  package init(
+    _ api: any KubernetesAPI, namespace: String?, operatorNamespace: String = "coffer",
+    now: Timestamp = WallClock.system.now(), pause: ((TimeSpan) -> Void)? = { WallClock.blockThread(for: $0) }
+  ) throws(KubernetesError) {
     self.api = api
     self.namespace = namespace
-    let pods = try api.list(.pod, namespace: namespace) { Workload(.pod, $0) != nil || Self.isOfOriginal($0) }
-    workloads = pods.compactMap { Workload(.pod, $0) }
-    for type in Workload.types {
-      workloads += try list(type) { Workload(type, $0) != nil }.compactMap { Workload(type, $0) }
+    let listed = Result { () throws(KubernetesError) in
+      try api.list(.pod, namespace: namespace) { Workload(.pod, $0) != nil || Self.isOfOriginal($0) }
     }
+    if case .failure(let error) = listed {
+      guard error.status == 403 else { throw error }
+      forbidden.append(ResourceType.pod.plural)
+    }
+    let pods = try? listed.get()
+    workloads = (pods ?? []).compactMap { Workload(.pod, $0) }
+    let (existing, withAgents) = try addWorkloads()
     try addResources()
-    entries += pods.compactMap { pod in Workload(.pod, pod).flatMap { StatusEntry(pod: pod, $0) } }
+    // Without any right, an empty list would look like good news.
+    if entries.isEmpty { _ = try listed.get() }
+    entries += (pods ?? []).compactMap { pod in Workload(.pod, pod).flatMap { StatusEntry(pod: pod, $0) } }
     try addCauses()
     try addRefusedLogins()
     try addAgentProblems(now: now)
-    try addWaiting(pods: namespace == nil ? pods : nil)
+    try addRefusedPods(of: withAgents)
+    addRestartProblems(existing: existing)
+    addDeadCredentials(pods: pods, now: now)
+    let operators = entries.isEmpty ? [] : try readOperators(home: operatorNamespace, now: now, pause: pause)
+    try addUnattended(pods: namespace == nil ? pods ?? [] : nil, operators: operators)
     entries.sort { $0.name.namespace < $1.name.namespace }
   }
 
@@ -76,7 +90,7 @@ package struct ClusterStatus {
 
   // MARK: Reading
 
-  private mutating func list(
+  mutating func list(
     _ type: ResourceType, where isWanted: (KubernetesObject) -> Bool = { _ in true }
   ) throws(KubernetesError) -> [KubernetesObject] {
     guard type.isNamespaced || namespace == nil else { return [] }
@@ -84,19 +98,41 @@ package struct ClusterStatus {
       // A cluster has only the definitions of the resources that its operator serves.
       if error.isNotFound { return [] }
       guard error.status == 403 else { throw error }
-      forbidden.append(type.plural)
+      if !forbidden.contains(type.plural) { forbidden.append(type.plural) }
       return []
     }
   }
 
   /// Reads an object only once. What cannot be read makes the paths incomplete.
-  private func find(_ type: ResourceType, _ name: ObjectName, _ known: inout [ObjectKey: KubernetesObject?])
+  func find(_ type: ResourceType, _ name: ObjectName, _ known: inout [ObjectKey: KubernetesObject?])
     -> KubernetesObject?
   {
     if let object = known[ObjectKey(type, name)] { return object }
     let object = try? api.get(type, name)
     known[ObjectKey(type, name)] = .some(object)
     return object
+  }
+
+  /// Returns the names of all workloads of the types that the caller may list, and the workloads with agents.
+  private mutating func addWorkloads() throws(KubernetesError) -> (
+    existing: [ResourceType: Set<ObjectName>], withAgents: [(type: ResourceType, object: KubernetesObject)]
+  ) {
+    var existing: [ResourceType: Set<ObjectName>] = [:]
+    var withAgents: [(type: ResourceType, object: KubernetesObject)] = []
+    for type in Workload.types {
+      var names: Set<ObjectName> = []
+      let users = try list(type) { object in
+        names.insert(object.name)
+        return Workload(type, object) != nil
+      }
+      if !forbidden.contains(type.plural) { existing[type] = names }
+      for object in users {
+        guard let workload = Workload(type, object) else { continue }
+        workloads.append(workload)
+        if workload.agent != nil { withAgents.append((type, object)) }
+      }
+    }
+    return (existing, withAgents)
   }
 
   private mutating func addResources() throws(KubernetesError) {
@@ -137,108 +173,5 @@ package struct ClusterStatus {
       entry.workloads = StringSet(users.map(\.name)).sorted()
     }
     return entry
-  }
-
-  private static func isOfOriginal(_ pod: KubernetesObject) -> Bool {
-    ResourceFamily.allCases.contains { $0.isLiveController(pod) }
-  }
-
-  /// Marks the resources that Coffer leaves to an original operator without a ready pod. Nobody syncs them, so their
-  /// own status stays as it was.
-  /// - Parameter pods: those of the whole cluster, if they are listed already.
-  mutating func addWaiting(pods: [KubernetesObject]?) throws(KubernetesError) {
-    if entries.isEmpty { return }
-    var known: [ObjectKey: KubernetesObject?] = [:]
-    var causes: StringMap<String> = [:]
-    do throws(KubernetesError) {
-      let pods = if let pods { pods } else { try api.list(.pod, namespace: nil, where: Self.isOfOriginal) }
-      for family in ResourceFamily.allCases {
-        let state = OriginalState(pods: pods.filter(family.isLiveController))
-        guard case .notReady(let pod, _) = state else { continue }
-        let responsibility = Responsibility { _ in state }
-        for type in ResourceKind.types(.reportsReady, of: family)
-        where entries.contains(where: { $0.kind == type.kind }) {
-          for object in try api.listWithManagers(type, namespace: namespace) {
-            if responsibility.serves(object, type, api, find: { [self] in find($0, $1, &known) }) { continue }
-            causes[object.uid] = "it waits for \(family.title), whose pod \(pod) is not ready: repair or remove that"
-          }
-        }
-      }
-    } catch {
-      // The rights for one namespace do not cover the operators' pods.
-      guard error.status == 403 else { throw error }
-    }
-    for index in entries.indices where entries[index].state != .frozen {
-      guard let cause = causes[entries[index].uid] else { continue }
-      entries[index].state = .notReady
-      entries[index].cause = cause
-      entries[index].awaitsOperator = true
-    }
-  }
-
-  /// A VaultAuth does not log in, so its own conditions do not tell that its role is wrong. It is not ready while a
-  /// resource fails with the cause that the operator has reported at it.
-  private mutating func addRefusedLogins() throws(KubernetesError) {
-    let failing = entries.filter { $0.state == .notReady && $0.target != nil && !$0.cause.isEmpty }
-    let ready: [Int] = entries.indices.filter {
-      entries[$0].kind == ResourceType.vaultAuth.kind && entries[$0].state == .ready
-    }
-    if failing.isEmpty || ready.isEmpty { return }
-    let events = try list(.event) { $0["type"] == "Warning" && $0["involvedObject"]?["kind"] == "VaultAuth" }
-    for index in ready {
-      for event in events where event["involvedObject"]?["uid"] == .string(entries[index].uid) {
-        let message = event["message"]?.stringValue ?? ""
-        let namespace = entries[index].name.namespace
-        guard failing.contains(where: { $0.name.namespace == namespace && message.hasSuffix($0.cause) }) else {
-          continue
-        }
-        entries[index].state = .notReady
-        entries[index].cause = message
-      }
-    }
-  }
-
-  /// A pod stays ready while its agent fails, so that it keeps its traffic. The agent's liveness probe prints the
-  /// problem, which the kubelet repeats as an Event at least every five minutes.
-  private mutating func addAgentProblems(now: Timestamp) throws(KubernetesError) {
-    let ready = entries.indices.filter { entries[$0].kind == ResourceType.pod.kind && entries[$0].state == .ready }
-    if ready.isEmpty { return }
-    let events = try list(.event) { event in
-      let time = event["lastTimestamp"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
-      return event["reason"] == "Unhealthy" && time.map { now - $0 < .minutes(6) } == true
-        && event["involvedObject"]?["fieldPath"]?.stringValue?.hasSuffix("{vault-agent}") == true
-    }
-    var problems: StringMap<String> = [:]
-    for event in events {
-      guard let text = event["message"]?.stringValue?.after(prefix: "Liveness probe failed: ") else { continue }
-      problems[event["involvedObject"]?["uid"]?.stringValue ?? ""] = String(text).trimmingWhitespace()
-    }
-    for index in ready {
-      guard let problem = problems[entries[index].uid] else { continue }
-      entries[index].state = .notReady
-      entries[index].cause = problem
-    }
-  }
-
-  /// The conditions of the External Secrets resources have fixed texts, and pods have none for their agent. Their last
-  /// warning has the cause.
-  private mutating func addCauses() throws(KubernetesError) {
-    let ownKinds = StringSet(ResourceKind.types(of: .vso).map(\.kind))
-    let open = entries.indices.filter { index in
-      let entry = entries[index]
-      return entry.state != .ready && entry.state != .frozen && !ownKinds.contains(entry.kind)
-        && (entry.kind != ResourceType.pod.kind || entry.cause.isEmpty)
-    }
-    if open.isEmpty { return }
-    let uids = StringSet(open.map { entries[$0].uid })
-    func uid(_ event: KubernetesObject) -> String { event["involvedObject"]?["uid"]?.stringValue ?? "" }
-    // Times have whole seconds, and a resource often fails for one cause right after another.
-    func time(_ event: KubernetesObject) -> (String, UInt64) {
-      (event["lastTimestamp"]?.stringValue ?? event["eventTime"]?.stringValue ?? "", UInt64(event.resourceVersion) ?? 0)
-    }
-    var warnings: StringMap<String> = [:]
-    let events = try list(.event) { $0["type"] == "Warning" && uids.contains(uid($0)) }
-    for event in events.sorted(by: { time($0) < time($1) }) { warnings[uid(event)] = event["message"]?.stringValue }
-    for index in open { entries[index].cause = warnings[entries[index].uid] ?? entries[index].cause }
   }
 }

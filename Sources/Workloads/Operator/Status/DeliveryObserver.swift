@@ -1,6 +1,6 @@
-internal import JSONText
 package import KubernetesClient
 package import Primitives
+internal import Reconciliation
 
 /// What has stopped working in the delivery of secrets.
 package struct DeliveryReport: Sendable {
@@ -8,6 +8,12 @@ package struct DeliveryReport: Sendable {
   package var unready: [StatusEntry] = []
   /// Those of `unready` that were ready before, or wait for an original operator.
   package var failing: [StatusEntry] = []
+  /// The resources whose last restart has failed.
+  package var unrestarted: [StatusEntry] = []
+  /// The resources with `deadCredentials`.
+  package var withDeadCredentials: [StatusEntry] = []
+  /// False if the pods of a resource with ended leases could not be listed.
+  package var knowsPods: Bool = true
   /// As `NAMESPACE/NAME`. Nil unless all kinds of resources could be listed.
   package var frozenSecrets: [String]?
   package var silentOperators: [(namespace: String, lastRenewal: Timestamp)] = []
@@ -19,10 +25,8 @@ package struct DeliveryReport: Sendable {
 
 /// Compares each look at the operator's resources and Lease with the one before.
 package struct DeliveryObserver: Sendable {
-  private static let leaseName: String = "coffer-operator"
-  /// An operator that restarts takes its Lease again well within this time.
-  private static let maxSilence: TimeSpan = .seconds(45)
-
+  /// After a revocation, the restart needs a moment.
+  private static let restartTime: TimeSpan = .seconds(15)
   /// A cluster can have many pods, so they are listed rarely, unless resources wait for one.
   private static let podInterval: TimeSpan = .minutes(5)
 
@@ -32,6 +36,8 @@ package struct DeliveryObserver: Sendable {
   private var wereReady: StringSet = []
   /// By namespace.
   private var renewals: StringMap<Timestamp> = [:]
+  /// By the uid of a resource, its ended leases that no pod has. No pod can get them again, so it needs no further look.
+  private var unusedLeases: StringMap<[ReplacedLease]> = [:]
 
   package init() {}
 
@@ -40,7 +46,7 @@ package struct DeliveryObserver: Sendable {
   ) throws(KubernetesError) -> DeliveryReport {
     var status = try ClusterStatus(resourcesOf: api)
     if podsListed.map({ $0 <= now && now - $0 < Self.podInterval }) != true {
-      try status.addWaiting(pods: nil)
+      try status.addUnattended(pods: nil)
       podsListed = status.entries.isEmpty || status.entries.contains(where: \.awaitsOperator) ? nil : now
     }
     let entries = status.entries.filter { $0.target != nil || $0.kind == ResourceType.pushSecret.kind }
@@ -50,6 +56,8 @@ package struct DeliveryObserver: Sendable {
       $0.state == .notReady && ($0.hasDelivered || $0.awaitsOperator || wereReady.contains($0.uid))
     }
     wereReady = StringSet(entries.filter { $0.state == .ready || wereReady.contains($0.uid) }.map(\.uid))
+    report.unrestarted = entries.filter { $0.restartFailure != nil }
+    try addDeadCredentials(of: entries, to: &report, api, endedBy: now - Self.restartTime)
     if status.forbidden.isEmpty {
       report.frozenSecrets = entries.filter { $0.state == .frozen }.map {
         "\($0.name.namespace)/\($0.target ?? $0.name.name)"
@@ -63,30 +71,48 @@ package struct DeliveryObserver: Sendable {
     let earlier = renewals
     renewals = [:]
     for lease in leases {
-      guard let time = lease.spec["renewTime"]?.stringValue.flatMap({ Timestamp(rfc3339: $0) }) else { continue }
+      let time = lease.lastRenewal
       let namespace = lease.name.namespace
       renewals[namespace] = time
       // The clocks of two machines can differ, so the time must also have stood still between two looks.
-      guard now - time > Self.maxSilence else { continue }
+      guard lease.isStale(now: now) else { continue }
       if earlier[namespace] == time { report.silentOperators.append((namespace, time)) }
       if earlier[namespace] == nil { report.knowsOperators = false }
     }
     return report
   }
 
+  private mutating func addDeadCredentials(
+    of entries: [StatusEntry], to report: inout DeliveryReport, _ api: any KubernetesAPI, endedBy time: Timestamp
+  ) throws(KubernetesError) {
+    let existing = StringSet(entries.map(\.uid))
+    unusedLeases = unusedLeases.filter { existing.contains($0.key) }
+    let open = entries.filter { $0.endedLeases(now: time) != unusedLeases[$0.uid] ?? [] }
+    for (namespace, entries) in StringMap(grouping: open, by: \.name.namespace) {
+      let pods = try unlessForbidden { () throws(KubernetesError) in
+        try api.list(.pod, namespace: namespace) { pod in
+          entries.contains { !$0.deadCredentials(in: [pod], now: time).isEmpty }
+        }
+      }
+      guard let pods else {
+        report.knowsPods = false
+        return
+      }
+      for var entry in entries {
+        entry.deadCredentials = entry.deadCredentials(in: pods, now: time)
+        unusedLeases[entry.uid] = entry.deadCredentials.isEmpty ? entry.endedLeases(now: time) : nil
+        if !entry.deadCredentials.isEmpty { report.withDeadCredentials.append(entry) }
+      }
+    }
+  }
+
   /// Anybody could create a Lease of that name elsewhere, so the one beside the server decides if there is one. Nil
   /// without the right to read it.
   private static func leases(_ api: any KubernetesAPI, ownNamespace: String) throws(KubernetesError)
-    -> [KubernetesObject]?
+    -> [OperatorLease]?
   {
-    var isAbsentHere = false
-    do throws(KubernetesError) {
-      if let own = try api.get(.lease, ObjectName(namespace: ownNamespace, name: leaseName)) { return [own] }
-      isAbsentHere = true
-    } catch { if error.status != 403 { throw error } }
-    do throws(KubernetesError) { return try api.list(.lease, namespace: nil) { $0.name.name == leaseName } } catch {
-      if error.status != 403 { throw error }
-      return isAbsentHere ? [] : nil
-    }
+    let own = try OperatorLease.read(in: ownNamespace, api)
+    if own?.isEmpty == false { return own }
+    return try OperatorLease.all(api)?.filter { $0.name.name == OperatorLease.name } ?? own
   }
 }

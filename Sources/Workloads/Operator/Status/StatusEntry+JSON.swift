@@ -4,12 +4,23 @@ internal import Primitives
 
 extension StatusEntry {
   package var json: JSONValue {
-    [
+    let causes = [cause, DeadCredential.summary(of: deadCredentials)].filter { !$0.isEmpty }
+    return [
       "kind": .string(kind), "namespace": .string(name.namespace), "name": .string(name.name),
-      "state": .string(state.rawValue), "cause": .string(cause),
+      "state": .string(state.rawValue), "cause": .string(causes.joined(separator: "; ")),
       "created": created.map { .string($0.rfc3339) } ?? .null, "paths": .strings(secrets.paths),
       "paths_are_complete": .bool(secrets.isComplete), "secret": .string(target ?? ""),
       "workloads": .strings(workloads), "watch_is_down": .bool(isWatchDown),
+      "dead_credentials": .array(deadCredentials.map(\.json)),
+    ]
+  }
+}
+
+extension DeadCredential {
+  var json: JSONValue {
+    [
+      "pod": .string(pod.name), "container": .string(container), "ended": .string(end.rfc3339),
+      "command": .string(command),
     ]
   }
 }

@@ -8,6 +8,7 @@ extension StatusEntry {
   init?(pod: KubernetesObject, _ workload: Workload) {
     guard let agent = workload.agent else { return nil }
     self.init(.pod, pod, .notReady)
+    hasAgent = true
     secrets = agent
     workloads = [workload.name]
     if PodInspection.lacksAgent(.object(pod.json)) {

@@ -3,14 +3,14 @@ package import KubernetesClient
 package import Primitives
 internal import Reconciliation
 
-/// A resource of the operator, or a pod with an agent.
+/// A resource of the operator, a pod with an agent, or a workload that cannot get such a pod.
 package struct StatusEntry: Sendable {
   package enum State: String, Sendable {
     case ready = "Ready"
     case notReady = "NotReady"
     /// Its Secret may have values that the server has lost.
     case frozen = "Held"
-    /// No operator has looked at it, or it waits for its store.
+    /// No operator has looked at it or still does, it waits for its store, or its pods cannot be seen.
     case unknown = "Unknown"
     /// The pod asks for an agent, and started without one.
     case noAgent = "NoAgent"
@@ -34,6 +34,15 @@ package struct StatusEntry: Sendable {
   package internal(set) var target: String?
   /// That use this Secret, or that own the pod, as `Kind/name`.
   package internal(set) var workloads: [String] = []
+  package internal(set) var hasAgent: Bool = false
+  package internal(set) var deadCredentials: [DeadCredential] = []
+  let restarts: DeclaredRestarts
+  private let replacedLeases: ReplacedLeases
+
+  /// Says what to do, if the workloads were not restarted for the last change of the Secret.
+  package var restartFailure: String? {
+    restarts.failure.map { "its workloads keep the old Secret (\($0)): correct the restart targets, or the workload" }
+  }
 
   init(_ type: ResourceType, _ object: KubernetesObject, _ state: State) {
     kind = type.kind
@@ -45,6 +54,16 @@ package struct StatusEntry: Sendable {
       object.status[name].map { ![.null, "", 0].contains($0) } == true
     }
     isWatchDown = object.annotations[PollingReporter.annotation] != nil
+    restarts = DeclaredRestarts(of: object)
+    replacedLeases = ReplacedLeases(of: object)
+  }
+
+  func endedLeases(now: Timestamp) -> [ReplacedLease] { replacedLeases.all.filter { $0.end <= now } }
+
+  /// - Parameter pods: of its namespace.
+  func deadCredentials(in pods: [KubernetesObject], now: Timestamp) -> [DeadCredential] {
+    guard let target else { return [] }
+    return pods.compactMap { DeadCredential(in: $0, from: target, replacedLeases, now: now) }
   }
 }
 

@@ -23,10 +23,9 @@ struct Workload {
       ["Succeeded", "Failed"].contains(object.status["phase"]?.stringValue ?? "")
       || object.status["completionTime"] != nil
     if hasEnded { return nil }
-    let spec = object.spec["jobTemplate"]?["spec"] ?? .object(object.spec)
     namespace = object.name.namespace
     name = (type == .pod ? Self.controller(of: object) : nil) ?? "\(type.kind)/\(object.name.name)"
-    secrets = Self.secrets(spec["template"]?["spec"] ?? spec)
+    secrets = PodSecretUse(.object(object.spec)).all
     agent = UsedSecrets(agentOf: object)
     if secrets.isEmpty, agent == nil { return nil }
   }
@@ -40,22 +39,5 @@ struct Workload {
       return "\(kind)/\(name)"
     }
     return "Deployment/" + String(decoding: name.utf8.dropLast(hash.utf8.count + 1), as: UTF8.self)
-  }
-
-  private static func secrets(_ pod: JSONValue) -> StringSet {
-    func list(_ value: JSONValue?) -> [JSONValue] { value?.arrayValue ?? [] }
-    var names = list(pod["imagePullSecrets"]).map { $0["name"] }
-    for container in list(pod["containers"]) + list(pod["initContainers"]) + list(pod["ephemeralContainers"]) {
-      names += list(container["env"]).map { $0["valueFrom"]?["secretKeyRef"]?["name"] }
-      names += list(container["envFrom"]).map { $0["secretRef"]?["name"] }
-    }
-    for volume in list(pod["volumes"]) {
-      names += list(volume["projected"]?["sources"]).map { $0["secret"]?["name"] }
-      // Each kind of volume has a member of its own.
-      for source in (volume.objectValue?.members ?? []).map(\.value) {
-        names += [source["secretName"], source["secretRef"]?["name"], source["nodePublishSecretRef"]?["name"]]
-      }
-    }
-    return StringSet(names.compactMap { $0?.stringValue })
   }
 }

@@ -7,6 +7,11 @@ package enum CredentialPaths {
     path.split(separator: "/").dropFirst().dropLast().contains { $0 == "static-creds" || $0 == "static-cred" }
   }
 
+  /// Whether the path is one at which the engines make a login with a lease.
+  package static func issuesLogins(_ path: String) -> Bool {
+    path.split(separator: "/").dropFirst().dropLast().last.map { $0 == "creds" || $0 == "sts" } ?? false
+  }
+
   package static func issuesCertificates(_ path: String) -> Bool {
     let action = path.split(separator: "/").dropLast().last
     return action == "issue" || action == "sign"

@@ -8,6 +8,15 @@ struct GeneratedCredentials {
   let attempt: Attempt
   let resolver: StoreResolver
 
+  /// The request of the generator that has made a lease. Nil if that is not certain.
+  func request(thatMade lease: String) -> ServerRequest? {
+    let generators = GeneratorReader(attempt: attempt, resolver: resolver)
+    let references = resource.generators.filter(\.isForVault)
+    let requests = references.compactMap { try? generators.request($0, namespace: resource.name.namespace) }
+    let fitting = requests.filter { references.count == 1 || lease.hasPrefix($0.path.trimming("/") + "/") }
+    return fitting.count == 1 ? fitting.first : nil
+  }
+
   /// Whether the generated credentials must be replaced: one has ended or ends soon, or the Secret's data is damaged or
   /// outdated.
   /// - Parameter isIntact: true if nobody else has changed the Secret.

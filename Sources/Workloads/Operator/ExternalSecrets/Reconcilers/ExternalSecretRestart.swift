@@ -1,14 +1,12 @@
 internal import JSONText
-internal import KubernetesClient
+package import KubernetesClient
 internal import Primitives
-internal import Reconciliation
+package import Reconciliation
 internal import ResourceDefinitions
 
 /// Restarts the workloads that an ExternalSecret names when its Secret changes. The restart's state is in an
 /// annotation, because the schema of the status belongs to the External Secrets Operator.
 final class ExternalSecretRestart: RestartRecord {
-  static let targetsAnnotation: String = "coffer.dev/rollout-restart-targets"
-
   private let resource: ExternalSecret
   private let attempt: Attempt
   private let key: ContentDigestKey
@@ -26,11 +24,15 @@ final class ExternalSecretRestart: RestartRecord {
     hashBeforeSync =
       resource.restartTargets.isEmpty || isFirstSync
       ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
-    state = object.annotations[ObjectChange.restartState].flatMap { try? JSONParser.parse($0).objectValue } ?? [:]
+    state = Self.state(of: object)
+  }
+
+  fileprivate static func state(of object: KubernetesObject) -> JSONObject {
+    object.annotations[ObjectChange.restartState].flatMap { try? JSONParser.parse($0).objectValue } ?? [:]
   }
 
   static func targets(of object: KubernetesObject) throws(SyncFailure) -> [RestartTarget] {
-    try (object.annotations[targetsAnnotation] ?? "").split { $0 == "," || $0.isWhitespace }.map {
+    try (object.annotations[ExternalSecret.restartAnnotation] ?? "").split { $0 == "," || $0.isWhitespace }.map {
       text throws(SyncFailure) in
       let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
       let name = parts.count == 2 ? parts[1] : ""
@@ -39,7 +41,8 @@ final class ExternalSecretRestart: RestartRecord {
         name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789-.".utf8.contains($0) })
       else {
         throw SyncFailure(
-          "\(targetsAnnotation) needs KIND/NAME, with the kind Deployment, StatefulSet, DaemonSet or argo.Rollout")
+          "\(ExternalSecret.restartAnnotation) needs KIND/NAME, with the kind Deployment, StatefulSet, DaemonSet or argo.Rollout"
+        )
       }
       return target
     }
@@ -95,5 +98,18 @@ final class ExternalSecretRestart: RestartRecord {
   private func write(_ value: JSONValue) throws(Interruption) {
     try attempt.patch(
       .externalSecret, resource.name, .merge(["metadata": ["annotations": [ObjectChange.restartState: value]]]))
+  }
+}
+
+extension ExternalSecret {
+  package static let restartAnnotation: String = "coffer.dev/rollout-restart-targets"
+
+  /// Empty if the annotation is not valid. The resource then fails with that cause.
+  package static func restartTargets(of object: KubernetesObject) -> [RestartTarget] {
+    (try? ExternalSecretRestart.targets(of: object)) ?? []
+  }
+
+  package static func restartMessage(of object: KubernetesObject) -> String {
+    ExternalSecretRestart.state(of: object).text("message") ?? ""
   }
 }

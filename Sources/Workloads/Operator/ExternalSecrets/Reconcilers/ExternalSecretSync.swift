@@ -7,8 +7,8 @@ internal import SecretMemory
 
 /// One sync of an ExternalSecret: decides whether a refresh is due, reads the sources, and writes Secret and status.
 ///
-/// A resource with generators takes a separate path, because each call of a generator makes a new value. `GenerationDecision`
-/// says whether the values are kept or replaced.
+/// A resource with generators takes a separate path, because each call of a generator makes a new value.
+/// `GenerationDecision` says whether the values are kept or replaced.
 struct ExternalSecretSync {
   /// How outdated `status.refreshTime` may become while nothing changes. This saves requests to the API server.
   private static let statusInterval = TimeSpan.minutes(10)
@@ -97,6 +97,10 @@ struct ExternalSecretSync {
 
   // MARK: Generators
 
+  private var credentials: GeneratedCredentials {
+    GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
+  }
+
   private func generate(isIntact: Bool) throws(Interruption) -> Outcome {
     var last = last
     var changes: JSONObject = [:]
@@ -118,6 +122,7 @@ struct ExternalSecretSync {
         try status.write(Delivery("SecretSynced", "secret synced", binding: binding).condition, changes)
       }
     }
+    attempt.followReplacedLeases(.externalSecret, object, request: credentials.request(thatMade:))
     if case .wait(let span?) = decide(since: last, isUnchanged: true) { attempt.lookAgain(after: span) }
     if hasUnwatchedInputs { attempt.lookAgain(after: Attempt.defaultInterval) }
     return attempt.refreshed(every: Attempt.defaultInterval)
@@ -136,9 +141,7 @@ struct ExternalSecretSync {
     switch decision {
     case .keep, .rerender, .regenerate, .wait: return decision
     case .inspect(.origin): state.isOutdated = try hasOutdatedOrigin()
-    case .inspect(.credentials(let repairs)):
-      let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
-      state.isOutdated = try credentials.needReplacement(isIntact: !repairs)
+    case .inspect(.credentials(let repairs)): state.isOutdated = try credentials.needReplacement(isIntact: !repairs)
     }
     return GenerationDecision.decide(resource, state, now: attempt.now)
   }
@@ -231,6 +234,7 @@ struct ExternalSecretSync {
     var delivery = Delivery("SecretSynced", "secret synced", binding: target.name)
     delivery.hasKeptValues = kept != nil
     delivery.hasNewCredentials = sources.credentials.contains { !$0.isRepeatable && !$0.isIrreplaceable }
+    let replaced = lastRecord
     switch try writer.write(contents, stored: record.credentials.isEmpty ? nil : record.stored) {
     case .ignore: delivery.binding = ""
     case .awaitCreation:
@@ -245,9 +249,17 @@ struct ExternalSecretSync {
       attempt.memory.deliveredData = DataHash.ofData(contents.data)
       try writer.origin.confirm(writer.name)
     }
+    if delivery.hasChanged, let replaced, let end = replaced.leaseEnd, replaced.leases != record.leases {
+      attempt.noteReplaced(replaced.leases, end: end, of: object, isOnSameServer: isUnchanged)
+    }
     if !delivery.hasChanged { try attempt.revokeUndelivered() }
     if delivery.hasChanged, let renewal = record.renewal { attempt.lookAgain(at: renewal) }
     return delivery
+  }
+
+  private var lastRecord: GenerationRecord? {
+    resource.generatesSecrets
+      ? attempt.object(.secret, writer.name).flatMap { GenerationRecord(in: $0, of: resource) } : nil
   }
 
   private func history(of sources: SourceReader.Result, hasKeptValues: Bool) -> StableRendering.History {
@@ -257,7 +269,7 @@ struct ExternalSecretSync {
       return isUnchanged && (resource.followsStores || resource.stores.isEmpty) ? .followed : .unknown
     }
     // Equal credentials and equal data from the stores mean that the template has had the same inputs.
-    let last = attempt.object(.secret, writer.name).flatMap { GenerationRecord(in: $0, of: resource) }
+    let last = lastRecord
     let isSame = last?.credentials == sources.credentials && last?.stored == DataHash.ofData(sources.stored)
     return isUnchanged && isSame ? .followed : .unknown
   }

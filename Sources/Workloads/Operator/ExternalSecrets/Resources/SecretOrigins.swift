@@ -8,6 +8,8 @@ internal import ResourceDefinitions
 package struct SecretOrigins {
   /// For each secret, the places that the operator tries. A folder that is searched ends with `/*`.
   package private(set) var places: [[String]] = []
+  /// The paths that its generators request.
+  package private(set) var generatorPaths: [String] = []
   /// False if a store or generator was not found, so that there are more.
   package private(set) var isComplete = true
   /// Whether a store or generator is one for another provider.
@@ -52,6 +54,7 @@ package struct SecretOrigins {
           reference.embedded ?? find(.dynamicSecretGenerator, ObjectName(namespace: namespace, name: reference.name))
         if let generator {
           let settings = try DynamicSecretGenerator(generator)
+          generatorPaths.append(settings.path)
           add([settings.path], namespace: settings.provider.namespace)
         } else {
           isComplete = false

@@ -86,6 +86,8 @@ package struct ObjectMemory: Sendable {
   /// The certificate in the Secret, by delivery.
   var certificates: StringMap<IssuedLeaf?> = [:]
   var hasReportedFailedCheck: Bool = false
+  /// The record of replaced leases, until the resource has it.
+  var unwrittenLeases: ReplacedLeases?
 
   // MARK: Restarts
 

@@ -85,7 +85,7 @@ extension Attempt {
     return state
   }
 
-  private func ask(about credential: CurrentCredential, of request: ServerRequest, in secret: ObjectName?)
+  func ask(about credential: CurrentCredential, of request: ServerRequest, in secret: ObjectName?)
     throws(Interruption)
     -> CredentialState
   {

@@ -13,7 +13,7 @@ package enum ObjectChange {
     ] + bookkeeping
 
   /// The annotations that the operator itself writes at resources.
-  package static let bookkeeping: [String] = [restartState, PollingReporter.annotation]
+  package static let bookkeeping: [String] = [restartState, PollingReporter.annotation, ReplacedLeases.annotation]
   package static let restartState: String = "coffer.dev/rollout-restart-state"
 
   /// True for labels and annotations that deployment tools manage. Their change never asks for a new value.

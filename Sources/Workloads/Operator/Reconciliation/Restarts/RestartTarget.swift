@@ -1,6 +1,6 @@
 internal import JSONText
 package import KubernetesClient
-internal import Primitives
+package import Primitives
 
 /// A workload, such as a Deployment, that the operator restarts when its Secret changes.
 package struct RestartTarget: Sendable, Equatable {
@@ -14,6 +14,7 @@ package struct RestartTarget: Sendable, Equatable {
     self.name = name
   }
 
+  package var reference: String { "\(kind)/\(name.name)" }
   var title: String { "\(kind) \(name.name)" }
 
   /// The workload's Kubernetes resource type. Nil if the operator cannot restart workloads of this kind.
@@ -34,6 +35,11 @@ package struct RestartTarget: Sendable, Equatable {
     let time =
       isArgo ? workload.spec["restartAt"] : workload.spec["template"]?["metadata"]?["annotations"]?[Self.annotation]
     return time?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+  }
+
+  /// The time of the last restart before a pod was created. It has that from its template.
+  package static func restart(thatMade pod: KubernetesObject) -> Timestamp? {
+    pod.annotations[annotation].flatMap { Timestamp(rfc3339: $0) }
   }
 
   func isPaused(_ workload: KubernetesObject) -> Bool { !isArgo && workload.spec["paused"] == true }

@@ -24,6 +24,10 @@ package struct RolloutRestart {
   private static let delay: TimeSpan = .seconds(2)
   /// The prefix of the restart condition's message while the restart is pending. The time of the restart follows it.
   private static let announcement = "restart at "
+  /// Follows the time of a pending restart, if that has failed for some workloads.
+  private static let remainder: String = ", still owed for "
+  /// The prefix of the message if a workload was not found. The time of the restart follows it.
+  private static let omission: String = "not restarted at "
 
   private let record: any RestartRecord
   private let targets: [RestartTarget]
@@ -33,6 +37,11 @@ package struct RolloutRestart {
     self.targets = targets
     self.record = record
     self.attempt = attempt
+  }
+
+  /// Whether the message of a restart condition says that a workload still has the old data.
+  package static func isFailure(_ message: String) -> Bool {
+    message.hasPrefix(omission) || (message.hasPrefix(announcement) && message.contains(remainder))
   }
 
   package var hasTargets: Bool { !targets.isEmpty }
@@ -85,7 +94,7 @@ package struct RolloutRestart {
   }
 
   package func performIfDue() throws(Interruption) {
-    guard var time = owed else { return }
+    guard var time = owed else { return try makeUpIfFound() }
     if time > attempt.now + Self.delay + .seconds(2) {
       // The restart is too far in the future, so the clock was set back. Schedule the restart again.
       try record.store(restart: announcement(after: try attempt.currentTime()))
@@ -93,9 +102,31 @@ package struct RolloutRestart {
       time = next
     }
     guard time <= attempt.now else { return attempt.lookAgain(at: time) }
+    try perform(for: owedTargets, at: time)
+  }
+
+  /// Once all targets exist, as after a correction, restarts those that are older than a restart which missed one.
+  private func makeUpIfFound() throws(Interruption) {
+    guard let rest = record.restartMessage.after(prefix: Self.omission),
+      let missed = Timestamp(rfc3339: String(rest.cut(at: ": ").before))
+    else { return }
+    var outdated: [RestartTarget] = []
+    for target in targets {
+      guard let type = target.type else { return }
+      guard let workload = try? attempt.get(type, target.name) else {
+        return attempt.lookAgain(after: Attempt.defaultInterval)
+      }
+      let starts = [workload.creationTime, target.lastRestart(of: workload)].compactMap(\.self)
+      if starts.allSatisfy({ $0 <= missed - Self.delay }) { outdated.append(target) }
+    }
+    if outdated.isEmpty { return try record.store(restart: nil) }
+    try perform(for: outdated, at: Timestamp(seconds: attempt.now.seconds))
+  }
+
+  private func perform(for workloads: [RestartTarget], at time: Timestamp) throws(Interruption) {
     var failures: [String] = []
     var stillOwed: [String] = []
-    for target in owedTargets {
+    for target in workloads {
       var failure: String?
       do throws(Interruption) { failure = try restart(target, time) } catch {
         failure = error.description
@@ -107,7 +138,7 @@ package struct RolloutRestart {
       try attempt.report(
         ObjectEvent(isWarning: true, reason: "RolloutRestartFailed", message: "cannot restart \(text)"))
     }
-    if !stillOwed.isEmpty { attempt.lookAgain(after: Self.retryInterval) }
+    if !failures.isEmpty { attempt.lookAgain(after: stillOwed.isEmpty ? Attempt.defaultInterval : Self.retryInterval) }
     try record.store(restart: result(time, failures, stillOwed: stillOwed))
     guard failures.isEmpty else { return }
     let message = "Rollout restart triggered for \(targets.count) workload(s)"
@@ -120,14 +151,14 @@ package struct RolloutRestart {
     }
     let list = JSONText(.strings(stillOwed)).string
     let start =
-      stillOwed.isEmpty ? "not restarted" : "\(Self.announcement)\(time.rfc3339), still owed for \(list)"
+      stillOwed.isEmpty ? Self.omission + time.rfc3339 : Self.announcement + time.rfc3339 + Self.remainder + list
     return Condition(
       Self.conditionType, false, reason: "RolloutRestartTriggeredFailed",
       "\(start): \(failures.joined(separator: "; "))")
   }
 
   /// Restarts one workload, and throws if that must be retried. Returns a reason if the workload is missing or of an
-  /// unsupported kind. That needs no retry: a workload that is created later starts with the new data.
+  /// unsupported kind. A workload that is created later starts with the new data.
   private func restart(_ target: RestartTarget, _ time: Timestamp) throws(Interruption) -> String? {
     guard let type = target.type else { return "this kind of workload cannot be restarted" }
     guard let workload = try attempt.get(type, target.name) else { return "not found" }

@@ -34,6 +34,7 @@ struct DynamicSecretSync {
       try resource.succeed()
     }
     try retirement.performIfDue()
+    attempt.followReplacedLeases(resource.type, resource.object) { _ in request }
     return attempt.refreshed(every: refreshAfter ?? Attempt.defaultInterval)
   }
 
@@ -218,12 +219,18 @@ struct DynamicSecretSync {
     let isRetired =
       RolloutRestart(resource).hasTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
+    let replaced = lease
     let expiry = Expiry.condition(for: credential)
     let renewal = hasFailedRenewal ? Condition(Self.renewalType, true, reason: "SecretRotated", "Replaced lease") : nil
     try delivery.record(
       status, [isRetired ? retirement.adding(lease.id) : nil, expiry, renewal],
       removing: expiry == nil ? Expiry.conditionType : "",
       hasChanged: !attempt.hasInheritedRendering && hasChanged(digest, from: delivered, isStaticRole: rotation != nil))
+    if !replaced.id.isEmpty {
+      attempt.noteReplaced(
+        [replaced.id], end: reason == .leaseEnded ? attempt.now : replaced.time + .seconds(replaced.duration),
+        of: resource.object, isOnSameServer: reason != .resourceUpdated && reason != .otherLogin)
+    }
     if credential.lease.isEmpty { remember(fields) }
     if let due, !credential.isRepeatable { attempt.lookAgain(at: due) }
     if expiry != nil, let due = try Expiry(delivery, request).renewal(spec, issued: lease.time) {

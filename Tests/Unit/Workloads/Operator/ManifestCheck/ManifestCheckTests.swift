@@ -68,6 +68,60 @@ private let login = """
     spec: {type: kv-v2, mount: kv, path: web/config, vaultAuthRef: web, destination: {name: config}}
     """
 
+  private func restartWarnings(_ resource: String, workload: String = "StatefulSet", annotations: String = "") throws
+    -> [String]
+  {
+    let pods = """
+
+      ---
+      apiVersion: apps/v1
+      kind: \(workload)
+      metadata: {name: web, annotations: {\(annotations)}}
+      spec: {template: {spec: {containers: [{name: web, envFrom: [{secretRef: {name: login}}]}]}}}
+      """
+    return try TestServer().check(login + resource + pods).compactMap {
+      $0.cut(at: " warning: ").after.map(String.init)
+    }
+  }
+
+  @Test func warnsOfALoginThatNothingRestarts() throws {
+    func resource(_ path: String = "creds/web", restarts kind: String = "") -> String {
+      """
+      apiVersion: secrets.hashicorp.com/v1beta1
+      kind: VaultDynamicSecret
+      metadata: {name: login}
+      spec: {mount: db, path: \(path), vaultAuthRef: web, destination: {name: login},
+        rolloutRestartTargets: [\(kind.isEmpty ? "" : "{kind: \(kind), name: web}")]}
+      """
+    }
+    let unrestarted =
+      "StatefulSet/web reads the login in the Secret login only at its start, and nothing restarts it before the lease "
+      + "ends: add it to rolloutRestartTargets"
+    #expect(try restartWarnings(resource()) == [unrestarted])
+    #expect(
+      try restartWarnings(resource(restarts: "Deployment"))
+        == ["the manifests have no Deployment/web to restart, but StatefulSet/web", unrestarted])
+    #expect(try restartWarnings(resource(restarts: "StatefulSet")) == [])
+    #expect(try restartWarnings(resource("static-creds/web")) == [])
+    #expect(try restartWarnings(resource(), workload: "Job") == [])
+    #expect(try restartWarnings(resource(), annotations: #"reloader.stakater.com/auto: "true""#) == [])
+  }
+
+  @Test func warnsOfAGeneratedLoginThatNothingRestarts() throws {
+    let resources = """
+      apiVersion: generators.external-secrets.io/v1alpha1
+      kind: VaultDynamicSecret
+      metadata: {name: made}
+      spec: {path: db/creds/web, provider: {server: "https://vault", auth: {kubernetes: {role: web, serviceAccountRef: {name: cart}}}}}
+      ---
+      apiVersion: external-secrets.io/v1
+      kind: ExternalSecret
+      metadata: {name: login}
+      spec: {dataFrom: [{sourceRef: {generatorRef: {kind: VaultDynamicSecret, name: made}}}]}
+      """
+    #expect(try restartWarnings(resources).map { $0.hasSuffix("coffer.dev/rollout-restart-targets") } == [true])
+  }
+
   @Test func warnsOfTheOperatorsOwnIdentity() throws {
     let store = """
       apiVersion: external-secrets.io/v1

@@ -89,6 +89,75 @@ import WorkloadStatus
         == ["a Ready ", "b NotReady ended", "c NotReady refused", "d NoAgent the pod"])
   }
 
+  private func renew(_ namespace: String, at seconds: Int64, serving namespaces: [String]? = nil) throws {
+    var lease = KubernetesObject(.lease, ObjectName(namespace: namespace, name: "coffer-operator"))
+    lease["spec"] = ["renewTime": .string(Timestamp(seconds: seconds).rfc3339)]
+    if let namespaces { lease.annotations = OperatorLease.annotations(namespaces: namespaces, families: [.vso]) }
+    try? cluster.delete(.lease, lease.name)
+    try cluster.create(.lease, lease)
+  }
+
+  @Test func withoutItsOperatorAResourceIsNotShownAsReady() throws {
+    let ready = #"{"conditions": [{"type": "Ready", "status": "True"}]}"#
+    try add(.vaultStaticSecret, "db", #"{"destination": {"name": "a"}}"#, status: ready)
+    func state(meanwhile: @escaping () throws -> Void = {}) throws -> StatusEntry.State? {
+      try ClusterStatus(cluster, namespace: "shop", now: Timestamp(seconds: 100)) { _ in try? meanwhile() }
+        .entries.first?.state
+    }
+    #expect(try state() == .ready)
+    try renew("coffer", at: 55)
+    #expect(try state() == .ready)
+    try renew("coffer", at: 50)
+    #expect(try state() == .unknown)
+    // Only the caller's clock is ahead.
+    #expect(try state { try renew("coffer", at: 52) } == .ready)
+    try renew("second", at: 99, serving: ["web"])
+    #expect(try state() == .unknown)
+    try renew("second", at: 99, serving: ["shop"])
+    #expect(try state() == .ready)
+    try cluster.delete(.lease, ObjectName(namespace: "second", name: "coffer-operator"))
+    try renew("coffer", at: 50, serving: ["web"])
+    #expect(try state() == .ready)
+    try renew("coffer", at: 50, serving: [])
+    #expect(try state() == .unknown)
+    try add(.pod, "vso-1", #"{"containers": [{"image": "hashicorp/vault-secrets-operator:1.4.1"}]}"#, status: ready)
+    #expect(try state() == .ready)
+  }
+
+  @Test func aWorkloadThatTheInjectorBlocksIsListed() throws {
+    let template =
+      #"{"template": {"metadata": {"annotations": {"vault.hashicorp.com/agent-inject": "true"}}, "spec": {}}}"#
+    let failure = #"{"conditions": [{"type": "ReplicaFailure", "status": "True", "message": "no webhook"}]}"#
+    try add(.deployment, "a", template, status: failure)
+    let set = try add(.statefulSet, "b", template)
+    try add(.statefulSet, "starting", template)
+    try add(.deployment, "without-agent", #"{"template": {}}"#, status: failure)
+    var event = KubernetesObject(.event, ObjectName(namespace: "shop", name: "b.1"))
+    event["reason"] = "FailedCreate"
+    event["message"] = "no webhook"
+    event["involvedObject"] = ["uid": .string(set.uid)]
+    try cluster.create(.event, event)
+    #expect(
+      try ClusterStatus(cluster, namespace: nil).entries.map { "\($0.name.name) \($0.state.rawValue): \($0.cause)" }
+        == ["a", "b"].map { "\($0) NotReady: it cannot create a pod: no webhook" })
+  }
+
+  @Test(arguments: [(3, 70, false), (3, 90, true), (25, 300, false), (25, 370, true)])
+  func anAgentHasRecoveredWhenItsEventIsOverdue(count: Int64, age: Int64, isReady: Bool) throws {
+    let pod = try add(
+      .pod, "a", #"{"initContainers": [{"name": "vault-agent"}]}"#, agent: ["agent-inject-secret-a": "kv/a"],
+      status: #"{"initContainerStatuses": [{"name": "vault-agent", "ready": true}]}"#)
+    var event = KubernetesObject(.event, ObjectName(namespace: "shop", name: "a.1"))
+    event["reason"] = "Unhealthy"
+    event["message"] = "Liveness probe failed: sealed"
+    event["count"] = .int(count)
+    event["lastTimestamp"] = .string(Timestamp(seconds: 1000 - age).rfc3339)
+    event["involvedObject"] = ["uid": .string(pod.uid), "fieldPath": "spec.initContainers{vault-agent}"]
+    try cluster.create(.event, event)
+    let status = try ClusterStatus(cluster, namespace: nil, now: Timestamp(seconds: 1000))
+    #expect(status.entries.map(\.state) == [isReady ? .ready : .notReady])
+  }
+
   @Test func resourcesThatWaitForAnOperatorNameItsPod() throws {
     let ready = #"{"conditions": [{"type": "Ready", "status": "True"}]}"#
     for (name, writer) in [("ours", "coffer"), ("theirs", "vault-secrets-operator")] {

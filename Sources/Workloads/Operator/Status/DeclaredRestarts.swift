@@ -1,0 +1,23 @@
+internal import ExternalSecrets
+internal import JSONText
+package import KubernetesClient
+internal import Primitives
+package import Reconciliation
+internal import ResourceDefinitions
+internal import VaultSecrets
+
+/// The rollout restarts of a resource of either operator.
+package struct DeclaredRestarts: Sendable {
+  package let targets: [RestartTarget]
+  /// Why the workloads were not restarted for the last change of the Secret.
+  package let failure: String?
+
+  package init(of resource: KubernetesObject) {
+    let isExternal = resource.kind == ResourceType.externalSecret.kind
+    targets = isExternal ? ExternalSecret.restartTargets(of: resource) : VaultResources.restartTargets(of: resource)
+    let message =
+      isExternal
+      ? ExternalSecret.restartMessage(of: resource) : resource.condition(RolloutRestart.conditionType)?.message ?? ""
+    failure = !targets.isEmpty && RolloutRestart.isFailure(message) ? message : nil
+  }
+}

@@ -43,11 +43,13 @@ struct AppManifestsCommand: Command {
     let usesOperator = call[delivery] == "operator"
     guard usesOperator || call[delivery] == "injector" else { throw .local("-delivery must be operator or injector") }
     guard usesOperator || !call.isSet(restart) else { throw .local("-restart needs -delivery=operator") }
-    let workloads = try call[restart].filter { !$0.isEmpty }.withoutDuplicates().map { text throws(CommandFailure) in
+    var workloads: [RestartedWorkload] = []
+    for text in call[restart] where !text.isEmpty {
       guard let workload = RestartedWorkload(text) else {
-        throw .local("-restart needs KIND/NAME, with the kind Deployment, StatefulSet, DaemonSet or argo.Rollout")
+        throw .local(
+          "-restart needs KIND/NAME: Deployment, StatefulSet, DaemonSet or argo.Rollout, and a name in lower case")
       }
-      return workload
+      if !workloads.contains(workload) { workloads.append(workload) }
     }
     let manifests = try manifests(call)
     if usesOperator, manifests.hasLease, workloads.isEmpty {
@@ -89,7 +91,9 @@ struct AppManifestsCommand: Command {
           + "with it, name the chart's values instead.")
     }
     do throws(ConfigurationFileError) {
-      return try ApplicationManifests(app, in: part, namespace: call[namespace], account: call[account])
+      let manifests = try ApplicationManifests(app, in: part, namespace: call[namespace], account: call[account])
+      if call[delivery] == "operator" { try manifests.checkSecretNames(of: app, in: part) }
+      return manifests
     } catch { throw .local("There are no manifests for \"\(app.name)\": \(error)") }
   }
 }

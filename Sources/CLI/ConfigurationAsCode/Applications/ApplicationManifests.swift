@@ -97,8 +97,26 @@ package struct ApplicationManifests {
 
   private var audience: JSONValue { role.fields["audience"] ?? "" }
 
-  private func secretName(_ source: Source) -> JSONValue {
-    .string(source.label == "config" ? name : "\(name)-\(source.label)")
+  private func secretName(_ source: Source) -> JSONValue { .string(Self.secretName(source, of: name)) }
+
+  private static func secretName(_ source: Source, of app: String) -> String {
+    source.label == "config" ? objectName(app) : "\(objectName(app))-\(source.label)"
+  }
+
+  /// Refuses a Secret that another application would write, too, as `shop` with the secret `api` beside `shop-api`. The
+  /// pods of one would get the values of the other.
+  package func checkSecretNames(of app: Application, in declared: DeclaredConfiguration) throws(ConfigurationFileError)
+  {
+    let own = StringSet(sources.map { Self.secretName($0, of: name) })
+    for other in declared.applications where other.name != app.name && !other.serviceAccounts.isEmpty {
+      let names = Self.sources(other, declared.defaults).map { Self.secretName($0, of: other.name) }
+      guard let secret = names.first(where: own.contains),
+        let namespace = namespaces.first(where: { name in other.namespaces.contains { Glob.matches($0, name) } })
+      else { continue }
+      throw ConfigurationFileError(
+        "the application \"\(other.name)\" has the Secret \(namespace)/\(secret), too. Rename one of the secrets",
+        at: app.position)
+    }
   }
 
   package func serviceAccount(in namespace: String) -> JSONValue {

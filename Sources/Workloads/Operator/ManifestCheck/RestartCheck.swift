@@ -31,6 +31,10 @@ struct RestartCheck {
       let other = workloads.first { $0.target.name == target.name }.map { ", but \($0.target.reference)" }
       return "the manifests have no \(target.reference) to restart\(other ?? "")"
     }
+    warnings += workloads.filter {
+      targets.contains($0.target) && $0.object.spec["updateStrategy"]?["type"] == "OnDelete"
+    }
+    .map { "\($0.target.reference) has the update strategy OnDelete, so a restart replaces none of its pods" }
     if let secret = secretWithLogin(of: resource) {
       let place =
         resource.kind == ResourceType.externalSecret.kind

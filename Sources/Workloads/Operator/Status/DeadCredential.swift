@@ -18,8 +18,10 @@ package struct DeadCredential: Sendable, Equatable {
     for name in PodSecretUse(.object(pod.spec)).containers(startingWith: secret) {
       let text = statuses.first { $0["name"] == .string(name) }?["state"]?["running"]?["startedAt"]?.stringValue
       guard let reported = text.flatMap({ Timestamp(rfc3339: $0) }) else { continue }
-      // The machine's clock may be behind the operator's, but no container is older than its pod, or than its restart.
-      let start = [pod.creationTime, RestartTarget.restart(thatMade: pod)].compactMap(\.self).reduce(reported, max)
+      // The kubelet reads the Secret a moment before the start. Its clock may be behind the operator's, but no container
+      // is older than its pod, or than the restart that has made the pod.
+      let earliest = [pod.creationTime, RestartTarget.restart(thatMade: pod)].compactMap(\.self)
+      let start = earliest.reduce(reported - .seconds(1), max)
       guard let lease = record.all.first(where: { $0.delivery.contains(start) && $0.end <= now }) else { continue }
       self.pod = pod.name
       container = name

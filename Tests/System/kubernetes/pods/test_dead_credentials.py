@@ -83,7 +83,7 @@ def test_an_outage_that_outlasts_the_lease_names_the_pod_and_its_repair(cluster,
         began = time.monotonic()
         root = Client(server, server.root)
         until(lambda: "reporting-0" in status().stdout, "the status names the pod", within=60)
-        assert "delete pod reporting-0" in until(problem, "the list has the problem", within=60)["message"]
+        assert "delete pod reporting-0" in until(problem, "the list has the problem", within=60)["cause"]
         print(f"named after {time.monotonic() - began:.0f} s")
         assert time.monotonic() - began < 60
         assert not is_ready()

@@ -56,6 +56,16 @@ import Testing
     #expect(lines("  path: ") == ["blog/openai", "blog/a/key", "blog/b/key"])
   }
 
+  @Test func refusesASecretThatAnotherApplicationWritesInTheSameNamespace() {
+    let text = #"app "shop" { secret "shop/api" {} } app "shop-api" { namespaces = ["sho*", "api"] }"#
+    fixture.files["b/x.hcl"] = Array(text.utf8)
+    #expect(fixture.run("app", "manifests", "shop", "b") == 1)
+    #expect(fixture.errors.contains("has the Secret shop/shop-api, too"))
+    #expect(fixture.run("app", "manifests", "-namespace=shop", "shop-api", "b") == 1)
+    #expect(fixture.run("app", "manifests", "-namespace=api", "shop-api", "b") == 0)
+    #expect(fixture.run("app", "manifests", "-delivery=injector", "shop", "b") == 0)
+  }
+
   @Test func printsAnnotationsForTheInjector() {
     #expect(fixture.run("app", "manifests", "-delivery=injector", "billing", "a") == 0)
     #expect(lines("kind: ") == ["ServiceAccount", "ServiceAccount"])

@@ -250,7 +250,8 @@ struct ExternalSecretSync {
       try writer.origin.confirm(writer.name)
     }
     if delivery.hasChanged, let replaced, let end = replaced.leaseEnd, replaced.leases != record.leases {
-      attempt.noteReplaced(replaced.leases, end: end, of: object, isOnSameServer: isUnchanged)
+      let hasSameTokens = replaced.credentials.map(\.token) == record.credentials.map(\.token)
+      attempt.noteReplaced(replaced.leases, end: end, of: object, isOnSameServer: isUnchanged || hasSameTokens)
     }
     if !delivery.hasChanged { try attempt.revokeUndelivered() }
     if delivery.hasChanged, let renewal = record.renewal { attempt.lookAgain(at: renewal) }

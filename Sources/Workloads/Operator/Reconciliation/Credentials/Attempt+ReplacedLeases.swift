@@ -8,7 +8,7 @@ extension Attempt {
   /// - Parameter isOnSameServer: false if an edit may have moved the resource. Another server would call them ended.
   package func noteReplaced(_ leases: [String], end: Timestamp, of resource: KubernetesObject, isOnSameServer: Bool) {
     var record = memory.unwrittenLeases ?? ReplacedLeases(of: resource)
-    record.add(isOnSameServer ? leases : [""], end: end, now: now)
+    record.add(isOnSameServer ? leases : [""], end: end, now: (try? currentTime()) ?? now)
     memory.unwrittenLeases = record
   }
 

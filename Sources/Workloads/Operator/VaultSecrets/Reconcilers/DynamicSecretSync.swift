@@ -220,6 +220,7 @@ struct DynamicSecretSync {
       RolloutRestart(resource).hasTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
     let replaced = lease
+    let hasSameLogin = resource.status.object("vaultClientMeta").text("cacheKey") == request.login.id
     let expiry = Expiry.condition(for: credential)
     let renewal = hasFailedRenewal ? Condition(Self.renewalType, true, reason: "SecretRotated", "Replaced lease") : nil
     try delivery.record(
@@ -229,7 +230,7 @@ struct DynamicSecretSync {
     if !replaced.id.isEmpty {
       attempt.noteReplaced(
         [replaced.id], end: reason == .leaseEnded ? attempt.now : replaced.time + .seconds(replaced.duration),
-        of: resource.object, isOnSameServer: reason != .resourceUpdated && reason != .otherLogin)
+        of: resource.object, isOnSameServer: hasSameLogin)
     }
     if credential.lease.isEmpty { remember(fields) }
     if let due, !credential.isRepeatable { attempt.lookAgain(at: due) }

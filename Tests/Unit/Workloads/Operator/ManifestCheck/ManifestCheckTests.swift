@@ -68,7 +68,9 @@ private let login = """
     spec: {type: kv-v2, mount: kv, path: web/config, vaultAuthRef: web, destination: {name: config}}
     """
 
-  private func restartWarnings(_ resource: String, workload: String = "StatefulSet", annotations: String = "") throws
+  private func restartWarnings(
+    _ resource: String, workload: String = "StatefulSet", annotations: String = "", strategy: String = "RollingUpdate"
+  ) throws
     -> [String]
   {
     let pods = """
@@ -77,7 +79,8 @@ private let login = """
       apiVersion: apps/v1
       kind: \(workload)
       metadata: {name: web, annotations: {\(annotations)}}
-      spec: {template: {spec: {containers: [{name: web, envFrom: [{secretRef: {name: login}}]}]}}}
+      spec: {updateStrategy: {type: \(strategy)},
+        template: {spec: {containers: [{name: web, envFrom: [{secretRef: {name: login}}]}]}}}
       """
     return try TestServer().check(login + resource + pods).compactMap {
       $0.cut(at: " warning: ").after.map(String.init)
@@ -102,6 +105,7 @@ private let login = """
       try restartWarnings(resource(restarts: "Deployment"))
         == ["the manifests have no Deployment/web to restart, but StatefulSet/web", unrestarted])
     #expect(try restartWarnings(resource(restarts: "StatefulSet")) == [])
+    #expect(try restartWarnings(resource(restarts: "StatefulSet"), strategy: "OnDelete").count == 1)
     #expect(try restartWarnings(resource("static-creds/web")) == [])
     #expect(try restartWarnings(resource(), workload: "Job") == [])
     #expect(try restartWarnings(resource(), annotations: #"reloader.stakater.com/auto: "true""#) == [])

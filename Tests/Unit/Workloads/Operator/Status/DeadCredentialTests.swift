@@ -106,8 +106,8 @@ import WorkloadStatus
     #expect(ReplacedLeases(of: try #require(site.cluster.object(site.type, site.name))).all.count == 1)
   }
 
-  @Test func soDoesOneAfterTheReplacement() throws {
-    let site = try Site(.vaultDynamicSecret)
+  @Test(arguments: Kind.allCases) func soDoesOneAfterTheReplacement(kind: Kind) throws {
+    let site = try Site(kind)
     try site.start("first")
     try site.replace()
     try site.start("second")
@@ -116,6 +116,16 @@ import WorkloadStatus
     site.simulation.vault.revoke(lease)
     site.simulation.run(.seconds(61))
     #expect(try site.deadPods() == ["second"])
+  }
+
+  @Test func inTheSecondOfAReplacementOnlyANewPodHasTheNewLease() throws {
+    let site = try Site(.vaultDynamicSecret)
+    site.simulation.vault.revoke(site.lease)
+    site.simulation.changeLeader()
+    let second = JSONValue.string(site.simulation.now.rfc3339)
+    try site.start("restarted")
+    try site.start("created", metadata: ["creationTimestamp": second], ago: 2)
+    #expect(try site.deadPods() == ["restarted"])
   }
 
   @Test func aRecordThatCannotBeWrittenIsWrittenLater() throws {

@@ -12,20 +12,19 @@ from harness.programs import Missing, find, require_root
 from .commands import output_of
 
 # The mounts and all processes end with the command. Of the machine's /dev, only single devices are shared, so that
-# /dev/shm belongs to the new system. After a chroot, tests could not make namespaces of their own.
+# /dev/shm belongs to the new system. Its folder covers the old root, or tests could make no namespaces in there.
 ENTER = r"""
 set -e
 mount --bind "$1" "$1"
 cd "$1"
 shift
+mkdir -p sys dev/pts
 mount -t proc proc proc
 mount -t sysfs -o ro sysfs sys
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
 for device in null zero full random urandom; do mount --bind "/dev/$device" "dev/$device"; done
-pivot_root . mnt
-hash -r
-umount --lazy /mnt
-exec "$@"
+mount --move . /
+exec chroot . "$@"
 """
 NETWORK_SETTINGS = ("http_proxy", "https_proxy", "no_proxy", "COFFER_DEBIAN_MIRROR", "COFFER_DEBIAN_SECURITY_MIRROR")
 

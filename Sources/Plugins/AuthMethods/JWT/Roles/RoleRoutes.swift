@@ -23,8 +23,7 @@ extension JWTMethod {
           + "'\"\(maxPeriod.goDescription)\"'")
     }
     let ignored = role.kind == .jwt && role.maxAge > .zero ? ["max_age has no effect with role_type=jwt"] : []
-    guard role.isVerbose else { return Reply(.none, warnings: ignored, status: 204) }
-    return .warnings(
-      ["verbose_oidc_logging writes the claims of users to the server's log; switch it off after use"] + ignored)
+    let verbose = "verbose_oidc_logging writes the claims of users to the server's log; switch it off after use"
+    return .warnings(role.isVerbose ? [verbose] : [], ignored: ignored)
   }
 }

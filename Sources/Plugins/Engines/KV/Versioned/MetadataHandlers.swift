@@ -175,9 +175,8 @@ extension VersionedSecrets {
     if let age = settings.deleteVersionAfter, age > .zero, mount.deleteVersionAfter < .zero {
       warnings.append("delete_version_after has no effect while the mount's config disables deletion by time")
     }
-    guard settings.casRequired == false, mount.casRequired else { return Reply(.none, warnings: warnings, status: 204) }
-    return .warnings(
-      ["\"cas_required\" set to false, but is mandated by backend config. This value will be ignored."] + warnings)
+    let mandated = "\"cas_required\" set to false, but is mandated by backend config. This value will be ignored."
+    return .warnings(settings.casRequired == false && mount.casRequired ? [mandated] : [], ignored: warnings)
   }
 
   private static func validated(maxVersions limit: Int64?) throws -> Int64? {

@@ -26,6 +26,7 @@ for device in null zero full random urandom; do mount --bind "/dev/$device" "dev
 mount --move . /
 exec chroot . "$@"
 """
+LOCAL_AUTHORITIES = "/usr/local/share/ca-certificates"
 NETWORK_SETTINGS = ("http_proxy", "https_proxy", "no_proxy", "COFFER_DEBIAN_MIRROR", "COFFER_DEBIAN_SECURITY_MIRROR")
 
 
@@ -86,6 +87,9 @@ def new_debian(codename, packages=()):
         output_of(debootstrap, "--variant=minbase", *included, codename, root, mirror, umask=0o022)
         for name in ("resolv.conf", "hosts"):
             shutil.copy(Path("/etc", name), root / "etc")
+        # Go fetches modules by TLS, and a proxy on the way can have an authority that only this machine knows.
+        if os.path.isdir(LOCAL_AUTHORITIES):
+            shutil.copytree(LOCAL_AUTHORITIES, root / LOCAL_AUTHORITIES.lstrip("/"), dirs_exist_ok=True)
         settings = output_of("apt-config", "dump").splitlines(keepends=True)
         network = [line for line in settings if line.lower().startswith(("acquire::http::", "acquire::https::"))]
         (root / "etc/apt/apt.conf.d/network").write_text("".join(network))

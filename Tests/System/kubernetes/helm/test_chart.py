@@ -284,8 +284,8 @@ def test_the_injector_is_the_one_that_the_program_prints(helm, printed, version)
 
 @pytest.mark.parametrize(("nodes", "expected"), [(1, []), (3, ["coffer", "coffer-injector"])])
 def test_no_budget_blocks_the_drain_of_the_only_machine(helm, nodes, expected):
-    objects = helm.render(f"--set=preset.enabled=true,preset.nodes={nodes}")
-    assert sorted(name for kind, _, name in objects if kind == "PodDisruptionBudget") == expected
+    text = helm.run("template", "coffer", CHART, f"--set=preset.enabled=true,preset.nodes={nodes}")
+    assert sorted(re.findall(r"kind: PodDisruptionBudget\nmetadata:\n +name: (\S+)", text)) == expected
 
 
 def test_one_node_becomes_three(helm, install):

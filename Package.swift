@@ -92,6 +92,7 @@ let network = Folder(
   "Network",
   [
     Module("DNSClient", imports: ["CAres", "SocketStream"]),
+    Module("GRPC"),
     Module("HTTPClient", imports: ["CCurl", "COpenSSL", "CSystem", "HTTPClientAPI", "SocketStream"]),
     Module("HTTPClientAPI"),
     Module("HTTPServer", imports: ["CNGHTTP2", "COpenSSL", "CSystem", "SocketStream"]),
@@ -302,6 +303,7 @@ let server = Folder(
     Module(
       "SelfInitialization", imports: ["Cryptography", "KubernetesClient", "SealAPI", "ServerLogging"],
       tests: ["ClusterFixture"]),
+    Module("PluginPrograms"),
     Module(
       "PodCertificates", imports: ["Cryptography", "KubernetesClient", "ServerLogging", "X509"],
       tests: ["ClusterFixture"]),

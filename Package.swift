@@ -137,6 +137,7 @@ let sdk = Folder(
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
     Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "Rotations", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
+    Module("PluginAPI", imports: ["EngineAPI"]),
     Module("Rotations", imports: ["Cryptography", "EngineAPI", "StorageAPI"]),
     Module("SealAPI"),
     Module("SnapshotStorageAPI"),
@@ -251,10 +252,9 @@ let core = Folder(
       "Kernel",
       imports: [
         "AccessPolicy", "Archive", "AuditAPI", "AuditTrail", "Barrier", "Cryptography", "EngineAPI", "Events",
-        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenPGP", "Schedules", "SealAPI",
-        "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "SnapshotStorageAPI", "StorageAPI", "Tokens",
-        "Tracing",
-        "UserLockout",
+        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenPGP", "PluginAPI", "Schedules",
+        "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "SnapshotStorageAPI", "StorageAPI",
+        "Tokens", "Tracing", "UserLockout",
       ],
       tests: [
         "AppRoleMethod", "CubbyholeEngine", "EngineFixture", "FiberFixture", "GnuPGFixture", "IdentityEngine",
@@ -267,8 +267,8 @@ let core = Folder(
       "SystemEngine",
       imports: [
         "AccessPolicy", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "FieldCopies",
-        "Identity", "IdentityTemplates", "Kernel", "Leases", "ServerLogging", "ServerMetrics", "ServerProblems",
-        "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
+        "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging", "ServerMetrics",
+        "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(

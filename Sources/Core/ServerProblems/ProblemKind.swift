@@ -57,6 +57,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case credentialRefused = "credential_refused"
   case credentialExpiring = "credential_expiring"
   case roleFailing = "role_failing"
+  case pluginFailing = "plugin_failing"
   case checkInconclusive = "check_inconclusive"
   case accountLeftover = "account_leftover"
   case sessionsOpen = "sessions_open"

@@ -270,6 +270,11 @@ extension ProblemKind {
         .warning, group: "engines", summary: "a credential that a mount uses expires soon, or has expired",
         remedy: "write a new one to the mount's configuration", runbook: "a-system-that-does-not-answer",
         end: "the credential is replaced")
+    case .pluginFailing:
+      ProblemDefinition(
+        .failure, [.pages], group: "engines", summary: "a plugin does not work",
+        remedy: "put the registered program into plugin_directory on every node, or register one that works",
+        runbook: "a-plugin-that-does-not-work", end: "the plugin works again")
     case .roleFailing:
       ProblemDefinition(
         .failure, [.pages, .acceptableFailure], group: "engines", summary: "a role can no longer issue credentials",

@@ -69,6 +69,7 @@ package struct SystemEngine: Engine {
     hostRoutes,
     profileRoutes,
     catalogRoutes,
+    reloadRoutes,
     rawStorageRoutes,
     quotaRoutes,
     counterRoutes,

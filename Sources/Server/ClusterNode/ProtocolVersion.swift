@@ -5,9 +5,9 @@ internal import Primitives
 /// The versions of what the nodes tell each other. A node uses a feature only when all members know it. So during an
 /// upgrade, the previous release can be put back until all nodes run the new one.
 package enum ProtocolVersion {
-  /// Versions 4 and 5 add no message. They say that a node reads namespaces and approvals (`DataFormat`), and version 2
-  /// of the keyring (`PlaintextCheck`).
-  package static let newest = 6
+  /// Versions 4, 5 and 7 add no message. They say that a node reads namespaces and approvals (`DataFormat`) and version
+  /// 2 of the keyring (`PlaintextCheck`), and that it runs plugins (`PluginCatalog`).
+  package static let newest = 7
 
   /// Standbys ask the leader what is committed, and serve reads.
   static let standbyReads = 2

@@ -261,7 +261,7 @@ package struct HTTPGateway: HTTPHandler {
       limits: behaviour.jsonLimits,
       deadline: maxDuration > .zero ? request.arrived &+ UInt64(maxDuration.nanoseconds) : .max,
       acceptsUnprintablePaths: !behaviour.checksPrintable, unauthenticatedTraits: behaviour.unauthenticatedTraits,
-      namespaceHeader: request.namespace, isProbe: behaviour.sendsProbes)
+      namespaceHeader: request.namespace, isProbe: behaviour.sendsProbes, client: request.client)
   }
 
   /// The path below the API's prefix, decoded.

@@ -1,7 +1,7 @@
 internal import EngineAPI
 package import HTTPServer
 internal import JSONText
-internal import Primitives
+package import Primitives
 
 /// A client's request after the node that received it has applied its listener's rules for proxies, together with the
 /// listener's remaining rules. The leader processes it without consulting its own listeners, which may differ.
@@ -9,6 +9,8 @@ package struct ResolvedRequest: Sendable {
   /// The request with the client's own address and certificates, instead of a proxy's.
   package let request: HTTPRequest
   let rules: ListenerBehaviour
+  /// Set if the leader must learn that this client has left. The forwarding node then hangs up, too.
+  package var followedClient: ClientPresence?
 
   init(_ received: HTTPRequest, _ behaviour: ListenerBehaviour) throws(EngineError) {
     let proxies = behaviour.forwarding

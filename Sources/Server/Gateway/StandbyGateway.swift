@@ -58,7 +58,11 @@ package struct StandbyGateway: HTTPHandler {
     let admitted = node.admitting(path, header: request.namespace, bodyBytes: request.body.count) {
       // Only the leader has the events.
       (isStream ? nil : gateway.handleOnStandby(request))
-        ?? gateway.forward(request) { forwarder.forward($0, received: request) }
+        ?? gateway.forward(request) { resolved in
+          var resolved = resolved
+          if node.isForPlugin(path, header: request.namespace) { resolved.followedClient = request.client }
+          return forwarder.forward(resolved, received: request)
+        }
     }
     guard let admitted else {
       var refusal: HTTPResponse = .error(503, WorkerShares.refusal)

@@ -37,7 +37,7 @@ package final class DataFormat: Sendable {
     }
   }
 
-  func requireNodes(toKnow format: Int, for feature: String) throws {
+  package func requireNodes(toKnow format: Int, for feature: String) throws {
     let older = cluster?.nodes(olderThan: format) ?? []
     guard older.isEmpty else {
       throw EngineError.invalid(

@@ -28,7 +28,7 @@ package final class MountSnapshot: Sendable {
     if let known = auditMounts.withLock({ isIdentified ? $0.identified : $0.anonymous }) { return known }
     let mount = AuditMount(
       point: namespace.description + requestPath, type: entry.type, accessor: isIdentified ? entry.accessor : "",
-      mountClass: entry.mountClass.rawValue, version: version,
+      mountClass: entry.mountClass.rawValue, version: version.isEmpty ? entry.pluginVersion : version,
       clearRequestKeys: entry.configuration.auditNonHMACRequestKeys ?? [],
       clearResponseKeys: entry.configuration.auditNonHMACResponseKeys ?? [])
     auditMounts.withLock { if isIdentified { $0.identified = mount } else { $0.anonymous = mount } }
@@ -121,5 +121,6 @@ package final class Mount: Sendable {
     previous.close()
   }
 
-  var isRestartDue: Bool { engineOptions.withLock { $0 } != entry.options }
+  /// A plugin gets its options when it is reloaded.
+  var isRestartDue: Bool { engine.external == nil && engineOptions.withLock { $0 } != entry.options }
 }

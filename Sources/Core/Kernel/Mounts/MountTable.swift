@@ -30,13 +30,16 @@ package final class MountTable: Sendable {
   }
 
   private let types: [EngineType]
+  /// Nil below the root.
+  package let plugins: PluginCatalog?
   private let dependencies: EngineDependencies
   private let snapshot = Locked(Snapshot())
   /// Allows one change at a time, including its write to the storage.
   private let changing: FiberMutex<MountSpace> = FiberMutex(MountSpace())
 
-  init(types: [EngineType], dependencies: EngineDependencies) {
+  init(types: [EngineType], plugins: PluginCatalog? = nil, dependencies: EngineDependencies) {
     self.types = types
+    self.plugins = plugins
     self.dependencies = dependencies
   }
 
@@ -99,6 +102,7 @@ package final class MountTable: Sendable {
     /// The type in responses. Of the old names, only `generic` is kept.
     package let shownName: String
     package let options: StringMap<String>
+    package var isPlugin: Bool = false
   }
 
   package func type(_ name: String, _ mountClass: MountClass) -> NamedType? {
@@ -121,6 +125,7 @@ package final class MountTable: Sendable {
     }
     return types.first { $0.name == canonical && $0.mountClass == mountClass }
       .map { NamedType(type: $0, shownName: shown, options: options) }
+      ?? plugins?.engineType(name, mountClass).map { NamedType(type: $0, shownName: name, options: [:], isPlugin: true) }
   }
 
   package var engineTypes: [EngineType] { types }
@@ -145,9 +150,11 @@ package final class MountTable: Sendable {
     let maximum = entry.configuration.maxTTL == .zero ? system.maximum : entry.configuration.maxTTL
     let defaultTTL =
       entry.configuration.defaultTTL == .zero ? system.initial : entry.configuration.defaultTTL
-    return MountSettings(
+    var settings = MountSettings(
       defaultTTL: defaultTTL, maxTTL: maximum, options: entry.options ?? [:],
       allowedResponseHeaders: StringSet((entry.configuration.allowedResponseHeaders ?? []).map { $0.lowercased() }))
+    settings.pluginVersion = entry.pluginVersion
+    return settings
   }
 
   // MARK: Changing
@@ -314,8 +321,11 @@ package final class MountTable: Sendable {
       mount.drain(timeout)
       defer {
         mount.reopen()
+        // Work that was due meanwhile has found no engine.
+        requestWork(of: mount)
         dependencies.mountsChanged()
       }
+      mount.engine.external?.rollBack()
       try revokeIssued()
       try change(mount) { $0.path = path }
     }
@@ -334,6 +344,7 @@ package final class MountTable: Sendable {
         jobs.cancel(mount.entry.uuid, in: dependencies.namespaceID)
       }
       do {
+        mount.engine.external?.rollBack()
         try revokeIssued()
         // Let the engine finish interrupted work as far as possible, because its records are deleted next.
         _ = try? mount.engine.work(dependencies.clock.now())

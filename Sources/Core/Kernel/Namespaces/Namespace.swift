@@ -47,6 +47,7 @@ package final class Namespace: Sendable {
     self.passwordPolicies = passwordPolicies
     mounts = MountTable(
       types: context.composition.engineTypes,
+      plugins: id.isRoot ? try PluginCatalog(store: store, host: context.composition.pluginHost) : nil,
       dependencies: EngineDependencies(
         namespaceID: id, namespacePath: path, store: store, clock: calendar, random: random,
         systemDefaultTTL: context.settings.defaultLeaseTTL,
@@ -68,6 +69,7 @@ package final class Namespace: Sendable {
       of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)
     identity = IdentityStore(store: store, random: random) { [mounts] in mounts.mount(accessor: $0) != nil }
     try identity.load()
+    mounts.plugins?.connect(identity, mounts)
     logins = LoginGuard(store: store, rules: context.settings.userLockout)
     try logins.load(now: context.time.settled)
     secondFactors = SecondFactors(store: store, identity: identity, mounts: mounts, calendar: calendar, random: random)

@@ -46,6 +46,12 @@ extension Node {
     return ShareOwner(namespace, mount, try? mount.engine.match(rest, isList: false)?.route.traits)
   }
 
+  /// Whether a plugin would serve the request.
+  package func isForPlugin(_ path: String, header: NamespaceHeader) -> Bool {
+    guard (state ?? followers.reads?.state)?.rootNamespace.mounts.plugins?.isEmpty == false else { return false }
+    return (try? route(of: path, header: header))?.traits.contains(.external) ?? false
+  }
+
   /// The engine and the route that would serve a read. Nil if there is none.
   /// - Throws: if this node does not know the mounts now.
   package func route(of path: String, header: NamespaceHeader) throws -> (engine: String, traits: RouteTraits)? {

@@ -6,7 +6,7 @@ import StorageAPI
 package enum BuiltinMounts {
   static let system = "system"
   /// Their types begin with this below the root.
-  fileprivate static let tenantPrefix: String = "ns_"
+  static let tenantPrefix: String = "ns_"
   /// Paths at which clients cannot mount, move or disable anything.
   package static let reserved = ["audit/", "auth/", "sys/", "cubbyhole/", "identity/"]
 

@@ -1,6 +1,7 @@
 package import AuditAPI
 package import EngineAPI
 package import HTTPClientAPI
+package import PluginAPI
 package import Primitives
 package import ServerLogging
 package import ServerMetrics
@@ -11,6 +12,8 @@ package import Tracing
 /// The parts of the program. The executable creates this once; there are no global registries.
 package struct Composition: Sendable {
   package var engineTypes: [EngineType]
+  /// Nil for a node that must not run plugins, such as a drill.
+  package var pluginHost: (any PluginHost)?
   package var auditDeviceTypes: [AuditDeviceType]
   package var seals: ConfiguredSeals
   package var store: any PhysicalStore

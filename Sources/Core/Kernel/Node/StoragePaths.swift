@@ -39,6 +39,7 @@ enum StoragePaths {
   /// The IDs of all namespaces that have ever existed.
   static let namespaceIDs: String = "core/namespace-ids/"
   static let mounts = "core/mounts/"
+  static let plugins: String = "core/plugins"
   static let auditDevices = "core/audit/"
   static let auditMemory = "core/audit-memory/"
   static let auditedHeaders = "core/audited-headers"

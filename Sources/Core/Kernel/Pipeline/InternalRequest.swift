@@ -34,7 +34,7 @@ extension Namespace {
     guard let (mount, _, rest) = mounts.enter(path) else { return nil }
     defer { mount.leave() }
     guard let match = try mount.engine.match(rest, isList: operation.listsNames),
-      match.route.operations.contains(operation)
+      match.route.operations.contains(operation), !match.route.traits.contains(.external)
     else { return nil }
     let question = Call(
       id: id, operation: operation, mountPoint: mount.entry.requestPath, path: match.path, captures: match.captures,

@@ -15,20 +15,20 @@ struct Login: PendingLogin {
   var entityID = ""
   /// True if this login created the entity.
   var hasNewEntity = false
-  /// The wrapping that the login request asked for.
+  /// The wrapping that the login request or the auth method asked for.
   let wrapTTL: TimeSpan?
   let wrapsAsJWT: Bool
 }
 
 extension Exchange {
   /// Finds or creates the entity for a login.
-  func login(_ grant: LoginGrant) throws -> Login {
+  func login(_ grant: LoginGrant, wrapTTL: TimeSpan?) throws -> Login {
     guard let mount, traits.isSuperset(of: .login) else { throw Failures.internalError }
     let snapshot = mount.snapshot
     var login = Login(
       grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
       role: grant.role ?? namedRole,
-      wrapTTL: request.wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
+      wrapTTL: wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
     guard !grant.aliasName.isEmpty else { return login }
     let found = try namespace.identity.login(
       mountAccessor: snapshot.entry.accessor, isLocal: snapshot.entry.local, name: grant.aliasName,

@@ -29,12 +29,13 @@ extension Exchange {
     let now = request.received
     let made: (lease: Lease, warnings: [String])
     var reservation: LeaseCounts.Reservation?
+    let isAbandoned = traits.contains(.external) && request.isAbandoned
     do {
       reservation = try state.leaseCounts.reserve(path: path, in: namespace)
       made = try state.leases.register(
         secret, in: namespace.id, path: path, mountAccessor: mount.entry.accessor,
-        settings: namespace.mounts.settings(of: mount.entry), token: token, isRevoked: isLastUse || mount.isLeaving,
-        now: now)
+        settings: namespace.mounts.settings(of: mount.entry), token: token,
+        isRevoked: isLastUse || isAbandoned || mount.isLeaving, now: now)
       if let reservation { state.leaseCounts.settle(reservation, id: made.lease.id) }
     } catch {
       if let reservation { state.leaseCounts.settle(reservation, id: nil) }
@@ -51,6 +52,10 @@ extension Exchange {
       throw EngineError.invalid(
         "Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.")
     }
+    if isAbandoned {
+      _ = try? state.leases.revoke(made.lease.id, now: now)
+      throw EngineError(status: 503, messages: ["the client has not waited for the secret, so it is revoked"])
+    }
     if mount.isLeaving {
       try? NamespaceLeases(state.leases, in: namespace.id).revokeForce(made.lease.id, now: now)
       throw unmounted
@@ -63,7 +68,9 @@ extension Exchange {
     var reply = consume reply
     var issued: IssuedToken?
     var hasNewEntity = false
-    var wrapping = (ttl: grantedWrapTTL, asJWT: request.wrapsAsJWT, path: path)
+    let engineTTL = reply.wrapTTL
+    func shortened(_ ttl: TimeSpan?) -> TimeSpan? { engineTTL.map { min($0, ttl ?? $0) } ?? ttl }
+    var wrapping = (ttl: shortened(grantedWrapTTL), asJWT: request.wrapsAsJWT, path: path)
     switch reply.content {
     case .none:
       // Where clients rely on the status 204, only headers can carry warnings.
@@ -83,7 +90,7 @@ extension Exchange {
         now: request.received)
       return Self.outcome(wrapped, headers: reply.headers)
     case .login(let grant):
-      let login = try login(grant)
+      let login = try login(grant, wrapTTL: shortened(request.wrapTTL))
       if let requirement = try namespace.secondFactors.requirement(
         for: login, headers: request.headers.values("x-vault-mfa"), now: request.received)
       {
@@ -95,7 +102,7 @@ extension Exchange {
       } else {
         issued = try issue(login)
         hasNewEntity = login.hasNewEntity
-        wrapping.ttl = request.wrapTTL
+        wrapping.ttl = login.wrapTTL
       }
     case .resumed(let pending):
       guard let login = pending as? Login else { throw Failures.internalError }

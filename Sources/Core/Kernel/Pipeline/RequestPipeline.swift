@@ -144,6 +144,7 @@ final class Exchange {
     do {
       try checkNamespace()
       try identify()
+      if request.isProbe, traits.contains(.external) { throw EngineError.invalid("the server does not probe plugins") }
       try distinguishCreate()
       try authorise()
     } catch { refusal = error }
@@ -500,7 +501,7 @@ final class Exchange {
   private var passedHeaders: StringMap<[String]> {
     var headers: StringMap<[String]> = [:]
     // Probes are frequent, and their handlers read no headers.
-    if traits.contains(.unauthenticated), !traits.contains(.probe) {
+    if traits.contains(.unauthenticated), traits.isDisjoint(with: [.probe, .external]) {
       for name in ["authorization", "content-type"] {
         let values = request.headers.values(name)
         if !values.isEmpty { headers[name] = values }
@@ -508,16 +509,19 @@ final class Exchange {
     }
     for name in mountSnapshot?.entry.configuration.passthroughRequestHeaders ?? [] {
       let name = name.lowercased()
-      let values = request.headers.values(name)
+      var values = request.headers.values(name)
+      if traits.contains(.external) { values.removeAll { name == "x-vault-token" || holdsToken($0) } }
       if !values.isEmpty { headers[name] = values }
     }
     return headers
   }
 
+  private func holdsToken(_ text: String) -> Bool { !request.token.isEmpty && text.contains(request.token) }
+
   var unmounted: EngineError { .notFound("no handler for route \"\(path)\". route entry not found.") }
 
   private func perform() throws -> Reply {
-    if operation == .help { return try PathHelp.reply(for: self) }
+    if operation == .help, !traits.contains(.external) { return try PathHelp.reply(for: self) }
     guard WallClock.monotonicNanoseconds() < request.deadline else { throw Failures.deadlineExceeded }
     guard let mount else { throw unmounted }
     guard let route else { throw EngineError.unsupportedPath }

@@ -86,6 +86,7 @@ extension ProblemKind {
       case .sessions: .sessionsOpen
       case .role: .roleFailing
       case .expiring: .credentialExpiring
+      case .plugin: .pluginFailing
       case .omitted: .problemsOmitted
       }
   }

@@ -50,6 +50,8 @@ package final class InboundRequest: Sendable {
   package let unauthenticatedTraits: RouteTraits
   /// The server itself sends the request, as a check for `sys/doctor`. Nothing that a client sends can set this.
   let isProbe: Bool
+  /// Nil if the request has not come over a connection.
+  let client: ClientPresence?
 
   package init(
     id: String, operation: Operation, path: String, query: JSONObject, body: [UInt8],
@@ -58,13 +60,14 @@ package final class InboundRequest: Sendable {
     remotePort: Int, clientCertificates: [[UInt8]]? = nil, received: Timestamp, limits: JSONLimits,
     deadline: UInt64 = .max,
     acceptsUnprintablePaths: Bool = false, unauthenticatedTraits: RouteTraits = [],
-    namespaceHeader: NamespaceHeader = .root, isProbe: Bool = false
+    namespaceHeader: NamespaceHeader = .root, isProbe: Bool = false, client: ClientPresence? = nil
   ) {
     self.id = id
     self.operation = operation
     self.path = path
     self.namespaceHeader = namespaceHeader
     self.isProbe = isProbe
+    self.client = client
     self.query = query
     self.body = body
     self.spooledBody = spooledBody
@@ -93,6 +96,10 @@ package final class InboundRequest: Sendable {
       token: token, wrapTTL: wrapTTL, wrapsAsJWT: wrapsAsJWT, remoteAddress: remoteAddress, remotePort: remotePort,
       clientCertificates: clientCertificates, received: received, limits: limits, deadline: deadline,
       acceptsUnprintablePaths: acceptsUnprintablePaths,
-      unauthenticatedTraits: unauthenticatedTraits, namespaceHeader: namespaceHeader, isProbe: isProbe)
+      unauthenticatedTraits: unauthenticatedTraits, namespaceHeader: namespaceHeader, isProbe: isProbe,
+      client: client)
   }
+
+  /// Whether the client has hung up, or the server has responded to it that the request takes too long.
+  var isAbandoned: Bool { client?.hasLeft == true || WallClock.monotonicNanoseconds() >= deadline }
 }

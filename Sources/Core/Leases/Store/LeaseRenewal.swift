@@ -33,7 +33,7 @@ extension LeaseStore {
       let granted: LeaseRequest
       do { granted = try mount.engine.renew(stored.lease.request, increment) } catch {
         if (error as? EngineError)?.code == .secretIsGone { try endClaimed(id, now: now) }
-        throw EngineError.invalid("failed to renew entry: \(Self.response(error))")
+        throw Self.failure("failed to renew entry", error)
       }
       var limits = EffectiveTTL.Limits(defaultTTL: mount.settings.defaultTTL, maxTTL: mount.settings.maxTTL)
       limits.methodMaxTTL = granted.maxTTL
@@ -73,8 +73,9 @@ extension LeaseStore {
   }
 
   /// An engine's error in Vault's format, which clients match. Contains only messages that are meant for clients.
-  static func response(_ error: any Error) -> String {
-    "resp: (*logical.Response)(nil) err: \(description(error))"
+  static func failure(_ action: String, _ error: any Error) -> EngineError {
+    if let error = error as? EngineError, error.code == .pluginIsDown { return error }
+    return .invalid("\(action): resp: (*logical.Response)(nil) err: \(description(error))")
   }
 
   /// True if the engine says that the same request may succeed later.

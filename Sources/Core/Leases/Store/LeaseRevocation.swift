@@ -47,7 +47,7 @@ extension LeaseStore {
     for (number, id) in ids.enumerated() {
       do { warnings += try finish(id, force: force, now: now).prefix(Self.maxWarnings - warnings.count) } catch {
         revokeSoon(Array(ids[(number + 1)...]), now: now)
-        guard let error = error as? EngineError else { throw error }
+        guard let error = error as? EngineError, error.code != .pluginIsDown else { throw error }
         let reason = error.messages.joined(separator: "; ")
         throw EngineError.invalid("failed to revoke \"\(id)\" (\(number + 1) / \(ids.count)): \(reason)")
       }
@@ -179,7 +179,7 @@ extension LeaseStore {
       meters.failures.increment()
       if !force {
         try recordFailure(stored, failure: Self.description(error), isUnavailable: Self.isUnavailable(error), now: now)
-        throw EngineError.invalid("failed to revoke entry: \(Self.response(error))")
+        throw Self.failure("failed to revoke entry", error)
       }
       dependencies.log(
         "deleted a lease by force, but its secret could not be revoked; revoke it manually",

@@ -13,7 +13,7 @@ extension SystemEngine {
       [.read: { _, _ in .data([:]) }, .list: { _, _ in .none }]),
     Route("well-known/{label:any}", summary: "One address below /.well-known/", [.read: { _, _ in .none }]),
     Route(
-      "plugins/pins/", summary: "Pinned versions of plugins. Always empty",
-      [.read: { _, _ in .data(["pinned_versions": []]) }]),
+      "experiments", summary: "The available and enabled experiments. Always empty",
+      [.read: { _, _ in .data(["available": [], "enabled": []]) }]),
   ]
 }

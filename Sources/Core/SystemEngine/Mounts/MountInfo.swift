@@ -19,9 +19,11 @@ enum MountInfo {
     }
     var info = entry.responseFields
     info["config"] = .object(config)
-    if !mount.type.isSingleton { info["deprecation_status"] = mount.hasEngine ? "supported" : "unknown" }
-    info["running_plugin_version"] = .string(mount.type.version)
-    info["running_sha256"] = ""
+    let plugin = mount.engine.external
+    if !mount.type.isSingleton, plugin == nil { info["deprecation_status"] = mount.hasEngine ? "supported" : "unknown" }
+    let running = plugin?.running
+    info["running_plugin_version"] = .string(running?.version ?? mount.type.version)
+    info["running_sha256"] = .string(running?.sha256 ?? "")
     return info.sorted
   }
 

@@ -28,7 +28,7 @@ enum MountTuning {
   static let lockout = Field.object("user_lockout_config", "The settings for locking users out after failed logins.")
   static let options = Field.keyValues("options", "Options of the engine, such as the version of a KV store.")
   static let pluginVersion = Field.string(
-    "plugin_version", "The version of the engine. Only the built-in one is valid.")
+    "plugin_version", "The version of the mount's plugin. A change applies from the next reload on.")
 
   static let fields: [FieldDescription] = [
     defaultTTL.description, maxTTL.description, description.description, visibility.description,

@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
+internal import PluginAPI
 internal import Primitives
 
 private enum Fields {
@@ -124,7 +125,7 @@ extension SystemEngine {
     var name = try call[Fields.type] ?? ""
     guard !name.isEmpty else { throw EngineError.invalid("backend type must be specified as a string") }
     if name == "plugin" {
-      name = try call[Fields.pluginName] ?? ""
+      name = try call[Fields.pluginName] ?? call[Fields.config]?[Fields.pluginName.name]?.stringValue ?? ""
       guard !name.isEmpty else { throw EngineError.invalid("plugin_name must be provided for plugin backend") }
     }
     try MountPath.check(path)
@@ -138,7 +139,7 @@ extension SystemEngine {
       throw EngineError.invalid("mount type of \"\(name)\" is not mountable")
     }
     guard let found = namespace.mounts.type(name, mountClass) else {
-      throw VaultTypes.notRegistered(name, mountClass)
+      throw VaultTypes.notRegistered(name, mountClass, isRoot: namespace.id.isRoot)
     }
     let type = found.type
     if type.isSingleton && type.name != "token" {
@@ -147,18 +148,18 @@ extension SystemEngine {
 
     try MountTuning.refuseLimits(in: call.fields, belonging: "in \"config\" when a mount is enabled")
     let config = try call[Fields.config] ?? [:]
-    if let version = try call[MountTuning.pluginVersion] ?? config[MountTuning.pluginVersion.name]?.stringValue {
-      guard try version.isEmpty || PluginVersion.canonical(version) == type.version else {
-        throw EngineError.invalid(
-          "cannot select non-builtin version of \(mountClass == .auth ? "auth" : "secrets") plugin \(name)")
-      }
+    let versions = try [call[MountTuning.pluginVersion], config[MountTuning.pluginVersion.name]?.stringValue]
+    let version = try PluginVersion.canonical(versions.compactMap { $0 }.first { !$0.isEmpty } ?? "")
+    guard found.isPlugin || version.isEmpty || version == type.version else {
+      throw EngineError.invalid(
+        "cannot select non-builtin version of \(mountClass == .auth ? "auth" : "secrets") plugin \(name)")
     }
     var options = try call[MountTuning.options] ?? [:]
     options.merge(found.options) { _, implied in implied }
     if type.name == "kv", let version = options["version"], version != "1" && version != "2" {
       throw EngineError.invalid("nil backend of type \"kv\" returned from factory")
     }
-    if options["version"] != nil && type.name != "kv" {
+    if options["version"] != nil && type.name != "kv" && !found.isPlugin {
       let kind = mountClass == .auth ? "auth method" : "secrets engine"
       throw EngineError.invalid("\(kind) \"\(type.name)\" does not allow setting a version")
     }
@@ -179,7 +180,14 @@ extension SystemEngine {
     if configuration.maxTTL == .zero && configuration.defaultTTL > systemMaximum {
       throw EngineError.invalid("given default lease TTL greater than system max lease TTL of \(systemMaximum.seconds)")
     }
-    try namespace.mounts.add(entry, type)
+    if found.isPlugin {
+      try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
+      try namespace.mounts.addPlugin(entry, type, version: version) {
+        try call.leases.revokePrefix(entry.requestPath, now: state.clock.now())
+      }
+    } else {
+      try namespace.mounts.add(entry, type)
+    }
     if type.name == "pki", session.node.settings.tidiesNewPKIMounts {
       let tidy: JSONObject = ["enabled": true, "tidy_cert_store": true, "tidy_revoked_certs": true, "tidy_acme": true]
       try namespace.configure(entry.requestPath + "config/auto-tidy", tidy, for: call)
@@ -205,15 +213,16 @@ extension SystemEngine {
     var upgrade: String?
     var warnings: [String] = []
     let changedOptions = try call[MountTuning.options]
-    try namespace.mounts.change(mount) { entry in
+    try namespace.mounts.tune(mount) { entry in
       try MountTuning.tune(with: call.fields, &entry)
       if let description = try call[MountTuning.description] { entry.description = description }
       if let requested = try call[MountTuning.pluginVersion] {
-        let version = try requested.isEmpty ? "" : PluginVersion.canonical(requested)
-        guard version.isEmpty || version == mount.type.version else {
+        let version = try PluginVersion.canonical(requested)
+        guard version.isEmpty || version == mount.type.version || mount.engine.external != nil else {
           throw EngineError.invalid("plugin not found in the catalog: \(entry.type), version=\(version)")
         }
-        entry.pluginVersion = version
+        // Tools send an empty version for one that is not set, which must not take a plugin's away.
+        if !version.isEmpty || mount.engine.external == nil { entry.pluginVersion = version }
       }
       // An empty object does not change null options.
       if let changedOptions, !changedOptions.isEmpty { upgrade = try Self.changeOptions(of: &entry, changedOptions) }
@@ -225,7 +234,9 @@ extension SystemEngine {
   /// Warnings about what seems to protect a mount, but does not.
   private static func ignoredSettings(of entry: MountEntry, _ call: Call) throws -> [String] {
     let isSealWrapped = try call[Fields.sealWrap] == true
-    return MountTuning.ignoredOptions(of: entry)
+    // Only a plugin knows what its options mean.
+    let isBuiltIn = try call.namespace.mounts.isBuiltIn(PluginType(entry.mountClass), entry.type)
+    return (isBuiltIn ? MountTuning.ignoredOptions(of: entry) : [])
       + (isSealWrapped ? ["seal_wrap has no effect: the barrier encrypts all data, and the seal only its key"] : [])
   }
 

@@ -14,13 +14,12 @@ enum VaultTypes {
   ]
 
   /// The error for a type that is not registered. If Vault has the type, it says so, because the name is not a typo.
-  static func notRegistered(_ name: String, _ mountClass: MountClass) -> EngineError {
-    let explanation =
-      switch mountClass {
-      case .auth where authMethods.contains(name): " (Coffer does not have this auth method yet)"
-      case .secret where secretsEngines.contains(name): " (Coffer does not have this secrets engine yet)"
-      default: ""
-      }
+  /// - Parameter isRoot: whether the mount would be in the root namespace.
+  static func notRegistered(_ name: String, _ mountClass: MountClass, isRoot: Bool) -> EngineError {
+    let kind = mountClass == .auth ? "auth method" : "secrets engine"
+    let remedy = isRoot ? "register its plugin" : "only the root namespace can mount plugins"
+    let isKnown = (mountClass == .auth ? authMethods : secretsEngines).contains(name)
+    let explanation = isKnown ? " (this \(kind) is not built into Coffer: \(remedy))" : ""
     return .invalid("plugin not found in the catalog: \(name)\(explanation)")
   }
 }

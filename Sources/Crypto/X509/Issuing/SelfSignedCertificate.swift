@@ -10,11 +10,15 @@ package struct SelfSignedCertificate: Sendable {
 
   /// Generates a key and a self-signed TLS server certificate for it.
   /// - Parameter name: the DNS name in the certificate.
-  package init(name: String, validityDays: Int64, random: RandomSource) throws(CryptographyError) {
+  /// - Parameter isAlsoClient: lets the same certificate identify a TLS client.
+  package init(
+    name: String, validityDays: Int64, isAlsoClient: Bool = false, random: RandomSource
+  ) throws(CryptographyError) {
     guard let names = AlternativeNames(servers: [name]) else { throw .library }
     let pair = try AsymmetricKey.generate(.ecdsa(.p256))
     let content = try CertificateContent(
-      commonName: name, publicKey: pair.subjectPublicKeyInfo(), server: names, days: validityDays, random: random)
+      commonName: name, publicKey: pair.subjectPublicKeyInfo(), server: names, isAlsoClient: isAlsoClient,
+      days: validityDays, random: random)
     der = try content.signed(by: pair, .ecdsa(.sha256))
     key = try pair.privatePEM()
   }

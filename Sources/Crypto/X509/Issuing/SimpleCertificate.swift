@@ -17,7 +17,7 @@ extension CertificateContent {
   /// Describes a self-issued certificate for TLS. Its validity starts a minute ago, to allow for clock skew.
   /// - Parameter server: the names of a server certificate, or nil for a CA certificate.
   package init(
-    commonName: String, publicKey: [UInt8], server: AlternativeNames?, days: Int64,
+    commonName: String, publicKey: [UInt8], server: AlternativeNames?, isAlsoClient: Bool = false, days: Int64,
     now: Timestamp = WallClock.system.now(), random: RandomSource
   ) throws(CryptographyError) {
     let end = now + .hours(24 * Int64(Int32(clamping: days)))
@@ -28,7 +28,8 @@ extension CertificateContent {
     }
     extensions = [
       .basicConstraints(isAuthority: false), .keyUsage(.digitalSignature),
-      .extendedKeyUsage([ExtendedKeyUsage.serverAuthentication]),
+      .extendedKeyUsage(
+        [ExtendedKeyUsage.serverAuthentication] + (isAlsoClient ? [ExtendedKeyUsage.clientAuthentication] : [])),
     ]
     if !server.isEmpty { extensions.append(.alternativeNames(server, isCritical: false)) }
   }

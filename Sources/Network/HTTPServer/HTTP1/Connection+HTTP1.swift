@@ -64,7 +64,7 @@ extension Connection {
       spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
       protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
-      arrived: requestStart)
+      arrived: requestStart, client: client)
   }
 
   /// Responds to the requests that these bytes complete. Nil if all bytes are processed and all responses are sent.

@@ -434,7 +434,7 @@ final class HTTP2Session: @unchecked Sendable {
       method: stream.method, path: stream.path, query: stream.query, headers: headers, body: file == nil ? body : [],
       spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS, protocolName: "HTTP/2.0",
-      clientCertificates: certificates, arrived: stream.started)
+      clientCertificates: certificates, arrived: stream.started, client: stream.client)
   }
 
   fileprivate func streamEnds(_ id: Int32) {

@@ -16,6 +16,7 @@ final class HTTP2Stream {
   private(set) var expectsContinue = false
   private(set) var failure: HTTPFailure?
   let started: UInt64
+  let client: ClientPresence = .init()
 
   var body: [UInt8] = []
   /// What comes before `body`, if that is too much for memory.
@@ -37,6 +38,9 @@ final class HTTP2Stream {
     self.id = id
     self.started = started
   }
+
+  /// The session forgets a stream when the client resets it or the connection ends.
+  deinit { client.end() }
 
   var isHead: Bool { method == "HEAD" }
 

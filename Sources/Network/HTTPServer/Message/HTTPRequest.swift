@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// A complete request. It is a class, because it has many members and is passed on several times.
 package final class HTTPRequest: Sendable {
@@ -29,13 +29,15 @@ package final class HTTPRequest: Sendable {
   package let clientCertificates: [[UInt8]]
   /// When the first byte arrived, in monotonic nanoseconds.
   package let arrived: UInt64
+  /// Nil if the request has not come over a connection.
+  package let client: ClientPresence?
 
   package init(
     method: String, path: String, query: String = "", headers: HTTPHeaders = HTTPHeaders(), body: [UInt8] = [],
     spooledBody: SpoolFile? = nil, bodyReservation: (any HTTPBodyReservation)? = nil,
     listener: Int = 0, remoteAddress: String = "", remotePort: Int = 0, isTLS: Bool = false,
     protocolName: String = "HTTP/1.1", clientCertificates: [[UInt8]] = [],
-    arrived: UInt64 = WallClock.monotonicNanoseconds()
+    arrived: UInt64 = WallClock.monotonicNanoseconds(), client: ClientPresence? = nil
   ) {
     self.method = method
     self.path = path
@@ -51,6 +53,7 @@ package final class HTTPRequest: Sendable {
     self.protocolName = protocolName
     self.clientCertificates = clientCertificates
     self.arrived = arrived
+    self.client = client
   }
 
   /// A copy in which the given members are replaced.
@@ -65,6 +68,6 @@ package final class HTTPRequest: Sendable {
       bodyReservation: bodyReservation, listener: listener ?? self.listener,
       remoteAddress: remoteAddress ?? self.remoteAddress, remotePort: remotePort ?? self.remotePort,
       isTLS: isTLS ?? self.isTLS, protocolName: protocolName ?? self.protocolName,
-      clientCertificates: clientCertificates ?? self.clientCertificates, arrived: arrived)
+      clientCertificates: clientCertificates ?? self.clientCertificates, arrived: arrived, client: client)
   }
 }

@@ -41,6 +41,8 @@ final class Connection: @unchecked Sendable {
   let timeouts: ClientTimeouts
   let peer: PeerAddress
   let reactor: Reactor
+  /// For the requests of HTTP/1.
+  let client: ClientPresence
 
   var transport: Transport
   var stage = Stage.opening
@@ -89,6 +91,7 @@ final class Connection: @unchecked Sendable {
     timeouts = settings.timeouts ?? reactor.limits.timeouts
     self.peer = peer
     self.reactor = reactor
+    client = ClientPresence(socket: transport.descriptor)
     requestStart = reactor.now
     isTLS = transport.isTLS
     parser = RequestParser(
@@ -133,6 +136,7 @@ final class Connection: @unchecked Sendable {
 
   /// Call it only after the registry has removed the connection.
   func close() {
+    client.end()
     session?.abandon()
     session = nil
     messages = nil

@@ -14,6 +14,8 @@ package struct MountSettings: Sendable, Equatable {
   /// The response headers that an engine may set for its clients, in lower case. The kernel does not check them,
   /// because some engines need headers that no operator has to allow.
   package var allowedResponseHeaders: StringSet
+  /// Selects the entry of a plugin in the catalog.
+  package var pluginVersion: String = ""
 
   package init(
     defaultTTL: TimeSpan, maxTTL: TimeSpan, options: StringMap<String>, allowedResponseHeaders: StringSet = []

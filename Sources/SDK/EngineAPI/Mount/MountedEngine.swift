@@ -52,18 +52,25 @@ package final class MountedEngine: Sendable {
   private let table: RouteTable
   private let handlers: any EngineHandlers
   private let probes: MountProbes?
+  /// Nil for a built-in engine.
+  package let external: (any ExternalEngine)?
 
   package init<E: Engine>(_ engine: E) {
     table = RouteTable.of(E.self)
     handlers = TypedHandlers(engine)
     probes = (engine as? any ProbedEngine).map(MountProbes.init)
+    external = engine as? any ExternalEngine
   }
 
-  package var routes: [BoundRoute] { table.entries.map { BoundRoute(entry: $0, handlers: handlers, probes: probes) } }
+  /// The routes of a plugin differ only in their traits, so the first one stands for all.
+  package var routes: [BoundRoute] {
+    table.entries.prefix(external == nil ? .max : 1).map { BoundRoute(entry: $0, handlers: handlers, probes: probes) }
+  }
 
   /// The first route that matches, with the values that its pattern captured. Requests need `match`.
   func route(_ path: String) -> (route: BoundRoute, captures: StringMap<String>)? {
-    table.first(matching: path).map { (BoundRoute(entry: $0.entry, handlers: handlers, probes: probes), $0.captures) }
+    let found = external.map { (table.entries[$0.routeIndex(for: path)], [:]) } ?? table.first(matching: path)
+    return found.map { (BoundRoute(entry: $0.entry, handlers: handlers, probes: probes), $0.captures) }
   }
 
   package func tuned() throws { try handlers.erased.tuned() }

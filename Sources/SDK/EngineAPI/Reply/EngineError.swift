@@ -30,6 +30,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     case invalidRenewalRequest
     /// A renewal has found that the secret of its lease no longer exists. The lease ends, so that its client gets another.
     case secretIsGone
+    /// The mount's plugin does not run. Renewals and revocations pass this error on as it is.
+    case pluginIsDown
     /// A value does not have the type of its field.
     case invalidField(reason: String)
   }

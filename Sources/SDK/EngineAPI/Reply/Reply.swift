@@ -43,6 +43,8 @@ package struct Reply: Sendable {
   package var headers: [(name: String, value: String)] = []
   /// The response is already about a wrapping token and is not wrapped again.
   package var isWrapped = false
+  /// Wraps the response although the client has not asked for that, or for a shorter time.
+  package var wrapTTL: TimeSpan?
   /// The `wrapped_accessor` of a wrapped response without `auth`, for example of a SecretID.
   package var wrappedAccessor: String = ""
   /// The change that the request has committed.

@@ -26,6 +26,8 @@ package struct EngineProblem: Sendable, Equatable {
     case role
     /// A credential that the mount uses itself expires soon.
     case expiring
+    /// The mount's plugin cannot be started, has crashed or hangs.
+    case plugin
     /// The mount has more problems than it lists.
     case omitted
   }

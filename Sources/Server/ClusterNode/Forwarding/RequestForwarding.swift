@@ -87,7 +87,8 @@ extension ClusterNode: RequestForwarder {
     outbound.limits.connect = others < Self.crowd ? .seconds(1) : .seconds(20)
     outbound.limits.total = Self.responseTimeout
     outbound.limits.responseBytes = 256 << 20
-    outbound.isObsolete = hasBeenReplaced(leader.id)
+    let isReplaced = hasBeenReplaced(leader.id)
+    outbound.isObsolete = { [client = resolved.followedClient] in isReplaced() || client?.hasLeft == true }
     if let outcome = upload(request, for: &outbound, to: leader, links) { return outcome }
     do throws(HTTPClientError) {
       let (head, rest) = try http.open(outbound, streamField: RelayedStreams.field)

@@ -1,0 +1,112 @@
+package import EngineAPI
+internal import Identity
+internal import JSONText
+package import PluginAPI
+internal import Primitives
+internal import StorageAPI
+
+/// The registered plugins. Only the root namespace has a catalog.
+package final class PluginCatalog: Sendable {
+  /// The version of the cluster's protocol from which a node runs plugins. It is no `DataFormat`: older programs keep
+  /// the catalog, the mounts and their leases, and only cannot use them.
+  package static let protocolVersion: Int = 7
+
+  private let store: any LogicalStore
+  private let stored: StoredObject
+  /// Nil if this node must not run plugins.
+  package let host: (any PluginHost)?
+  private let entity: Locked<(@Sendable (_ id: String) -> PluginEntity?)?> = Locked(nil)
+  private let selecting: FiberMutex<Void> = FiberMutex(())
+
+  init(store: any LogicalStore, host: (any PluginHost)?) throws {
+    self.store = store
+    self.host = host
+    stored = try StoredObject(StoragePaths.plugins, in: store)
+  }
+
+  // MARK: Entries
+
+  package var entries: [PluginEntry] { Self.entries(in: stored.value) }
+
+  var isEmpty: Bool { stored.value.isEmpty }
+
+  /// - Parameter version: in its canonical form; empty for the entry without a version.
+  package func entry(_ type: PluginType, _ name: String, version: String) throws(EngineError) -> PluginEntry {
+    guard let entry = entries.first(where: { $0.type == type && $0.name == name && $0.versionText == version }) else {
+      throw .invalid("plugin not found in the catalog: \(name)" + (version.isEmpty ? "" : ", version=\(version)"))
+    }
+    return entry
+  }
+
+  /// The entry for a mount that names no version: the one without a version, or else the highest.
+  package func preferredEntry(_ type: PluginType, _ name: String) -> PluginEntry? {
+    entries.filter { $0.type == type && $0.name == name }.max { a, b in
+      a.version.map { lower in b.version.map { lower < $0 } ?? true } ?? false
+    }
+  }
+
+  /// Adds an entry, or replaces the one with its type, name and version.
+  package func put(_ entry: PluginEntry) throws { try replace(entry, by: [entry]) }
+
+  package func remove(_ entry: PluginEntry) throws { try replace(entry, by: []) }
+
+  private func replace(_ old: PluginEntry, by new: [PluginEntry]) throws {
+    try stored.change { record in
+      let kept = Self.entries(in: record).filter {
+        $0.type != old.type || $0.name != old.name || $0.version != old.version
+      }
+      record["entries"] = kept.isEmpty && new.isEmpty ? nil : .array((kept + new).map(\.stored))
+    }
+  }
+
+  private static func entries(in record: JSONObject) -> [PluginEntry] {
+    record["entries"]?.arrayValue?.compactMap(PluginEntry.init(stored:)) ?? []
+  }
+
+  /// Runs one change at a time of those that remove an entry or give one to a mount.
+  package func exclusively<R>(_ body: () throws -> R) throws -> R {
+    try selecting.withLock { (_) throws in try body() }
+  }
+
+  // MARK: Mounts
+
+  /// The type for the mounts of a plugin. Nil if none has this name, or if this node runs no plugins.
+  package func engineType(_ name: String, _ mountClass: MountClass) -> EngineType? {
+    let type = PluginType(mountClass)
+    guard let host, preferredEntry(type, name) != nil else { return nil }
+    return EngineType(name: name, mountClass: mountClass, version: "") { [self] context in
+      let services = PluginServices(
+        entry: { [self] () throws(EngineError) in try entry(type, name, version: context.settings().pluginVersion) },
+        entity: { [entity] id in entity.withLock { $0 }?(id) },
+        cluster: { [store] in
+          let cluster = try ClusterIdentity.load(from: store)
+          return (cluster.name, cluster.id)
+        })
+      return host.engine(mountClass, context, services)
+    }
+  }
+
+  /// Lets plugins look up entities. Those are loaded after the mounts.
+  func connect(_ identity: IdentityStore, _ mounts: MountTable) {
+    entity.withLock { entity in
+      entity = { [weak identity, weak mounts] id in
+        guard let identity, let mounts else { return nil }
+        return identity.entity(ofTokens: id).map { PluginEntity($0, groups: identity.groups(of: $0.id), mounts) }
+      }
+    }
+  }
+}
+
+extension PluginEntity {
+  fileprivate init(_ entity: Entity, groups: [Group], _ mounts: MountTable) {
+    let aliases = entity.aliases.map { alias in
+      Alias(
+        Named(id: alias.id, name: alias.name, metadata: alias.metadata),
+        mountType: mounts.mount(accessor: alias.mountAccessor)?.entry.type ?? "", mountAccessor: alias.mountAccessor,
+        customMetadata: alias.customMetadata)
+    }
+    self.init(
+      Named(id: entity.id, name: entity.name, metadata: entity.metadata), isDisabled: entity.isDisabled,
+      aliases: aliases, groups: groups.map { Named(id: $0.id, name: $0.name, metadata: $0.metadata) })
+  }
+}

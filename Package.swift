@@ -74,6 +74,7 @@ let formats = Folder(
     Module("Filters"),
     Module("GoTemplate"),
     Module("HCL"),
+    Module("Protobuf"),
     Module("QRCode", imports: ["Archive", "CQRencode"]),
     Module("RegularExpression"),
     Module(
@@ -199,7 +200,8 @@ let plugins = Folder(
       "Kubernetes",
       imports: ["KubernetesClient", "ManagedAccounts", "NameTemplates", "VaultRecords", "YAML"],
       tests: ["EngineFixture"]),
-    .engine("KV", imports: ["FieldCopies", "KVRotation", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
+    .engine(
+      "KV", imports: ["FieldCopies", "KVRotation", "Protobuf", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
     .engine(
       "LDAP",
       imports: ["DirectoryAccess", "LDAPClient", "ManagedAccounts", "NameTemplates", "Rotations", "VaultRecords"],
@@ -273,7 +275,7 @@ let core = Folder(
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
       "Tokens",
-      imports: ["Cryptography", "EngineAPI", "JOSE", "ServerMetrics", "StorageAPI", "VaultRecords"],
+      imports: ["Cryptography", "EngineAPI", "JOSE", "Protobuf", "ServerMetrics", "StorageAPI", "VaultRecords"],
       tests: ["MemoryStore"]),
     Module("UserLockout", tests: []),
   ])
@@ -313,14 +315,14 @@ let server = Folder(
     Module(
       "RaftStore", at: "Stores/Raft", imports: ["CFileSpace", "CLMDB", "Consensus", "CSystem", "StorageAPI"],
       tests: ["FiberFixture"]),
-    Module("VaultData", imports: ["Archive", "Cryptography", "Shamir", "VaultRecords"], tests: []),
+    Module("VaultData", imports: ["Archive", "Cryptography", "Protobuf", "Shamir", "VaultRecords"], tests: []),
     Module(
       "VaultMigration",
       imports: [
         "AccessPolicy", "AppRoleMethod", "AWSEngine", "AWSMethod", "Cryptography", "DatabaseEngine", "EngineAPI",
         "GCPMethod", "Identity", "IdentityEngine", "JWTMethod", "Kernel", "KubernetesEngine", "KVEngine", "LDAPEngine",
-        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "SSHEngine", "StorageAPI", "TokenMethod", "Tokens",
-        "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
+        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "Protobuf", "SSHEngine", "StorageAPI", "TokenMethod",
+        "Tokens", "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
       ],
       tests: ["CheckoutFixture", "CubbyholeEngine", "EngineFixture", "ShamirSeal", "SystemEngine"]),
     Module("WebInterface", imports: ["Archive", "Cryptography", "CWebInterface"], tests: ["CheckoutFixture"]),

@@ -1,6 +1,7 @@
 internal import Cryptography
 package import JSONText
 internal import Primitives
+package import Protobuf
 package import SecretMemory
 package import VaultRecords
 
@@ -104,7 +105,7 @@ package struct OpenedVault: VaultEntries {
   }
 
   /// A value that Vault packs together with others.
-  package static func packed(_ value: [UInt8], _ path: String) throws(VaultDataError) -> ProtobufMessage {
+  package static func packed(_ value: [UInt8], _ path: String) throws -> ProtobufMessage {
     try ProtobufMessage(try Compression.unpack(value, at: path))
   }
 }

@@ -1,5 +1,6 @@
 internal import EngineAPI
 internal import Primitives
+internal import Protobuf
 internal import VaultRecords
 
 /// Opens the batch tokens of the Vault from which the data of this node comes. They are encrypted with the keys that

@@ -1,5 +1,5 @@
 internal import Primitives
-internal import VaultRecords
+internal import Protobuf
 
 /// The tokens that clients of a Vault hold. Vault puts the actual token into an envelope: `hvs.`, followed by a
 /// protobuf message in base64. Verifying the envelope's signature would add nothing to verifying the token itself.

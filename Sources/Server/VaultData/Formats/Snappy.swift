@@ -1,5 +1,5 @@
 internal import Primitives
-internal import VaultRecords
+internal import Protobuf
 
 /// Snappy's framing format, in which Vault compresses identities.
 enum Snappy {

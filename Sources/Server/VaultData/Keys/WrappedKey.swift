@@ -1,5 +1,6 @@
 internal import Cryptography
 internal import Primitives
+internal import Protobuf
 package import SecretMemory
 package import VaultRecords
 
@@ -16,11 +17,15 @@ package struct WrappedKey: Sendable {
   package let hasHMAC: Bool
 
   package init(_ bytes: [UInt8]) throws(VaultDataError) {
-    let message = try ProtobufMessage(bytes)
+    let message: ProtobufMessage
+    let key: ProtobufMessage?
+    do {
+      message = try ProtobufMessage(bytes)
+      key = try message.message(5)
+    } catch { throw .damaged(error.description) }
     ciphertext = Array(message.bytes(1) ?? [])
     nonce = Array(message.bytes(2) ?? [])
     hasHMAC = message.bytes(3)?.isEmpty == false
-    let key = try message.message(5)
     keyID = key?.text(3) ?? ""
     // Field 5 of the key's description is the wrapped key.
     wrappedKey = Array(key?.bytes(5) ?? [])

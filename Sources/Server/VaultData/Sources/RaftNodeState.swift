@@ -1,4 +1,5 @@
 internal import Primitives
+internal import Protobuf
 internal import VaultRecords
 
 /// What a Raft node of a Vault has stored about its cluster: the bucket `config` in the file `vault.db`.

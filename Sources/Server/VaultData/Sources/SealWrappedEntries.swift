@@ -1,4 +1,5 @@
 internal import Primitives
+internal import Protobuf
 package import SecretMemory
 internal import VaultRecords
 

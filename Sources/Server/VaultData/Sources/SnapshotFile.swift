@@ -1,6 +1,7 @@
 internal import Archive
 internal import Cryptography
 internal import Primitives
+internal import Protobuf
 internal import VaultRecords
 
 /// A snapshot (`vault operator raft snapshot save`): a compressed archive with the entries in `state.bin`.

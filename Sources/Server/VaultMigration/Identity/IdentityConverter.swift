@@ -1,6 +1,7 @@
 internal import Identity
 internal import JSONText
 internal import Primitives
+internal import Protobuf
 internal import VaultData
 internal import VaultRecords
 

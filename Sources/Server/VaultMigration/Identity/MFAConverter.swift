@@ -2,6 +2,7 @@ internal import JSONText
 internal import LoginMFA
 internal import OneTimePasswords
 internal import Primitives
+internal import Protobuf
 internal import SecretMemory
 internal import StorageAPI
 internal import VaultData

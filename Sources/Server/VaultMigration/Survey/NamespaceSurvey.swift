@@ -2,6 +2,7 @@ internal import EngineAPI
 internal import JSONText
 internal import Kernel
 internal import Primitives
+internal import Protobuf
 internal import TransitEngine
 internal import VaultData
 internal import VaultRecords

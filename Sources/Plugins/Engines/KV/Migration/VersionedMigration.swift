@@ -1,6 +1,7 @@
 internal import Cryptography
 internal import JSONText
 internal import Primitives
+internal import Protobuf
 package import VaultRecords
 
 extension KV {

@@ -93,7 +93,7 @@ let network = Folder(
   "Network",
   [
     Module("DNSClient", imports: ["CAres", "SocketStream"]),
-    Module("GRPC"),
+    Module("GRPC", imports: ["CNGHTTP2", "COpenSSL", "CSystem", "SocketStream"]),
     Module("HTTPClient", imports: ["CCurl", "COpenSSL", "CSystem", "HTTPClientAPI", "SocketStream"]),
     Module("HTTPClientAPI"),
     Module("HTTPServer", imports: ["CNGHTTP2", "COpenSSL", "CSystem", "SocketStream"]),
@@ -101,7 +101,7 @@ let network = Folder(
     Module("RequestRetries", imports: ["HTTPClientAPI"]),
     Module("SocketStream", imports: ["COpenSSL", "MemoryFiles"]),
     Module("Tracing", imports: ["HTTPClientAPI", "ServerLogging", "ServerMetrics"]),
-  ], tests: ["FiberFixture", "HTTPServerFixture", "SocketFixture"])
+  ], tests: ["CertificateFixture", "FiberFixture", "HTTPServerFixture", "SocketFixture"])
 
 /// Clients of other systems, and of Coffer itself.
 let clients = Folder(

@@ -31,6 +31,7 @@ let cLibraries: [Target] = [
   cLibrary("CQRencode", links: ["qrencode"]),
   cLibrary("CRaft", links: ["raft"], isStatic: true),
   cLibrary("CRNP"),
+  cLibrary("CSandbox"),
   cLibrary("CSystem"),
   cLibrary("CWebInterface", settings: [.headerSearchPath("../../../Web")]),
   cLibrary("CYAML", links: ["yaml"]),
@@ -303,7 +304,7 @@ let server = Folder(
     Module(
       "SelfInitialization", imports: ["Cryptography", "KubernetesClient", "SealAPI", "ServerLogging"],
       tests: ["ClusterFixture"]),
-    Module("PluginPrograms"),
+    Module("PluginPrograms", imports: ["Cryptography", "CSandbox"], tests: ["CheckoutFixture", "ChildPrograms"]),
     Module(
       "PodCertificates", imports: ["Cryptography", "KubernetesClient", "ServerLogging", "X509"],
       tests: ["ClusterFixture"]),

@@ -306,6 +306,9 @@ let server = Folder(
     Module(
       "SelfInitialization", imports: ["Cryptography", "KubernetesClient", "SealAPI", "ServerLogging"],
       tests: ["ClusterFixture"]),
+    Module(
+      "PluginHost",
+      imports: ["Cryptography", "EngineAPI", "GRPC", "PluginAPI", "PluginPrograms", "Protobuf", "StorageAPI", "X509"]),
     Module("PluginPrograms", imports: ["Cryptography", "CSandbox"], tests: ["CheckoutFixture", "ChildPrograms"]),
     Module(
       "PodCertificates", imports: ["Cryptography", "KubernetesClient", "ServerLogging", "X509"],

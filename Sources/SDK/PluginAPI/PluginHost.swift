@@ -3,6 +3,9 @@ package import Primitives
 
 /// Runs the programs of the catalog. A node without a host, such as a drill, treats their mounts as absent.
 package protocol PluginHost: Sendable {
+  /// Finds what would prevent the start of a program on this node. It reads the whole file, and starts nothing.
+  func obstacle(to entry: PluginEntry) -> String?
+
   /// Runs the program once, without the data of any mount.
   /// - Throws: status 400 with the reason if it must not or cannot be started.
   func inspect(_ entry: PluginEntry) throws(EngineError) -> PluginInspection

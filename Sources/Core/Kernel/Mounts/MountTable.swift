@@ -125,7 +125,9 @@ package final class MountTable: Sendable {
     }
     return types.first { $0.name == canonical && $0.mountClass == mountClass }
       .map { NamedType(type: $0, shownName: shown, options: options) }
-      ?? plugins?.engineType(name, mountClass).map { NamedType(type: $0, shownName: name, options: [:], isPlugin: true) }
+      ?? plugins?.engineType(name, mountClass).map {
+        NamedType(type: $0, shownName: name, options: [:], isPlugin: true)
+      }
   }
 
   package var engineTypes: [EngineType] { types }

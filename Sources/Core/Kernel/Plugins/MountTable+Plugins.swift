@@ -8,7 +8,9 @@ extension MountTable {
   package func isBuiltIn(_ pluginType: PluginType, _ name: String) -> Bool {
     guard pluginType != .database else { return engineTypes.contains { $0.databasePlugins.contains(name) } }
     // Code recognises the mounts that are always there by their type alone, whatever their class.
-    let isFixed = engineTypes.contains { $0.isSingleton && [$0.name, BuiltinMounts.tenantPrefix + $0.name].contains(name) }
+    let isFixed = engineTypes.contains {
+      $0.isSingleton && [$0.name, BuiltinMounts.tenantPrefix + $0.name].contains(name)
+    }
     return isFixed || name == "plugin" || type(name, pluginType == .auth ? .auth : .secret)?.isPlugin == false
   }
 

@@ -79,7 +79,9 @@ enum PluginRegistration {
     let words = try (call[command] ?? "").split(separator: " ").map(String.init)
     guard let file = words.first else { throw EngineError.invalid("missing command value").concerning(command.name) }
     let arguments = try call[arguments] ?? []
-    guard words.count == 1 || arguments.isEmpty else { throw .invalid("must not specify args in command and args field") }
+    guard words.count == 1 || arguments.isEmpty else {
+      throw .invalid("must not specify args in command and args field")
+    }
     return PluginEntry(
       type: type, name: call.capture("name"), version: try PluginVersion(call[version] ?? ""), command: file,
       arguments: words.dropFirst() + arguments, variables: try call[variables] ?? [], sha256: digest)

@@ -7,7 +7,8 @@ internal import Primitives
 private enum Fields {
   static let plugin: Field<String> = .string("plugin", "Reload all mounts of this plugin.")
   static let mounts: Field<[String]> = .commaStrings("mounts", "Reload these mounts.")
-  static let scope: Field<String> = .string("scope", "`global` for all nodes. Has no effect: only the leader runs plugins.")
+  static let scope: Field<String> = .string(
+    "scope", "`global` for all nodes. Has no effect: only the leader runs plugins.")
 }
 
 /// Starts the programs of mounts again. Built-in engines need no reload.
@@ -60,7 +61,8 @@ extension SystemEngine {
       }
     }
     guard failures.isEmpty else { throw EngineError.list(status: 400, failures) }
-    var reply = Reply.data(["reload_id": .string(call.id)], warnings: mounts.isEmpty ? ["no plugins were reloaded"] : [])
+    var reply = Reply.data(
+      ["reload_id": .string(call.id)], warnings: mounts.isEmpty ? ["no plugins were reloaded"] : [])
     if !scope.isEmpty { reply.status = 202 }
     return reply
   }

@@ -3,7 +3,7 @@ internal import Primitives
 /// The checks that look for server problems. Each problem belongs to the check that found it. The raw values are
 /// stored, so they must not change.
 package enum ProblemCheck: String, Sendable, CaseIterable {
-  case storage, clock, role, audit, volume, certificates, configuration, notifications, migration, progress
+  case storage, clock, role, audit, volume, certificates, configuration, notifications, migration, progress, sandbox
   case sealTokens = "seal_tokens"
   case members, keys, snapshots, leases, census, engines, watchers, restore, delivery
   case frozenSecrets = "held_secrets"

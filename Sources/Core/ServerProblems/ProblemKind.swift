@@ -19,6 +19,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case certificateExpiring = "certificate_expiring"
   case certificateExpired = "certificate_expired"
   case sealTokenExpiring = "seal_token_expiring"
+  case sealOpenToPlugins = "seal_open_to_plugins"
   case configurationInvalid = "configuration_invalid"
   case notificationFailed = "notification_failed"
   case checkFailed = "check_failed"

@@ -97,6 +97,11 @@ extension ProblemKind {
         .warning, summary: "the token of a seal ends within 21 days",
         remedy: "give the seal a periodic token, and restart the node", runbook: "a-lost-kms-key",
         end: "the seal has a lasting token")
+    case .sealOpenToPlugins:
+      ProblemDefinition(
+        .warning, [.keepsHeartbeat], summary: "plugins can use the cloud identity of a seal",
+        remedy: "give the seal credentials of its own, and take its rights from the machine's identity",
+        runbook: "other-problems", end: "plugins cannot use the identity of a seal")
     case .configurationInvalid:
       ProblemDefinition(
         .failure, summary: "the node could not start with its configuration files",

@@ -83,6 +83,7 @@ struct ConfiguredServer {
       maxOldFiles: Int(clamping: configuration.log.rotateMaxFiles))
     plan.auditFiles = Self.auditFiles(configuration.auditFiles)
     plan.notifications = configuration.notifications
+    plan.plugins = PluginPlan(configuration, environment: environment)
     plan.pidFile = configuration.pidFile
     if let limit = configuration.maxOutboundRequests { plan.limits.maxOutboundRequests = Int(clamping: limit) }
     plan.limits.maxConnections = min(plan.limits.maxConnections, DescriptorBudget.clients)
@@ -181,7 +182,7 @@ struct ConfiguredServer {
     return settings
   }
 
-  private static func auditDevices(_ configuration: ServerConfiguration) -> [AuditTableEntry] {
+  static func auditDevices(_ configuration: ServerConfiguration) -> [AuditTableEntry] {
     configuration.auditDevices.map { device in
       AuditTableEntry(
         path: device.path + "/", type: device.type, description: device.description, local: device.isLocal,

@@ -40,6 +40,9 @@ struct DevelopmentServer {
     var shown = configuration(host, port, settings, certificate)
     let configured = configuredSettings()
     shown.namespaceNetworks = configured?.networks
+    shown.plugins = configured?.plugins ?? PluginConfiguration()
+    shown.files = configured?.files ?? []
+    if let folder = call.given(ServerCommand.devPluginFolder), !folder.isEmpty { shown.plugins.folder = folder }
     settings.namespaceNetworks = shown.namespaceNetworks ?? .default
     settings.sanitizedConfiguration = shown.sanitized
     let tls = certificate.map { TLSSettings(certificateFile: $0.certificateFile, keyFile: $0.keyFile) }
@@ -55,6 +58,7 @@ struct DevelopmentServer {
       ("Log Level", plan.log.level.rawValue), ("Storage", "inmem"), ("Version", "Coffer v\(Version.number)"),
     ]
     plan.notifications = configured?.notifications
+    plan.plugins = PluginPlan(shown, environment: call.environment.variables)
     let files = call.environment.files
     plan.cleanUp = { certificate?.removeTemporaryFiles(files) }
     plan.prepare = { node, printLine in try prepare(node, address: apiAddress, certificate: certificate, printLine) }
@@ -62,7 +66,7 @@ struct DevelopmentServer {
   }
 
   /// Scripts pass `-config` with an empty folder, so an error does not stop the server.
-  private func configuredSettings() -> (networks: AllowedNetworks?, notifications: NotificationConfiguration?)? {
+  private func configuredSettings() -> ConfigurationReader.DevelopmentSettings? {
     let reader = ConfigurationReader(environment: call.environment.variables)
     do throws(ConfigurationError) { return try reader.developmentSettings(paths: call[ServerCommand.config]) } catch {
       call.warn("-config has no effect: \(error)")

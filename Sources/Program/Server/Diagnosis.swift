@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPServer
 internal import JSONText
 internal import Kernel
+internal import PluginPrograms
 internal import Primitives
 internal import RaftStore
 internal import ServerConfiguration
@@ -117,6 +118,13 @@ struct Diagnosis {
     // Opening a device creates its file or reaches its receiver, and its variables may be set only for the service.
     findings += configuration.auditDevices.map {
       Finding(name: "audit", status: .skipped, message: "\($0.path): not tried; the server opens it when it unseals")
+    }
+    let plugins = PluginPlan(configuration, environment: environment.variables)
+    if let warning = PluginPrograms(plugins.settings).warning() {
+      findings.append(Finding(name: "plugins", status: .warning, message: warning))
+    }
+    findings += plugins.exposedSeals.map {
+      Finding(name: "plugins", status: .warning, message: "plugins can use the cloud identity of the seal \"\($0)\"")
     }
     check("log level") {
       _ = try server.level(configuration.log.level)

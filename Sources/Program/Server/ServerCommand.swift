@@ -47,7 +47,7 @@ struct ServerCommand: Command {
   static let devNoStoreToken = Flag<Bool>("dev-no-store-token", "Do not store the root token for later commands.")
   static let devNoKV = Flag<Bool>("dev-no-kv", "Do not mount a KV engine at secret/.")
   static let devPluginFolder = Flag<String>(
-    "dev-plugin-dir", "No effect: all engines are built in.")
+    "dev-plugin-dir", "Folder with the programs of plugins, like plugin_directory. It does not register them.")
   static let devPlainKV = Flag<Bool>("dev-kv-v1", "Mount version 1 of the KV engine at secret/.")
   static let devTLS = Flag<Bool>("dev-tls", "Use TLS with a certificate that is created for this run.")
   static let devCertificateFolder = Flag<String>("dev-tls-cert-dir", "Folder for that certificate and its key.")
@@ -95,12 +95,7 @@ struct ServerCommand: Command {
 
   private func start(_ call: Invocation) throws {
     if call[Self.recovery] { throw CommandFailure.local("Recovery mode is not supported") }
-    for (isSet, name, reason) in [
-      (call.isSet(Self.experiments), "experiment", "there are no experiments"),
-      (call.isSet(Self.devPluginFolder), "dev-plugin-dir", "all engines are built in"),
-    ] where isSet {
-      call.warn("-\(name) has no effect: \(reason)")
-    }
+    if call.isSet(Self.experiments) { call.warn("-experiment has no effect: there are no experiments") }
     let overrides = LogOverrides(
       level: call.given(Self.logLevel), format: call.given(Self.logFormat), file: call.given(Self.logFile),
       rotateBytes: call.given(Self.logRotateBytes), rotateDuration: call.given(Self.logRotateDuration),
@@ -110,6 +105,9 @@ struct ServerCommand: Command {
     if call[Self.dev] || call[Self.devTLS] || call.isSet(Self.devRootToken) && !call.isSet(Self.config) {
       plan = try DevelopmentServer(call).plan()
     } else {
+      if call.isSet(Self.devPluginFolder) {
+        call.warn("-dev-plugin-dir has no effect without -dev: set plugin_directory")
+      }
       let paths = call[Self.config]
       guard !paths.isEmpty else {
         throw CommandFailure.local("Must specify at least one config path using -config")
@@ -137,6 +135,7 @@ struct ServerCommand: Command {
       plan.beDrill()
     }
     try overrides.apply(to: &plan.log)
+    plan.plugins?.protect([overrides.file], as: "the server's log", .written)
     // No key of the configuration: the time depends on what starts and kills the process.
     if let text = call.environment.variables["COFFER_SHUTDOWN_TIMEOUT"], !text.isEmpty {
       guard let timeout = TimeSpan(api: text), timeout >= .zero, timeout <= .hours(1) else {

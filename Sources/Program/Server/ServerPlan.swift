@@ -73,6 +73,8 @@ struct ServerPlan {
   /// Nil for storage in memory.
   var dataFolder: String?
   var snapshotStorages: [SnapshotStorageType] = []
+  /// Nil in a drill.
+  var plugins: PluginPlan?
   var listeners: [Listener]
   /// Nil if the server does not label its pod.
   var podLabels: ((_ http: any HTTPClient, _ log: Logger, _ node: Node) throws -> PodLabels)?

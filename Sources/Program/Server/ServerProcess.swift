@@ -7,6 +7,7 @@ internal import Glibc
 internal import HTTPClientAPI
 internal import HTTPServer
 internal import Kernel
+internal import PluginPrograms
 internal import PodCertificates
 internal import Primitives
 internal import ServerLogging
@@ -20,10 +21,13 @@ struct ServerProcess {
   private let plan: ServerPlan
   /// For all requests to other systems.
   private let http: any HTTPClient
+  /// Nil in a drill. Without `plugin_directory`, it refuses to start anything.
+  private let pluginPrograms: PluginPrograms?
 
   init(_ plan: ServerPlan, http: any HTTPClient) {
     self.plan = plan
     self.http = http
+    pluginPrograms = plan.plugins.map { PluginPrograms($0.settings) }
   }
 
   func run(_ printLine: (String) -> Void) throws {
@@ -65,7 +69,10 @@ struct ServerProcess {
     let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, plan.installation, http: http) }
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)
-    let node = try Node(composition, settings: plan.settings)
+    var settings = plan.settings
+    if let pluginPrograms { settings.outputRefusal = { pluginPrograms.refusal(of: $0) } }
+    let node = try Node(composition, settings: settings)
+    pluginPrograms?.protectOutputs(of: node)
     var restore = plan.restore
     restore?.source.progress = { startup?.report($0) }
     try restore?.fill(node, plan, log: log.logger("storage"))
@@ -84,6 +91,7 @@ struct ServerProcess {
     }
     printLine("")
     try plan.prepare(node, printLine)
+    if let warning = pluginPrograms?.warning() { log.logger("plugins").warn(warning) }
     try node.sealStore.checkAtStart()
     let labels = try plan.podLabels?(http, log.logger("service_registration"), node)
     labels?.start()
@@ -164,7 +172,7 @@ struct ServerProcess {
         log: { level, message in log.log(LogLevel(api: level) ?? .info, message) })
     }
     guard let nodeSocket = plan.nodeSocket else { return try server(plan.listeners) }
-    do { return try server(plan.listeners + [nodeSocket]) } catch {
+    do { return try server(plan.listeners + [NodeSocket.refusing(pluginPrograms, nodeSocket)]) } catch {
       // Some file systems do not support sockets, and the length of a socket's path is limited. If another listener
       // caused the error, this call fails, too.
       let withoutSocket = try server(plan.listeners)

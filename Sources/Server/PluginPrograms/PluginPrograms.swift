@@ -9,7 +9,8 @@ internal import Primitives
 package final class PluginPrograms: Sendable {
   private static let maxArgumentBytes: Int = 1 << 20
 
-  private let settings: Locked<PluginSettings>
+  private let settings: PluginSettings
+  private let furtherProtectedPaths: Locked<@Sendable () throws -> [ProtectedPath]> = Locked { [] }
   private let findLandlock: @Sendable () throws(PluginStartError) -> LandlockSupport
   private let landlock: Locked<LandlockSupport?> = Locked(nil)
   private let hasRemovedAbandonedFolders: Locked<Bool> = Locked(false)
@@ -20,12 +21,30 @@ package final class PluginPrograms: Sendable {
   }
 
   init(_ settings: PluginSettings, findLandlock: @escaping @Sendable () throws(PluginStartError) -> LandlockSupport) {
-    self.settings = Locked(settings)
+    self.settings = settings
     self.findLandlock = findLandlock
   }
 
-  /// Whether `plugin_directory` is set.
-  package var isEnabled: Bool { settings.withLock { $0.folder != nil } }
+  /// Whether the configuration asks for plugins, even if they cannot start.
+  package var isConfigured: Bool { settings.folder != nil || settings.configurationError != nil }
+
+  /// For paths that can change while the server runs. Each check and each start asks for them.
+  package func alsoProtect(_ paths: @escaping @Sendable () throws -> [ProtectedPath]) {
+    furtherProtectedPaths.withLock { $0 = paths }
+  }
+
+  /// Why the server must not begin to use this path. Nil if it may.
+  package func conflict(with new: ProtectedPath) -> String? {
+    guard let folder = settings.folder else { return nil }
+    let location = FileLocation(new.path)
+    if new.kind == .written, FileLocation(folder).covers(location) {
+      return "\(new.name) must not lie in plugin_directory"
+    }
+    let isReadable = settings.readablePaths.map(FileLocation.init).contains {
+      $0.covers(location) || location.covers($0)
+    }
+    return isReadable ? "\(new.name) must not overlap plugin_readable_paths" : nil
+  }
 
   /// Throws what would keep this program from starting. Writes and executes nothing.
   package func check(command: String, sha256: [UInt8]) throws(PluginStartError) {
@@ -36,12 +55,12 @@ package final class PluginPrograms: Sendable {
   /// - Returns: whether Landlock confines plugins.
   package func checkSettings() throws(PluginStartError) -> Bool {
     let version = try prepare().landlockVersion
-    _ = try PrivateFolder.parent(settings.withLock { $0.temporaryFolder })
+    _ = try PrivateFolder.parent(settings.temporaryFolder)
     return version > 0
   }
 
   package func makeFolder() throws(PluginStartError) -> PrivateFolder {
-    let parent = try PrivateFolder.parent(settings.withLock { $0.temporaryFolder })
+    let parent = try PrivateFolder.parent(settings.temporaryFolder)
     let isFirst = hasRemovedAbandonedFolders.withLock { hasRemoved in
       defer { hasRemoved = true }
       return !hasRemoved
@@ -73,7 +92,7 @@ package final class PluginPrograms: Sendable {
   /// Whether the peer of a Unix socket is a plugin, or cannot be told from one.
   /// - Parameter id: from SO_PEERCRED, or nil if that failed.
   package func mayBePlugin(process id: Int32?) -> Bool {
-    guard isEnabled else { return false }
+    guard settings.folder != nil else { return false }
     // gVisor names the process that asks.
     guard let id, id >= 0, id != getpid() else { return true }
     // The peer is outside the server's PID namespace, such as on the host of its container. No plugin can get there.
@@ -85,7 +104,12 @@ package final class PluginPrograms: Sendable {
   private func prepare() throws(PluginStartError) -> (
     directory: PluginDirectory, readable: ReadablePaths, landlockVersion: Int32
   ) {
-    let settings = settings.withLock { $0 }
+    var settings = settings
+    if settings.folder != nil {
+      do { settings.protectedPaths += try furtherProtectedPaths.withLock { $0 }() } catch {
+        throw PluginStartError("cannot find out which files plugins must not read: \(error)")
+      }
+    }
     let directory = try PluginDirectory(settings)
     let readable = try ReadablePaths(settings)
     return (directory, readable, try landlockSupport().usedVersion(mayBeMissing: settings.allowsMissingLandlock))

@@ -18,26 +18,34 @@ package struct ConfigurationReader: Sendable {
   }
 
   /// The only settings that a development server takes from files. They need no listener or storage.
-  package func developmentSettings(
-    paths: [String]
-  ) throws(ConfigurationError) -> (networks: AllowedNetworks?, notifications: NotificationConfiguration?) {
+  package struct DevelopmentSettings: Sendable {
+    package let networks: AllowedNetworks?
+    package let notifications: NotificationConfiguration?
+    package let plugins: PluginConfiguration
+    package let files: [String]
+  }
+
+  package func developmentSettings(paths: [String]) throws(ConfigurationError) -> DevelopmentSettings {
     let top = TopLevel(
       documents: paths.isEmpty ? [] : try ConfigurationDocuments.read(paths: paths, files), environment: environment)
-    return try (
-      top.namespaceNetworks(),
-      NotificationConfiguration(top.stanzas("notifications", labels: 0), environment: environment)
-    )
+    return try DevelopmentSettings(
+      networks: top.namespaceNetworks(),
+      notifications: NotificationConfiguration(top.stanzas("notifications", labels: 0), environment: environment),
+      plugins: PluginConfiguration(top.documents, environment: environment), files: top.documents.map(\.file))
   }
 
   // MARK: Combining the files
 
   private func configuration(_ documents: [Stanza]) throws(ConfigurationError) -> ServerConfiguration {
     var warnings: [String] = []
+    for document in documents where document.isSet("plugin") { throw PluginConfiguration.refusal(ofBlockIn: document) }
     for document in documents { warnings += try document.checkKeys(TopLevel.keys) }
     let top = TopLevel(documents: documents, environment: environment)
 
     var configuration = ServerConfiguration(listeners: [], storage: .memory)
     try top.readScalars(into: &configuration, warnings: &warnings)
+    configuration.plugins = PluginConfiguration(documents, environment: environment)
+    if configuration.plugins.folder != nil { configuration.files = documents.map(\.file) }
 
     let storages = try top.stanzas("storage", labels: 1) + top.stanzas("backend", labels: 1)
     guard let first = storages.first else { throw Self.missing("storage", documents) }

@@ -12,6 +12,7 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var disasterRecovery: DisasterRecoveryConfiguration?
   package var managedCertificate: ManagedCertificateConfiguration?
   package var notifications: NotificationConfiguration?
+  package var plugins: PluginConfiguration = PluginConfiguration()
   package var tidiesNewPKIMounts: Bool = false
   package var verifiesCredentials: Bool = true
   /// In the order of the stanzas.
@@ -64,6 +65,8 @@ package struct ServerConfiguration: Sendable, Equatable {
   /// What the mounts of tenants may call. Nil for the default.
   package var namespaceNetworks: AllowedNetworks?
 
+  /// The files that were read. Empty unless plugins are enabled, which must not read them.
+  package var files: [String] = []
   /// Problems that do not stop the server, each with its file and line.
   package var warnings: [String] = []
 
@@ -141,6 +144,8 @@ package struct RetryJoin: Sendable, Equatable {
   package var authorities = ""
   package var certificate = ""
   package var key = ""
+  /// Nil if the key is in the stanza.
+  package var keyFile: String?
 
   package init(address: String) { self.address = address }
 }

@@ -99,6 +99,7 @@ struct StorageReader {
     join.authorities = try pem("leader_ca_cert", stanza)
     join.certificate = try pem("leader_client_cert", stanza)
     join.key = try pem("leader_client_key", stanza)
+    if try stanza.string("leader_client_key") == nil { join.keyFile = try stanza.string("leader_client_key_file") }
     return join
   }
 

@@ -153,6 +153,13 @@ static void flood(void) {
   }
 }
 
+/// Only the first thread has the signal for the parent's death.
+static void *outlive(void *first_thread) {
+  pthread_join((pthread_t)first_thread, NULL);
+  if (write(1, "\n", 1) == 1) sleep(300);
+  return NULL;
+}
+
 int main(int count, char **words) {
   const char *task = count > 1 ? words[1] : "";
   if (strcmp(task, "allowed") == 0) try_allowed(words[2]);
@@ -161,6 +168,10 @@ int main(int count, char **words) {
   if (strcmp(task, "connect") == 0) TRY("connect", use_socket(words[2], 0));
   if (strcmp(task, "describe") == 0) describe();
   if (strcmp(task, "litter") == 0) litter();
+  if (strcmp(task, "end-first-thread") == 0) {
+    pthread_create(&(pthread_t){0}, NULL, outlive, (void *)pthread_self());
+    syscall(SYS_exit, 0);
+  }
   if (strcmp(task, "flood") == 0) return flood(), 0;
   if (strcmp(task, "exit") == 0) return fputs("first\nno configuration", stderr), 3;
   if (strcmp(task, "silent") != 0) puts("");

@@ -11,6 +11,8 @@ package final class Lifecycle: NodePart {
   private let pending: PendingUnsealing
   private let ceremonies: Locked<Ceremonies>
   private let active: Locked<ActiveState?> = Locked(nil)
+  /// That of the active state, already while that state starts.
+  let activeBarrier: Locked<Barrier?> = Locked(nil)
   private let standbyState: Locked<StandbyState?> = Locked(nil)
   /// Allows one initialisation, unsealing or sealing at a time. Never call a seal while holding it: a seal that hangs
   /// must not prevent sealing.
@@ -69,12 +71,14 @@ package final class Lifecycle: NodePart {
       let check = PlaintextCheck(context: context, barrier: barrier)
       try check.repair()
       check.upgrade()
+      activeBarrier.withLock { $0 = barrier }
       let state = try ActiveState(barrier: barrier, context: context)
       try state.start { declaredAuditDevices.withLock { $0 } }
       active.withLock { $0 = state }
       context.hasHadLeader.withLock { $0 = true }
       setStandby(nil)
     } catch {
+      activeBarrier.withLock { $0 = nil }
       barrier.seal()
       throw error
     }
@@ -140,6 +144,7 @@ package final class Lifecycle: NodePart {
   func close(_ state: ActiveState, leaving remaining: Int, atMost limit: TimeSpan = .seconds(30)) {
     active.withLock { $0 = nil }
     state.stop(leaving: remaining, atMost: limit)
+    activeBarrier.withLock { $0 = nil }
     ceremonies.withLock { $0 = Ceremonies() }
     composition.metrics.gauge("vault.core.active").set(0)
     if standby == nil { announceSealed() }

@@ -31,6 +31,8 @@ package struct NodeSettings: Sendable {
   package var nodeName: String { raftNodeID.isEmpty ? hostname : raftNodeID }
   /// Nil for storage in memory.
   package var dataFolder: String?
+  /// Why the API must not set up this file or folder. Nil if it may.
+  package var outputRefusal: @Sendable (LocalOutput) -> String? = { _ in nil }
   /// New PKI mounts remove their expired certificates regularly.
   package var tidiesNewPKIMounts: Bool = false
   /// Whether engines try the passwords of their static roles and connections once a day.

@@ -78,6 +78,9 @@ extension SystemEngine {
     {
       throw EngineError.invalid("file_path already in use: invalid configuration")
     }
+    if let refusal = LocalOutput(entry).flatMap(session.node.settings.outputRefusal) {
+      throw EngineError.invalid(refusal)
+    }
     try audit.enable(entry)
     return Reply(.none, warnings: entry.ignoredOptions, status: 204)
   }

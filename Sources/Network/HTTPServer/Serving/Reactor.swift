@@ -146,6 +146,11 @@ final class Reactor: @unchecked Sendable {
       return
     }
     rearm(listener: index)
+    if listener.settings.refusesProcess?(Self.peerProcess(of: descriptor)) == true {
+      log("debug", "refused the process that connected to \(listener.settings.address)")
+      Glibc.close(descriptor)
+      return
+    }
     switch registry.admit(limit: limits.maxConnections) {
     case .accepted: break
     case .replacing(let idle): close(idle)
@@ -171,6 +176,12 @@ final class Reactor: @unchecked Sendable {
       return
     }
     serve(connection, events: 0, worker)
+  }
+
+  private static func peerProcess(of socket: Int32) -> Int32? {
+    var credentials: (process: pid_t, user: uid_t, group: gid_t) = (0, 0, 0)
+    var size = socklen_t(MemoryLayout.size(ofValue: credentials))
+    return getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &credentials, &size) == 0 ? credentials.process : nil
   }
 
   /// Only the thread that owns the connection may call it.

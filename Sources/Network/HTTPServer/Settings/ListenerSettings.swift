@@ -20,6 +20,9 @@ package struct ListenerSettings: Sendable {
   package var timeouts: ClientTimeouts?
   /// From the first byte of a request until the handler returns. Zero means no limit.
   package var handlerTimeout = TimeSpan.zero
+  /// For a Unix socket: whether to close a new connection unread. It gets the ID of the process that connected, or nil
+  /// if the system does not tell it.
+  package var refusesProcess: (@Sendable (Int32?) -> Bool)?
 
   package init(
     address: Address, tls: TLSSettings? = nil, maxRequestBytes: Int = 32 << 20, timeouts: ClientTimeouts? = nil

@@ -35,6 +35,7 @@ final class ProblemWatch: Sendable {
       node.examineNode()
       process.checkVolume()
       process.checkConfiguration()
+      process.checkSandbox()
     }
     every(.seconds(2), "the cluster") { [self] in
       node.examineCluster()

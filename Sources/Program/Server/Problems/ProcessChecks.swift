@@ -4,8 +4,8 @@ internal import Kernel
 internal import Primitives
 internal import ServerProblems
 
-/// The problem checks for what only the server process knows: its listeners' certificates, its data volume and its
-/// configuration files.
+/// The problem checks for what only the server process knows: its listeners' certificates, its data volume, its
+/// configuration files, and what its plugins can reach.
 final class ProcessChecks: Sendable {
   private static let pauseBetweenReadings: TimeSpan = .minutes(1)
 
@@ -16,6 +16,7 @@ final class ProcessChecks: Sendable {
   /// The addresses at which clients can reach the API over the network.
   private let apiListeners: [String]
   private let firstCertificates: [ServedCertificate]
+  private let exposedSeals: [String]
   private let forecast: Locked<GrowthForecast> = Locked(GrowthForecast())
   private let nextReading: Locked<Deadline?> = Locked(nil)
 
@@ -31,6 +32,15 @@ final class ProcessChecks: Sendable {
       return listener.http.address.description
     }
     firstCertificates = server.certificates
+    exposedSeals = plan.plugins?.exposedSeals ?? []
+  }
+
+  func checkSandbox() {
+    let problems = exposedSeals.map { name in
+      let cause = "the seal \"\(name)\" uses the machine's cloud identity, which every plugin can get over the network"
+      return ServerProblem(.sealOpenToPlugins, cause, of: name)
+    }
+    node.problemList.run(.sandbox) { .complete(problems) }
   }
 
   func checkCertificates() {

@@ -12,6 +12,7 @@ extension ServerPlan {
     dataFolder = nil
     snapshotStorages = []
     nodeSocket = nil
+    plugins = nil
     settings.auditDevices = []
     settings.warnings.append("this server is a restore drill: it works on a copy in memory")
     openStorage = { _, _, _ in OpenedStorage(store: MemoryStore()) }

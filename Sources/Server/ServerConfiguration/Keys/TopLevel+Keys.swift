@@ -63,6 +63,26 @@ extension TopLevel {
       "namespace_allowed_networks":
         "The CIDR blocks that mounts outside the root namespace may call; by default all. Loopback, link-local and "
         + "metadata addresses count only with a block of their own, such as `127.0.0.0/8`.",
+      "plugin_directory": """
+      The folder with the programs of plugins. No data, audit, snapshot or log file may lie in it. Default: none, so \
+      no plugin can run.
+      """,
+      "plugin_tmpdir": """
+      Where each plugin gets a private folder for its sockets and temporary files. The path has at most 65 bytes. \
+      Default: `TMPDIR`, or `/tmp`. Variable: `VAULT_PLUGIN_TMPDIR`.
+      """,
+      "plugin_readable_paths": """
+      A list of further files and folders that all plugins can read, and in which they can connect to Unix sockets. \
+      If one overlaps the server's keys, data, logs or configuration, no plugin starts. For a file that gets \
+      replaced, such as a pod's token, name its folder.
+      """,
+      "plugin_allow_without_landlock": """
+      Runs plugins even if the kernel lacks Landlock. They can then read and change the server's keys and data. \
+      Default: `false`.
+      """,
+      "plugin_file_uid": "The ID of the user who must own `plugin_directory` and each program. Default: any user.",
+      "plugin_file_permissions":
+        "The most that the mode of `plugin_directory` and of each program may allow, such as `\"0750\"`. Default: any.",
       "ui": """
       `false` turns the web UI off, and with it the login page of the OIDC provider. Default: `true`. \
       Variable: `VAULT_UI`.
@@ -72,12 +92,10 @@ extension TopLevel {
       ("the cache is small and always consistent", ["disable_cache", "cache_size"]),
       ("seals wrap only the root key", ["disable_sealwrap"]),
       (
-        "all engines are built in",
-        [
-          "plugin_directory", "plugin_tmpdir", "plugin_file_uid", "plugin_file_permissions", "plugin_auto_download",
-          "plugin_auto_register", "plugin_download_behavior",
-        ]
+        "downloads of plugins are not supported: copy their programs into plugin_directory",
+        ["plugin_auto_download", "plugin_download_behavior"]
       ),
+      ("register plugins with \"coffer plugin register\"", ["plugin_auto_register"]),
       (
         "Coffer does not have this feature",
         [
@@ -94,7 +112,7 @@ extension TopLevel {
     ],
     unsupported: [
       ("there is only one storage", ["ha_storage", "ha_backend"]),
-      ("all engines are built in", ["plugin"]),
+      ("the message has the equivalent `coffer plugin register` command", ["plugin"]),
     ])
 
   static let telemetryKeys = keySupport(

@@ -78,10 +78,10 @@ import TimeFixture
     #expect(status.contains("NoNewPrivs:\t1"))
   }
 
-  @Test func aPluginDiesWithTheThreadThatForkedIt() throws {
-    let installation = try Installation(program: Installation.probe)
+  @Test(arguments: ["wait", "end-first-thread"]) func aPluginDiesWithTheThreadThatForkedIt(task: String) throws {
+    let installation = try Installation()
     let request = SandboxRequest(
-      program: try PluginDirectory(installation.settings).open("probe", sha256: installation.sha256), arguments: [],
+      program: try PluginDirectory(installation.settings).open("probe", sha256: installation.sha256), arguments: [task],
       variables: [], folder: try installation.programs.makeFolder(), readable: try ReadablePaths(installation.settings),
       landlockVersion: 1)
     let id = Locked<Int32?>(nil)

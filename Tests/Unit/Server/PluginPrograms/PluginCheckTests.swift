@@ -1,8 +1,11 @@
+import ChildPrograms
 import Files
 import FolderFixture
 import Glibc
 import Primitives
+import ProgramFixture
 import Testing
+import TimeFixture
 
 @testable import PluginPrograms
 
@@ -47,6 +50,25 @@ import Testing
     installation.settings.protectedPaths = []
     installation.settings.temporaryFolder = root["plugins"]
     #expect(installation.refusal().contains("plugin_tmpdir"))
+  }
+
+  @Test func pathsThatChangeAreAskedForAtEachCheck() throws {
+    let programs = installation.programs
+    let paths = Locked<[ProtectedPath]>([])
+    programs.alsoProtect { paths.withLock { $0 } }
+    try programs.check(command: "probe", sha256: installation.sha256)
+    for name in ["plugins/audit.log", "listed/audit.log"] {
+      let file = ProtectedPath(root[name], name: "an audit file", kind: .written)
+      #expect(programs.conflict(with: file) != nil)
+      paths.withLock { $0 = [file] }
+      #expect(throws: PluginStartError.self) { try programs.check(command: "probe", sha256: installation.sha256) }
+    }
+    #expect(programs.conflict(with: ProtectedPath(root["plugins.log"], name: "", kind: .written)) == nil)
+  }
+
+  @Test(.enabled(if: geteuid() == 0 && isInstalled("setcap"))) func fileCapabilitiesAreRefused() throws {
+    _ = try ChildProgram(["setcap", "cap_ipc_lock=+ep", root["plugins/probe"]]).run(atMost: .hangLimit)
+    #expect(installation.refusal().contains("setcap -r"))
   }
 
   @Test func ownerAndPermissionsAreEnforced() {

@@ -304,7 +304,7 @@ struct ValidConfigurationTests {
 struct WarningTests {
   static let warnings: [(String, String)] = [
     ("colour = \"blue\"", "c.hcl:3: unknown key \"colour\" is ignored"),
-    ("\nplugin_directory = \"/p\"", "c.hcl:4: \"plugin_directory\" has no effect: all engines are built in"),
+    ("\nplugin_auto_download = true", "c.hcl:4: \"plugin_auto_download\" has no effect: downloads of plugins"),
     ("license_path = \"/l\"", "\"license_path\" has no effect"),
     ("telemetry {\n statsd_address = \"a:1\"\n}", "c.hcl:4: telemetry: \"statsd_address\" has no effect"),
     ("telemetry {\n colour = 1\n}", "c.hcl:4: telemetry: unknown key \"colour\""),

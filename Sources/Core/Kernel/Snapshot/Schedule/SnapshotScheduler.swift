@@ -70,6 +70,11 @@ package final class SnapshotScheduler: NodePart {
   package func set(_ name: String, _ schedule: SnapshotSchedule) throws {
     guard composition.storageStatus != nil else { throw EngineError.invalid("raft storage is not in use") }
     let place = try storage(schedule).place(of: schedule.filePrefix)
+    if let output = LocalOutput(schedule), output != (try? self.schedule(name)).flatMap(LocalOutput.init),
+      let refusal = context.settings.outputRefusal(output)
+    {
+      throw EngineError.invalid(refusal)
+    }
     for other in try names() where other != name {
       guard let existing = try self.schedule(other) else { continue }
       if (try? storage(existing))?.place(of: existing.filePrefix) == place, existing.provider == schedule.provider {

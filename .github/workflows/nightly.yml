@@ -22,6 +22,7 @@ jobs:
           - browser
           - engines
           - providers
+          - plugins
           - kubernetes
           - originals
           - recovery

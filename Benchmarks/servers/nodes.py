@@ -33,14 +33,14 @@ disable_mlock = true
 
 
 class Node:
-    def __init__(self, program: Path, folder: Path, launcher: Sequence[str] = ()) -> None:
-        """`launcher` is a command that runs the program, such as a profiler."""
+    def __init__(self, program: Path, folder: Path, launcher: Sequence[str] = (), settings: str = "") -> None:
+        """`launcher` is a command that runs the program, such as a profiler. `settings` adds to the configuration."""
         self.launcher: Sequence[str] = launcher
         self.program, self.folder, self.port = program, folder, free_port()
         self.url, self.token, self.key = f"http://127.0.0.1:{self.port}", "", ""
         (folder / "data").mkdir(0o700, parents=True)
         (folder / "server.hcl").write_text(
-            CONFIGURATION.format(folder=folder, port=self.port, cluster_port=free_port())
+            CONFIGURATION.format(folder=folder, port=self.port, cluster_port=free_port()) + settings
         )
         self.start()
 
@@ -96,12 +96,12 @@ class Node:
 
 
 @contextlib.contextmanager
-def cluster(program: Path, count: int, launcher: Sequence[str] = ()) -> Iterator[Node]:
+def cluster(program: Path, count: int, launcher: Sequence[str] = (), settings: str = "") -> Iterator[Node]:
     """Yields the leader when all nodes vote, so that a write waits for a second node."""
     # /tmp can be in memory, where a durable write costs nothing.
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder, contextlib.ExitStack() as stack:
         leader, *others = (
-            stack.enter_context(contextlib.closing(Node(program, Path(folder, f"node{number}"), launcher)))
+            stack.enter_context(contextlib.closing(Node(program, Path(folder, f"node{number}"), launcher, settings)))
             for number in range(count)
         )
         leader.await_answer("sys/seal-status")

@@ -30,5 +30,10 @@ def optimised(summary: Summary, in_checkout: bool = False) -> bool:
     return summary.command("build the optimised program", ["env", *settings, "Scripts/optimised-build"])
 
 
+def test_plugin(summary: Summary) -> bool:
+    """Without Go, the tests of plugins are skipped, and say why."""
+    return summary.command("build the test plugin", ["Scripts/test-plugin", "--if-possible", "puppet"])
+
+
 def static() -> Path:
     return ROOT / subprocess.check_output([ROOT / "Scripts/Release/static-program"], text=True).strip()

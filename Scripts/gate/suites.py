@@ -21,6 +21,7 @@ EXTENDED_PATHS: tuple[str, ...] = (
     "engines/ssh/",
     "kubernetes/",
     "manual/",
+    "plugins/",
     "release/",
     "security/weaknesses/test_denial_of_service.py",
     "server/agents/",

@@ -1,0 +1,1 @@
+"""The host of Vault's and OpenBao's plugins. The plugin in `puppet` is made for these tests."""

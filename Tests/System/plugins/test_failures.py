@@ -1,0 +1,327 @@
+"""Plugins that are missing, changed, hung, crashed or hostile, and servers that end."""
+
+import contextlib
+import itertools
+import os
+import signal
+import socket
+
+import pytest
+
+from harness.client import Client
+from harness.faults import Clock
+from harness.waiting import eventually
+
+from .puppets import await_end, error_of, has_lease, is_running, revoke, root_of
+
+
+@pytest.fixture(scope="module")
+def neighbour(site, node, root):
+    root.write("sys/mounts/kv", type="kv")
+    return site.puppet(node).enable()
+
+
+def assert_unharmed(neighbour):
+    """Its process is still the first that has served the mount."""
+    neighbour.root.write("kv/a", b="c")
+    setup = neighbour.calls("setup", uuid=neighbour.read("process")["uuid"])
+    assert len(setup) == 1 and neighbour.problems() == []
+
+
+def crash(puppet):
+    with puppet.ordered("delete", crash=True):
+        return puppet.answer("DELETE", "crash")
+
+
+class Outage:
+    """A server that has started while the programs of some mounts cannot. Each of those has a lease."""
+
+    REASONS = ("missing", "changed", "crashing", "hanging")
+
+    def __init__(self, site):
+        self.site, self.server = site, site.prepare()
+        self.clock = Clock(self.server)
+        self.server.start()
+        self.root = root_of(self.server)
+        self.root.write("sys/mounts/kv", type="kv")
+        self.neighbour = site.puppet(self.server).enable()
+        self.puppets = {reason: site.puppet(self.server, program="puppet").enable() for reason in self.REASONS}
+        self.leases = {reason: puppet.issue(ttl=3600) for reason, puppet in self.puppets.items()}
+        self.server.stop()
+        self.neighbour.reports.clear()
+        for puppet in self.puppets.values():
+            puppet.reports.clear()
+        (site.folder / self.puppets["missing"].name).unlink()
+        site.install(self.puppets["changed"].name, tail=b"changed")
+        self.puppets["crashing"].orders["start"] = {"crash": True}
+        self.hang = site.servers.enter_context(contextlib.ExitStack())
+        self.hang.enter_context(self.puppets["hanging"].hanging("start"))
+        self.server.start()
+        self.hung_process = self.puppets["hanging"].await_call("start")["pid"]
+        self.was_serving_during_the_hang = self.root.answer("POST", "kv/a", {"b": "c"}).status == 204
+        self.was_serving_during_the_hang &= is_running(self.hung_process)
+
+    def end(self):
+        self.hang.close()
+        del self.puppets["crashing"].orders["start"]
+        for reason in ("missing", "changed"):
+            self.site.install(self.puppets[reason].name)
+
+
+@pytest.fixture(scope="module")
+def outage(site):
+    return Outage(site)
+
+
+@pytest.mark.xdist_group("plugins.outage")
+class TestDuringAnOutage:
+    def test_unsealing_has_not_waited(self, outage):
+        assert outage.was_serving_during_the_hang
+
+    def test_other_plugins_start_without_a_request(self, outage):
+        outage.neighbour.await_call("initialize")
+
+    @pytest.mark.parametrize(
+        ("reason", "text"),
+        [("missing", "No such file"), ("changed", "checksum"), ("crashing", "status 2"), ("hanging", "seconds")],
+    )
+    def test_the_mount_responds_with_the_reason(self, outage, reason, text):
+        outage.puppets[reason].root.is_refused("GET", f"{outage.puppets[reason].path}/process", None, 503, text)
+
+    @pytest.mark.parametrize("reason", Outage.REASONS)
+    def test_there_is_a_problem(self, outage, reason):
+        outage.puppets[reason].await_problem()
+
+    def test_the_changed_file_has_not_run(self, outage):
+        assert outage.puppets["changed"].reports == []
+
+    def test_the_hung_process_is_ended(self, outage):
+        await_end(outage.hung_process)
+
+    def test_the_pauses_between_starts_grow(self, outage):
+        puppet = outage.puppets["crashing"]
+        eventually(lambda: len(puppet.calls("start")) >= 4, "it has been started four times")
+        first, *_, last = (b["time"] - a["time"] for a, b in itertools.pairwise(puppet.calls("start")))
+        assert last > first
+
+    @pytest.mark.parametrize("reason", ["missing", "changed", "crashing"])
+    def test_a_lease_waits(self, outage, reason):
+        lease = outage.leases[reason]
+        assert (revoke(outage.root, lease).status, has_lease(outage.root, lease)) == (503, True)
+
+    def test_other_mounts_are_unharmed(self, outage):
+        assert_unharmed(outage.neighbour)
+
+
+@pytest.mark.xdist_group("plugins.outage")
+@pytest.mark.parametrize("reason", Outage.REASONS)
+class TestAfterAnOutage:
+    @pytest.fixture(scope="class")
+    def ended(self, outage):
+        outage.end()
+        # The leases have expired, and all pauses before further attempts are over.
+        outage.clock.shift(7200)
+        return outage
+
+    def test_the_plugin_starts_by_itself(self, ended, reason):
+        ended.puppets[reason].await_call("initialize")
+
+    def test_the_mount_can_write(self, ended, reason):
+        ended.puppets[reason].await_service()
+        ended.puppets[reason].write("entries/a", b="c")
+
+    def test_the_problem_ends(self, ended, reason):
+        eventually(lambda: "plugin_failing" not in ended.puppets[reason].problems(), "the problem ends")
+
+    def test_the_lease_is_revoked(self, ended, reason):
+        ended.puppets[reason].await_call("revoke", data=ended.leases[reason]["data"])
+
+
+class TestCrashes:
+    @pytest.fixture(scope="class")
+    def crashed(self, site, node, neighbour):
+        puppet = site.puppet(node).enable()
+        puppet.write("entries/a", value="kept")
+        puppet.response = crash(puppet)
+        return puppet
+
+    def test_the_request_gets_503(self, crashed):
+        assert crashed.response.status == 503
+
+    def test_the_plugin_comes_back_with_its_data(self, crashed):
+        crashed.await_service()
+        assert crashed.read("entries/a") == {"value": "kept"}
+
+    def test_the_request_is_not_repeated(self, crashed):
+        crashed.await_service()
+        assert len(crashed.calls("delete")) == 1
+
+    def test_other_mounts_are_unharmed(self, crashed, neighbour):
+        assert_unharmed(neighbour)
+
+    def test_other_requests_of_the_process_get_503(self, puppet, background):
+        with puppet.enable().hanging("list"):
+            waiting = background(puppet.answer, "LIST", "a")
+            puppet.await_call("list")
+            crash(puppet)
+            assert waiting.result().status == 503
+
+    def test_a_crash_in_a_revocation_keeps_the_lease(self, root, puppet):
+        lease = puppet.enable().issue()
+        with puppet.ordered("revoke", crash=True):
+            assert (revoke(root, lease).status, has_lease(root, lease)) == (503, True)
+
+    def test_a_file_that_was_overwritten_in_place_does_not_run(self, site, node):
+        puppet = site.puppet(node, program="puppet").enable()
+        file = site.folder / puppet.name
+        # A running program cannot be opened for writing, so its successor must be kept from starting.
+        file.chmod(0o644)
+        os.kill(puppet.pid(), signal.SIGKILL)
+        with eventually(lambda: file.open("ab"), "the file is not in use", tolerate=OSError) as opened:
+            opened.write(b"changed")
+        puppet.reports.clear()
+        file.chmod(0o755)
+        eventually(lambda: "checksum" in error_of(puppet.answer("GET", "process")), "the mount names the reason")
+        assert puppet.reports == []
+
+
+class TestHangs:
+    def test_a_hung_request_delays_no_other(self, puppet, neighbour, background):
+        with puppet.enable().hanging("list"):
+            background(puppet.answer, "LIST", "a")
+            puppet.await_call("list")
+            puppet.write("entries/a", b="c")
+            assert_unharmed(neighbour)
+
+    @pytest.mark.parametrize(("call", "method"), [("read", "GET"), ("exists", "POST")])
+    def test_many_hung_requests_delay_no_other_mount(self, node, puppet, neighbour, call, method):
+        request = f"{method} /v1/{puppet.enable().path}/a HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {node.root}\r\n\r\n"
+        with contextlib.ExitStack() as stack:
+            stack.enter_context(puppet.hanging(call))
+            for _ in range(100):
+                stack.enter_context(socket.create_connection(("127.0.0.1", node.port))).sendall(request.encode())
+            eventually(lambda: len(puppet.calls(call)) >= 8, "the requests arrive")
+            assert_unharmed(neighbour)
+
+    def test_a_hung_revocation_delays_no_other_mount(self, root, puppet, neighbour):
+        with puppet.enable().hanging("revoke"):
+            root.write("sys/leases/revoke", lease_id=puppet.issue()["lease_id"], sync=False)
+            puppet.await_call("revoke")
+            lease = neighbour.issue()
+            root.write("sys/leases/revoke", lease_id=lease["lease_id"], sync=False)
+            neighbour.await_call("revoke", data=lease["data"])
+
+    @pytest.mark.independent
+    def test_a_plugin_that_hangs_in_its_cleanup_is_killed(self, root, puppet):
+        pid = puppet.enable().pid()
+        with puppet.hanging("cleanup"):
+            root.request("DELETE", puppet.mount_path)
+            await_end(pid)
+
+
+class TestMisbehaviour:
+    @pytest.mark.parametrize(
+        "patterns",
+        [["a+/b"], ["+b/c"], ["a*b"], ["**", "+*"], ["", "/", "//"], ["{a}/{a}", "{", "{a...}/b", "{a:b}"], ["\0\n"]],
+        ids=repr,
+    )
+    def test_bad_patterns_harm_only_the_mount(self, node, puppet, neighbour, patterns):
+        puppet.orders["setup"] = {"public": patterns, "sudo": patterns}
+        puppet.try_to_register()
+        puppet.try_to_mount()
+        Client(node).answer("GET", f"{puppet.path}/a/b")
+        assert_unharmed(neighbour)
+
+    def test_many_patterns_harm_only_the_mount(self, node, puppet, neighbour):
+        puppet.register().orders["setup"] = {"public": [f"+/{number}/*" for number in range(20_000)]}
+        puppet.try_to_mount()
+        Client(node).answer("GET", f"{puppet.path}/a/b")
+        assert_unharmed(neighbour)
+
+    @pytest.mark.parametrize("path", ["kv/a", "sys/mounts"])
+    def test_no_pattern_opens_another_mount(self, node, puppet, neighbour, path):
+        puppet.orders["setup"] = {"public": ["*", f"../{path}", f"/{path}"]}
+        puppet.register().try_to_mount()
+        Client(node).is_refused("GET", path)
+
+    def test_an_oversized_response_harms_only_the_mount(self, puppet, neighbour):
+        assert puppet.enable().answer("POST", "large", {"bytes": 64 << 20}).status >= 500
+        assert_unharmed(neighbour)
+        puppet.await_service()
+
+    @pytest.mark.parametrize("megabytes", [20, 64])
+    def test_an_oversized_entry_harms_only_the_mount(self, puppet, neighbour, megabytes):
+        error_of(puppet.enable().answer("POST", "storage", {"put": "large", "zeros": megabytes << 20}))
+        assert_unharmed(neighbour)
+        puppet.await_service()
+
+    @pytest.mark.parametrize("status", [-1, 0, 100, 99999, "text"])
+    def test_a_raw_response_with_a_wrong_status_is_an_error(self, neighbour, status):
+        data = {"http_status_code": status, "http_content_type": "a/b", "http_raw_body": "a"}
+        assert neighbour.answer("POST", "respond", {"response": {"data": data}}).status >= 500
+
+    @pytest.mark.parametrize("nanoseconds", [-(2**62), 2**62])
+    def test_extreme_lifetimes_harm_only_the_request(self, neighbour, nanoseconds):
+        secret = {"lease": nanoseconds, "max_ttl": nanoseconds, "internal_data": {}}
+        neighbour.answer("POST", "respond", {"response": {"secret": secret, "wrap_info": {"ttl": nanoseconds}}})
+        assert_unharmed(neighbour)
+
+    def test_a_flood_of_output_blocks_nothing(self, puppet):
+        assert puppet.enable().answer("POST", "flood").status == 204
+
+    @pytest.mark.parametrize(
+        "line",
+        ["hello\n", "1|4|unix|/a|grpc|\n", "1|5|unix|{top}/a|grpc|AAAA\n", "1|5|unix|\0|grpc|?\n", "x" * 100_000],
+        ids=["text", "protocol 4", "socket elsewhere", "no certificate", "no end"],
+    )
+    def test_a_wrong_handshake_harms_only_the_mount(self, site, puppet, neighbour, line):
+        puppet.register().orders["start"] = {"print": line.format(top=site.top)}
+        error_of(puppet.try_to_mount())
+        assert_unharmed(neighbour)
+
+    @pytest.mark.parametrize("call", ["setup", "initialize"])
+    def test_a_plugin_that_refuses_to_start_is_not_mounted(self, root, puppet, call):
+        puppet.register().orders[call] = {"fail": "the licence has expired"}
+        assert "the licence has expired" in error_of(puppet.try_to_mount())
+        assert f"{puppet.path}/" not in root.read("sys/mounts")
+
+    def test_a_failed_start_leaves_no_process(self, puppet):
+        puppet.register().orders["setup"] = {"fail": "no"}
+        puppet.try_to_mount()
+        for start in puppet.calls("start"):
+            await_end(start["pid"])
+
+
+@pytest.mark.independent
+class TestEndOfTheServer:
+    @pytest.mark.parametrize("end", ["seal", "stop", "kill"])
+    def test_no_plugin_remains(self, own_site, end):
+        server = own_site.start()
+        pids = [own_site.puppet(server, kind).enable().pid() for kind in ("secret", "auth")]
+        if end == "seal":
+            root_of(server).write("sys/seal")
+        else:
+            getattr(server, end)()
+        for pid in pids:
+            await_end(pid)
+
+    def test_no_private_folder_remains(self, own_site):
+        server = own_site.start()
+        own_site.puppet(server).enable()
+        server.stop()
+        assert list(own_site.temporary.iterdir()) == []
+
+    def test_a_restore_replaces_the_process(self, own_site):
+        server = own_site.start()
+        puppet = own_site.puppet(server).enable()
+        before = puppet.pid()
+        puppet.root.request("POST", "sys/storage/raft/snapshot", own_site.save_snapshot(server).read_bytes())
+        await_end(before)
+        puppet.await_service()
+
+    def test_a_path_without_a_token_works_as_the_first_request(self, own_site):
+        server = own_site.start()
+        method = own_site.puppet(server, "auth").enable()
+        server.kill()
+        server.start()
+        assert method.try_to_log_in().status == 200

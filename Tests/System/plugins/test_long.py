@@ -1,0 +1,283 @@
+"""Real plugins, other SDKs, long waits and failovers, and Coffer 0.5.0, which runs no plugins."""
+
+import contextlib
+import itertools
+import json
+import os
+import signal
+
+import pytest
+
+from harness.client import Client
+from harness.faults import Clock
+from harness.http_mock import MockHandler, MockServer
+from harness.issuer import Issuer
+from harness.program import Silence
+from harness.releases import MARKS, OVERRIDES_SEALS, program_of, replace_program
+from harness.waiting import eventually
+
+from .failover import Load, leader_of
+from .puppets import await_end, error_of, revoke, root_of
+
+# The first test of a program waits for its compiler.
+pytestmark = MARKS
+BEFORE_PLUGINS = OVERRIDES_SEALS
+
+
+class Proxy(MockHandler):
+    """Keeps a real plugin from its real service."""
+
+    def do_CONNECT(self):
+        self.server.targets.append(self.path)
+        self.reply(502)
+
+    do_GET = do_POST = do_CONNECT
+
+
+@pytest.fixture(scope="module")
+def proxy():
+    with MockServer(Proxy, targets=[]) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def mount_real(site, node, proxy):
+    variables = [f"{name}={proxy.url}" for name in ("HTTP_PROXY", "HTTPS_PROXY")]
+    return lambda program, kind="secret": site.puppet(node, kind, program).register(args=[], env=variables).mount()
+
+
+class Terraform(MockHandler):
+    """The part of Terraform's API that makes and deletes the tokens of users."""
+
+    def do_GET(self):
+        self.reply(204)
+
+    def do_POST(self):
+        self.read_body()
+        if self.headers["Authorization"] != "Bearer of-the-admin":
+            return self.reply(401)
+        id = f"at-{next(self.server.numbers)}"
+        self.server.tokens[id] = f"token-{id}"
+        data = {"type": "authentication-tokens", "id": id, "attributes": {"token": self.server.tokens[id]}}
+        self.reply(201, json.dumps({"data": data}), {"Content-Type": "application/vnd.api+json"})
+
+    def do_DELETE(self):
+        self.reply(204 if self.server.tokens.pop(self.path.rpartition("/")[2], None) else 404)
+
+
+class TestTerraform:
+    @pytest.fixture(scope="class")
+    def service(self):
+        with MockServer(Terraform, tokens={}, numbers=itertools.count()) as started:
+            yield started
+
+    @pytest.fixture(scope="class")
+    def engine(self, mount_real, service):
+        engine = mount_real("terraform")
+        engine.write("config", address=service.url, token="of-the-admin")
+        engine.write("role/ci", user_id="user-1", ttl=600, max_ttl=3000)
+        return engine
+
+    @pytest.fixture
+    def lease(self, root, engine):
+        return root.request("GET", f"{engine.path}/creds/ci")
+
+    def test_roles_are_listed(self, engine):
+        assert engine.answer("LIST", "role").json["data"]["keys"] == ["ci"]
+
+    def test_a_token_comes_from_the_service(self, service, lease):
+        assert service.tokens[lease["data"]["token_id"]] == lease["data"]["token"]
+
+    def test_its_lease_is_renewed(self, root, lease):
+        response = root.request("POST", "sys/leases/renew", {"lease_id": lease["lease_id"], "increment": 900})
+        assert response["lease_duration"] == 900
+
+    def test_a_new_process_revokes_it(self, root, engine, service, lease):
+        root.write("sys/plugins/reload/backend", plugin=engine.name)
+        revoke(root, lease)
+        assert lease["data"]["token_id"] not in service.tokens
+
+
+class TestAzure:
+    @pytest.fixture(scope="class")
+    def engine(self, mount_real):
+        engine = mount_real("azure")
+        engine.write("config", subscription_id="s", tenant_id="t", client_id="c", client_secret="private")
+        return engine
+
+    def test_the_configuration_is_read_back(self, engine):
+        assert {"subscription_id": "s", "tenant_id": "t", "client_id": "c"}.items() <= engine.read("config").items()
+
+    def test_a_change_keeps_the_other_fields(self, engine):
+        engine.write("config", root_password_ttl="1h")
+        assert engine.read("config")["tenant_id"] == "t"
+
+    def test_a_wrong_field_is_refused(self, root, engine):
+        root.is_refused("POST", f"{engine.path}/config", {"environment": "moon"}, 400, "MOON")
+
+    def test_it_has_called_nobody(self, engine, proxy):
+        assert proxy.targets == []
+
+
+class TestJWT:
+    @pytest.fixture(scope="class")
+    def issuer(self, tmp_path_factory):
+        with contextlib.closing(Issuer(tmp_path_factory.mktemp("issuer"))) as started:
+            yield started
+
+    @pytest.fixture(scope="class")
+    def method(self, mount_real, issuer):
+        method = mount_real("jwt", "auth")
+        method.write("config", oidc_discovery_url=issuer.url)
+        claims = {"user_claim": "sub", "groups_claim": "groups", "bound_audiences": ["coffer"]}
+        method.write("role/ci", role_type="jwt", token_policies=["deploy"], token_ttl=600, **claims)
+        return method
+
+    @pytest.fixture
+    def log_in(self, node, method, issuer):
+        def log_in(audience="coffer"):
+            token = issuer.token(sub="pipeline", aud=audience, groups=["builders"])
+            return Client(node).answer("POST", f"{method.path}/login", {"role": "ci", "jwt": token})
+
+        return log_in
+
+    def test_a_login_has_the_policies_of_its_role(self, log_in):
+        assert log_in().json["auth"]["token_policies"] == ["default", "deploy"]
+
+    def test_a_login_has_the_groups_of_its_claim(self, root, method, log_in):
+        group = root.write("identity/group", type="external", policies=["build"])["id"]
+        accessor = method.mount_entry()["accessor"]
+        root.write("identity/group-alias", name="builders", mount_accessor=accessor, canonical_id=group)
+        assert log_in().json["auth"]["identity_policies"] == ["build"]
+
+    def test_its_token_is_renewed(self, node, log_in):
+        client = Client(node, log_in().json["auth"]["client_token"])
+        assert client.request("POST", "auth/token/renew-self", {"increment": 900})["auth"]["lease_duration"] == 900
+
+    def test_another_audience_is_refused(self, log_in):
+        assert "audience" in error_of(log_in("other"))
+
+
+@pytest.mark.parametrize("program", ["puppet-2023", "puppet-openbao"], scope="class")
+class TestOtherSDKs:
+    @pytest.fixture(scope="class")
+    def engine(self, site, node, program):
+        return site.puppet(node, program=program).enable(config={"default_lease_ttl": "1h", "max_lease_ttl": "2h"})
+
+    def test_storage(self, engine):
+        engine.write("entries/a/b", c="d")
+        assert (engine.answer("LIST", "entries").json["data"]["keys"], engine.read("entries/a/b")) == (
+            ["a/"],
+            {"c": "d"},
+        )
+
+    def test_an_error(self, engine):
+        assert engine.answer("POST", "respond", {"error": "status 418"}).status == 418
+
+    def test_the_system_view(self, engine):
+        assert engine.write("system", question="ttls")["value"] == [3600, 7200]
+
+    def test_a_lease(self, root, engine):
+        lease = engine.issue()
+        root.write("sys/leases/renew", lease_id=lease["lease_id"])
+        revoke(root, lease)
+        assert engine.calls("revoke")[0]["secret"]["internal_data"]["was_renewed"]
+
+    def test_a_flood_of_output(self, engine):
+        assert engine.answer("POST", "flood").status == 204
+
+    def test_a_login(self, site, node, program):
+        client = Client(node, site.puppet(node, "auth", program).enable().log_in(policies=["a"])["client_token"])
+        assert client.request("POST", "auth/token/renew-self")["auth"]["policies"] == ["a", "default"]
+
+
+class TestStoppedPlugin:
+    """The server waits 90 seconds for a response."""
+
+    @pytest.fixture(scope="class")
+    def stopped(self, site, node):
+        puppet = site.puppet(node).enable()
+        puppet.process = puppet.pid()
+        # Keeps the next process from ending the problem before it is seen.
+        with puppet.hanging("start"):
+            os.kill(puppet.process, signal.SIGSTOP)
+            puppet.response = puppet.answer("GET", "process")
+            puppet.await_problem()
+        return puppet
+
+    def test_the_request_gets_503(self, stopped):
+        assert stopped.response.status == 503
+
+    def test_the_process_is_replaced(self, stopped):
+        await_end(stopped.process)
+        stopped.await_service()
+
+
+class TestFailovers:
+    @pytest.fixture(scope="class")
+    def load(self, site):
+        nodes = site.start_three()
+        with Load(nodes, site.puppet(nodes[0]).enable()) as load:
+            for end in ["kill", "step down", "stop"] * 6:
+                load.await_leases(100)
+                leader = leader_of(nodes)
+                if end == "step down":
+                    root_of(leader).write("sys/step-down")
+                    continue
+                getattr(leader, end)()
+                load.await_leases(100)
+                leader.start()
+        return load
+
+    def test_no_lease_is_lost(self, load):
+        assert load.lost_leases() == []
+
+    def test_each_secret_can_be_revoked(self, load):
+        assert load.secrets_left_by_revoking_all() == set()
+
+
+class TestEarlierRelease:
+    def test_registering_waits_until_no_node_runs_it(self, own_site, binary):
+        first = own_site.start()
+        earlier = own_site.prepare(node="earlier", joins=first)
+        earlier.binary = program_of(BEFORE_PLUGINS)
+        earlier.start()
+        puppet = own_site.puppet(first)
+        assert "earlier" in error_of(puppet.try_to_register())
+        replace_program(earlier, binary)
+        eventually(lambda: puppet.try_to_register().status == 204, "the plugin is registered", tolerate=Silence)
+
+    @pytest.fixture(scope="class")
+    def returned(self, site, binary):
+        """A mount that has been under that release, with leases by what it has done to them."""
+        server = site.start()
+        puppet = site.puppet(server).enable()
+        root = puppet.root
+        puppet.write("entries/a", value="kept")
+        puppet.leases = {name: puppet.issue(name, ttl=7200) for name in ("untouched", "revoked", "renewed")}
+        puppet.leases["expired"] = puppet.issue("expired", ttl=600)
+        clock = Clock(server)
+        server.stop()
+        clock.shift(900)
+        replace_program(server, program_of(BEFORE_PLUGINS))
+        error_of(revoke(root, puppet.leases["revoked"]))
+        error_of(root.answer("POST", "sys/leases/renew", {"lease_id": puppet.leases["renewed"]["lease_id"]}))
+        eventually(
+            lambda: root.read("sys/leases/count?type=retrying")["lease_count"] == 2, "it has rewritten both leases"
+        )
+        # This rewrites the table of mounts.
+        root.write("sys/mounts/kv", type="kv")
+        replace_program(server, binary)
+        clock.shift(1800)
+        return puppet
+
+    def test_the_mount_has_its_data(self, returned):
+        assert returned.read("entries/a") == {"value": "kept"}
+
+    @pytest.mark.parametrize("name", ["untouched", "renewed", "revoked", "expired"])
+    def test_a_revocation_has_the_path_and_the_data(self, returned, name):
+        lease = returned.leases[name]
+        if name in ("untouched", "renewed"):
+            revoke(returned.root, lease)
+        report = returned.await_call("revoke", path=f"credentials/{name}", data=lease["data"])
+        assert report["secret"]["internal_data"] == {"account": "internal to the puppet"}

@@ -7,6 +7,7 @@ internal import Glibc
 internal import HTTPClientAPI
 internal import HTTPServer
 internal import Kernel
+internal import PluginHost
 internal import PluginPrograms
 internal import PodCertificates
 internal import Primitives
@@ -64,6 +65,9 @@ struct ServerProcess {
       Tracer($0, version: Version.number, http: http, random: .system, log: log.logger("traces"), metrics: metrics)
     }
     composition.tracer = tracer
+    composition.pluginHost = pluginPrograms.map {
+      ProgramHost(programs: $0, serverVersion: Version.number, random: .system)
+    }
     composition.migrationSource = opened.migrationSource
     composition.misreadKeys = { try $0.type == Transit.type.name ? Transit.misreadKeys(in: $1) : [] }
     let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, plan.installation, http: http) }

@@ -36,7 +36,7 @@ groups:
           summary: "No server sends metrics"
           runbook: "docs/operate/runbooks.md#a-sealed-server"
       - alert: CofferRefusesRequests
-        expr: vault_core_problem{job="coffer",kind=~"volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent|credential_outdated|credential_unverified"} == 1
+        expr: vault_core_problem{job="coffer",kind=~"volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|plugin_failing|operator_silent|credential_outdated|credential_unverified"} == 1
         for: 2m
         labels: {severity: page}
         annotations:
@@ -100,7 +100,7 @@ groups:
     rules:
       - alert: CofferHasAProblem
         # All kinds that no other rule covers, also those of later versions.
-        expr: vault_core_problem{job="coffer",kind!~"second_cluster|stopped|stalled|damaged|volume_full|volume_low|clock|sealed|audit_failing|leases_irrevocable|issuer_expiring|secrets_overdue|volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|operator_silent|credential_outdated|credential_unverified"} == 1
+        expr: vault_core_problem{job="coffer",kind!~"second_cluster|stopped|stalled|damaged|volume_full|volume_low|clock|sealed|audit_failing|leases_irrevocable|issuer_expiring|secrets_overdue|volume_read_only|no_leader|not_initialized|audit_blocked|certificate_expired|lease_quota_full|connection_failed|role_failing|plugin_failing|operator_silent|credential_outdated|credential_unverified"} == 1
         for: 10m
         labels: {severity: ticket}
         annotations:

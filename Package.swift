@@ -325,8 +325,8 @@ let server = Folder(
       imports: [
         "AccessPolicy", "AppRoleMethod", "AWSEngine", "AWSMethod", "Cryptography", "DatabaseEngine", "EngineAPI",
         "GCPMethod", "Identity", "IdentityEngine", "JWTMethod", "Kernel", "KubernetesEngine", "KVEngine", "LDAPEngine",
-        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "Protobuf", "SSHEngine", "StorageAPI", "TokenMethod",
-        "Tokens", "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
+        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "PluginAPI", "Protobuf", "SSHEngine", "StorageAPI",
+        "TokenMethod", "Tokens", "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
       ],
       tests: ["CheckoutFixture", "CubbyholeEngine", "EngineFixture", "ShamirSeal", "SystemEngine"]),
     Module("WebInterface", imports: ["Archive", "Cryptography", "CWebInterface"], tests: ["CheckoutFixture"]),

@@ -59,6 +59,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case credentialExpiring = "credential_expiring"
   case roleFailing = "role_failing"
   case pluginFailing = "plugin_failing"
+  case revocationUnconfirmed = "revocation_unconfirmed"
   case checkInconclusive = "check_inconclusive"
   case accountLeftover = "account_leftover"
   case sessionsOpen = "sessions_open"

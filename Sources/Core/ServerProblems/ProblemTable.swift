@@ -280,6 +280,11 @@ extension ProblemKind {
         .failure, [.pages], group: "engines", summary: "a plugin does not work",
         remedy: "put the registered program into plugin_directory on every node, or register one that works",
         runbook: "a-plugin-that-does-not-work", end: "the plugin works again")
+    case .revocationUnconfirmed:
+      ProblemDefinition(
+        .warning, group: "engines", summary: "migrated secrets of a plugin may have outlived their leases",
+        remedy: "check in the other system that they are gone, and reload the mount's plugin",
+        runbook: "a-plugin-that-does-not-work", end: "the mount's plugin was reloaded")
     case .roleFailing:
       ProblemDefinition(
         .failure, [.pages, .acceptableFailure], group: "engines", summary: "a role can no longer issue credentials",

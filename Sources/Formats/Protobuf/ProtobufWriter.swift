@@ -4,6 +4,7 @@ package import Primitives
 package struct ProtobufWriter: Sendable {
   private enum WireType: UInt64 {
     case varint = 0
+    case fixed64 = 1
     case lengthDelimited = 2
   }
 
@@ -14,9 +15,18 @@ package struct ProtobufWriter: Sendable {
   package init(_ build: (inout ProtobufWriter) -> Void) { build(&self) }
 
   package mutating func int(_ number: Int, _ value: Int64) {
-    guard value != 0 else { return }
+    if value != 0 { varint(number, UInt64(bitPattern: value)) }
+  }
+
+  /// These two also write zero, for the fields of a `oneof`.
+  mutating func varint(_ number: Int, _ value: UInt64) {
     appendTag(number, .varint)
-    appendVarint(UInt64(bitPattern: value))
+    appendVarint(value)
+  }
+
+  mutating func double(_ number: Int, _ value: Double) {
+    appendTag(number, .fixed64)
+    encoded += withUnsafeBytes(of: value.bitPattern.littleEndian) { Array($0) }
   }
 
   package mutating func bool(_ number: Int, _ value: Bool) { int(number, value ? 1 : 0) }

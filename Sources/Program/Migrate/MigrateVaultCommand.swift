@@ -89,11 +89,7 @@ struct MigrateVaultCommand: Command {
     {
       throw CommandFailure.local(obstacles)
     }
-    for mount in migration.lacking {
-      call.warn(
-        "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the "
-          + "mount answers with an error")
-    }
+    for note in migration.neededPrograms { call.warn(note) }
 
     let report = try folder.convert(migration, keys) { progress.converting($0) }
     call.print("Converted the data of \(migration.program):")

@@ -109,11 +109,7 @@ final class VolumeMigration: MigrationSource {
       throw MigrationError(obstacles)
     }
     log.info("converting the data of \(program)", [("path", location)])
-    for mount in migration.lacking {
-      log.warn(
-        "this mount cannot be converted: its data is kept, but it answers with an error",
-        [("mount", mount.path), ("type", mount.entry.type)])
-    }
+    for note in migration.neededPrograms { log.warn(note) }
     let report = try migration.run(
       try MigrationNode.make(store, keys.seals), keys: keys.destination, random: .system,
       record: MigrationRecord(position: position, time: WallClock.system.now())

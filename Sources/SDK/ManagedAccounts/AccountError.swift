@@ -52,9 +52,10 @@ package protocol AccountFailure: Error {
   var effect: AccountError.Effect { get }
   var isUnavailable: Bool { get }
   var response: EngineError { get }
+  /// The error for a lease that could not be renewed or revoked. The kernel retries without limit after status 503.
+  var leaseFailure: EngineError { get }
 }
 
 extension AccountFailure {
-  /// The error for a lease that could not be renewed or revoked. The kernel retries without limit after status 503.
   package var leaseFailure: EngineError { EngineError(status: isUnavailable ? 503 : 400, messages: [message]) }
 }

@@ -39,6 +39,16 @@ package struct PluginEntry: Sendable, Equatable {
   /// The version as mounts and responses have it: empty for none.
   package var versionText: String { version?.description ?? "" }
 
+  /// The entry for a mount that names no version: the one without a version, or else the highest.
+  package static func preferred(among entries: [PluginEntry]) -> PluginEntry? {
+    entries.first { $0.version == nil } ?? entries.max(by: hasLowerVersion)
+  }
+
+  /// No version is the lowest.
+  package static func hasLowerVersion(_ a: PluginEntry, than b: PluginEntry) -> Bool {
+    b.version.map { higher in a.version.map { $0 < higher } ?? true } ?? false
+  }
+
   /// The variables in plain text, for the program's environment and for the storage.
   package var environment: [String] { variables.map { $0.withBytes { String(decoding: $0, as: UTF8.self) } } }
 }

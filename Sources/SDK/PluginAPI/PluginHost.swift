@@ -12,7 +12,13 @@ package protocol PluginHost: Sendable {
 
   /// Creates the engine of a mount. That starts nothing, and does not fail.
   func engine(_ mountClass: MountClass, _ context: MountContext, _ services: PluginServices) -> MountedEngine
+
+  /// Creates what a mount of the database engine needs to use plugins. That starts nothing either.
+  func databases(_ context: MountContext, entry: @escaping PluginLookup) -> any ExternalDatabases
 }
+
+/// Finds an entry of one type in the catalog. An empty version means the preferred one.
+package typealias PluginLookup = @Sendable (_ name: String, _ version: String) throws(EngineError) -> PluginEntry
 
 /// What a program has told about itself.
 package struct PluginInspection: Sendable {
@@ -25,16 +31,22 @@ package struct PluginInspection: Sendable {
 
 /// What the mount of a plugin needs from the kernel beside its `MountContext`.
 package struct PluginServices: Sendable {
+  /// The folder of the mount's storage that the plugin sees.
+  package let dataFolder: String
+  /// By this, the plugin identifies the mount. Some have it in their storage keys.
+  package let uuid: String
   /// The entry of the catalog that the mount's type and version name now.
   package let entry: @Sendable () throws(EngineError) -> PluginEntry
   package let entity: @Sendable (_ id: String) -> PluginEntity?
   package let cluster: @Sendable () throws -> (name: String, id: String)
 
   package init(
-    entry: @escaping @Sendable () throws(EngineError) -> PluginEntry,
+    dataFolder: String, uuid: String, entry: @escaping @Sendable () throws(EngineError) -> PluginEntry,
     entity: @escaping @Sendable (_ id: String) -> PluginEntity?,
     cluster: @escaping @Sendable () throws -> (name: String, id: String)
   ) {
+    self.dataFolder = dataFolder
+    self.uuid = uuid
     self.entry = entry
     self.entity = entity
     self.cluster = cluster

@@ -22,12 +22,15 @@ package struct ProgramHost: PluginHost {
   }
 
   package func inspect(_ entry: PluginEntry) throws(EngineError) -> PluginInspection {
-    guard entry.type != .database else { throw .invalid("database plugins are not supported") }
     do throws(PluginFailure) { return try TrialRun.inspect(entry, self) } catch { throw error.refusal }
   }
 
   package func engine(_ mountClass: MountClass, _ context: MountContext, _ services: PluginServices) -> MountedEngine {
     MountedEngine(PluginEngine(PluginMount(mountClass: mountClass, context: context, services: services, host: self)))
+  }
+
+  package func databases(_ context: MountContext, entry: @escaping PluginLookup) -> any ExternalDatabases {
+    PluginDatabases(self, context, entry: entry)
   }
 
   /// Finds what would prevent the start of a program, without starting it.

@@ -5,12 +5,18 @@ internal import Primitives
 /// Runs a program once for its registration.
 enum TrialRun {
   static func inspect(_ entry: PluginEntry, _ host: ProgramHost) throws(PluginFailure) -> PluginInspection {
+    var inspection = PluginInspection()
+    if entry.type == .database {
+      let connection = try PluginConnection(entry, host, watcher: PluginConnection.Watcher(), callbacks: nil)
+      defer { connection.stop() }
+      inspection.version = connection.reportedVersion()
+      return inspection
+    }
     let callbacks = HostCallbacks(storage: nil, system: SystemView(serverVersion: host.serverVersion, mount: nil))
     let connection = try PluginConnection(entry, host, watcher: PluginConnection.Watcher()) {
       method, request throws(GRPCStatus) in try callbacks.respond(to: method, request)
     }
     defer { connection.stop() }
-    var inspection = PluginInspection()
     do throws(PluginFailure) {
       try connection.setUp(uuid: host.random.uuid(), options: [:])
       inspection.version = connection.reportedVersion()

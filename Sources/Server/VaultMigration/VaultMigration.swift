@@ -1,6 +1,7 @@
 package import EngineAPI
 internal import JSONText
 package import Kernel
+internal import PluginAPI
 package import Primitives
 internal import StorageAPI
 internal import Tokens
@@ -18,8 +19,9 @@ package struct VaultMigration: Sendable {
   private let links: NamespaceLinks
   /// In the order of `namespaces`.
   private let surveys: [NamespaceSurvey]
-  /// Mounts whose data is only kept.
+  /// Mounts whose data is kept as it is, for a plugin.
   package let lacking: [VaultMount]
+  private let plugins: VaultPlugins
   private let engines: [EngineType]
   /// The names of what limits access there, and cannot be replaced by a policy that denies it: Sentinel policies for
   /// paths, the agent registry with its ceilings if it is used, the CRLs for logins with certificates,
@@ -41,9 +43,22 @@ package struct VaultMigration: Sendable {
       throw VaultDataError.unsupported("change this in \(vault.program) first: " + obstacles.joined(separator: "; "))
     }
     lacking = namespaces.flatMap(\.mounts).filter { MountConverter.lacks($0, engines: engines) }
+    plugins = try VaultPlugins(vault, engines: engines)
     surveys = try namespaces.map { try NamespaceSurvey($0, engines: engines) }
     restrictions =
       try namespaces.flatMap { try $0.restrictions() } + surveys.flatMap(\.restrictions) + links.inheritedEnforcements
+  }
+
+  /// The programs that people have to bring, and the mounts that do not work until then.
+  package var neededPrograms: [String] {
+    plugins.notes
+      + lacking.filter { !$0.namespace.isRoot || !plugins.has($0) }.map { mount in
+        let remedy =
+          mount.namespace.isRoot
+          ? "until you register a plugin with the name \(mount.entry.type)" : "because only the root namespace has plugins"
+        return "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the mount answers "
+          + "with an error \(remedy)"
+      }
   }
 
   /// Names the restrictions and keys that would be lost, and says how to go on. Nil if people have dropped them all.
@@ -82,6 +97,10 @@ package struct VaultMigration: Sendable {
       progress("settings")
       try continueRotation(state)
       try SettingsConverter(vault: vault, state: state).convert(into: report)
+      for entry in plugins.entries {
+        try tree.root.mounts.plugins?.put(entry)
+        report.count("plugins")
+      }
       func inEachNamespace(_ convert: (VaultNamespace) throws -> Void) throws {
         for source in namespaces {
           report.namespace = source.path
@@ -96,15 +115,15 @@ package struct VaultMigration: Sendable {
           source.id.isRoot ? tree.root : try tree.adopt(source.record, mounts: table(of: source))
         try NamespaceConverter(
           source: source, target: target, state: state, engines: engines,
-          droppedKeys: StringSet(unusableKeys.map(\.path)), writer: writer, report: report
+          droppedKeys: StringSet(unusableKeys.map(\.path)), plugins: plugins, writer: writer, report: report
         ).convert(links, progress: progress)
       }
       progress("tokens")
-      var converter = TokenConverter(tokens: tokens, state: state, writer: writer)
+      let unconverted = StringSet(lacking.map(\.entry.uuid))
+      var converter = TokenConverter(tokens: tokens, state: state, writer: writer, unconverted: unconverted)
       try inEachNamespace { try converter.convertCubbyholes(of: $0) }
       try inEachNamespace { try converter.convert($0, into: report) }
       progress("leases")
-      let unconverted = StringSet(lacking.map(\.entry.uuid))
       try inEachNamespace {
         try LeaseConverter(source: $0, state: state, writer: writer, unconverted: unconverted).convert(into: report)
       }
@@ -149,6 +168,10 @@ package struct VaultMigration: Sendable {
     namespace.mounts.map { mount in
       var entry = mount.entry
       entry.isUnconverted = MountConverter.lacks(mount, engines: engines)
+      if entry.isUnconverted {
+        entry.backendUUID = mount.backendUUID
+        entry.pluginVersion = plugins.version(PluginType(entry.mountClass), entry.type, stored: mount.pluginVersion)
+      }
       return entry
     }
   }

@@ -22,7 +22,8 @@ struct AbsentEngine: Engine {
   var failure: EngineError {
     EngineError(
       status: 501,
-      messages: ["the engine \"\(name)\" of this mount is not in this program; its data is kept, but not available"])
+      messages: ["the engine \"\(name)\" of this mount is not in this program; its data is kept, but not available"]
+    ).because("in the root namespace, the mount works again when a plugin of this name is registered")
   }
 
   func revoke(_ lease: LeaseRequest) throws { throw failure }

@@ -39,9 +39,11 @@ package struct MountEntry: Sendable, Equatable {
   package var options: StringMap<String>?
   package var configuration = MountConfiguration()
   package var pluginVersion = ""
-  /// The mount was migrated from another server, and this program could not convert its data. It is below
-  /// `unconvertedPrefix`.
+  /// The mount was migrated from another server, and its data is unchanged below `unconvertedPrefix`. Only a plugin
+  /// can use it.
   package var isUnconverted = false
+  /// The second UUID of such a mount, by which its plugin knows it. Empty for other mounts.
+  package var backendUUID: String = ""
 
   package init(
     mountClass: MountClass, path: String, type: String, description: String, accessor: String, uuid: String,
@@ -62,7 +64,8 @@ package struct MountEntry: Sendable, Equatable {
   /// The prefix of the mount's storage keys. It does not change when the mount moves.
   package var storagePrefix: String { mountClass.storageFolder + uuid + "/" }
 
-  package var unconvertedPrefix: String { storagePrefix + "unconverted/" }
+  static let unconvertedFolder: String = "unconverted/"
+  package var unconvertedPrefix: String { storagePrefix + Self.unconvertedFolder }
 
   package var storageKey: String { StoragePaths.mounts + uuid }
 }
@@ -83,6 +86,7 @@ extension MountEntry: Record {
     entry.state(\.pluginVersion, "plugin_version").shown()
     entry.state(\.configuration, "config")
     entry.state(\.isUnconverted, "unconverted").stored(.unlessDefault)
+    entry.state(\.backendUUID, "backend_uuid").stored(.unlessDefault)
     entry.state(\.options, "options").shown()
   }
 }

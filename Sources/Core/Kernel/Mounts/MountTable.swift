@@ -105,29 +105,27 @@ package final class MountTable: Sendable {
     package var isPlugin: Bool = false
   }
 
+  /// The other names of the KV engine, with the options that they imply.
+  static let kvAliases: StringMap<StringMap<String>> = [
+    "generic": [:], "kv-v1": ["version": "1"], "kv-v2": ["version": "2"],
+  ]
+
   package func type(_ name: String, _ mountClass: MountClass) -> NamedType? {
-    var options: StringMap<String> = [:]
-    var canonical = name
-    var shown = name
-    if mountClass == .secret {
-      switch name {
-      case "generic": canonical = "kv"
-      case "kv-v1":
-        canonical = "kv"
-        shown = "kv"
-        options = ["version": "1"]
-      case "kv-v2":
-        canonical = "kv"
-        shown = "kv"
-        options = ["version": "2"]
-      default: break
-      }
-    }
-    return types.first { $0.name == canonical && $0.mountClass == mountClass }
-      .map { NamedType(type: $0, shownName: shown, options: options) }
-      ?? plugins?.engineType(name, mountClass).map {
+    let options = mountClass == .secret ? Self.kvAliases[name] : nil
+    let canonical = options == nil ? name : "kv"
+    guard let type = types.first(where: { $0.name == canonical && $0.mountClass == mountClass }) else {
+      return plugins?.engineType(name, mountClass).map {
         NamedType(type: $0, shownName: name, options: [:], isPlugin: true)
       }
+    }
+    return NamedType(type: type, shownName: name == "generic" ? name : canonical, options: options ?? [:])
+  }
+
+  /// Nil if a stored mount has no engine. No built-in one may read the data of another server.
+  private func type(of entry: MountEntry) -> EngineType? {
+    entry.isUnconverted
+      ? plugins?.engineType(entry.type, entry.mountClass, migrated: entry)
+      : type(entry.engineName, entry.mountClass)?.type
   }
 
   package var engineTypes: [EngineType] { types }
@@ -170,8 +168,7 @@ package final class MountTable: Sendable {
       guard let entry = try? MountEntry(encoded: stored.bytes) else {
         throw StoreError.damaged("the mount table's entry \(name) cannot be read; restore a snapshot")
       }
-      let mount = try start(entry, entry.isUnconverted ? nil : type(entry.engineName, entry.mountClass)?.type)
-      loaded.set(mount, at: entry.requestPath)
+      loaded.set(try start(entry, type(of: entry)), at: entry.requestPath)
     }
     snapshot.withLock { $0 = loaded }
     requestAllWork()
@@ -182,6 +179,20 @@ package final class MountTable: Sendable {
     let previous = mounts
     try load()
     for mount in previous { mount.engine.close() }
+  }
+
+  /// Replaces a mount without an engine, after its plugin has been registered. Nil if it was removed meanwhile.
+  func replaceAbsentEngine(of absent: Mount) throws -> Mount? {
+    defer { dependencies.mountsChanged() }
+    return try absent.relocation.withLock { (_) throws in
+      try changing.withLock { (_) throws in
+        guard isCurrent(absent) else { return nil }
+        let mount = try start(absent.entry, type(of: absent.entry))
+        snapshot.withLock { $0.set(mount, at: mount.requestPath) }
+        requestWork(of: mount)
+        return mount
+      }
+    }
   }
 
   /// Lets every engine look for work that is due.
@@ -233,6 +244,9 @@ package final class MountTable: Sendable {
     context.withholdsWork = dependencies.withholdsWork
     context.delaysTimedWork = dependencies.delaysTimedWork
     context.verifiesCredentials = dependencies.verifiesCredentials
+    if type(entry.type, entry.mountClass)?.type.databasePlugins.isEmpty == false {
+      context.databases = plugins?.databases(for: context)
+    }
     context.leaseData = { [store = dependencies.store] folder in
       try LeaseStore.data(below: current.withLock { $0.requestPath } + folder, in: namespace, of: store)
     }

@@ -46,10 +46,10 @@ extension Node {
     return ShareOwner(namespace, mount, try? mount.engine.match(rest, isList: false)?.route.traits)
   }
 
-  /// Whether a plugin would serve the request.
+  /// Whether a plugin may serve the request.
   package func isForPlugin(_ path: String, header: NamespaceHeader) -> Bool {
     guard (state ?? followers.reads?.state)?.rootNamespace.mounts.plugins?.isEmpty == false else { return false }
-    return (try? route(of: path, header: header))?.traits.contains(.external) ?? false
+    return (try? route(of: path, header: header))?.traits.isDisjoint(with: [.external, .issuesCredentials]) == false
   }
 
   /// The engine and the route that would serve a read. Nil if there is none.

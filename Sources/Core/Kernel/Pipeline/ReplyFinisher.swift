@@ -29,7 +29,7 @@ extension Exchange {
     let now = request.received
     let made: (lease: Lease, warnings: [String])
     var reservation: LeaseCounts.Reservation?
-    let isAbandoned = traits.contains(.external) && request.isAbandoned
+    let isAbandoned = secret.needsWaitingClient && request.isAbandoned
     do {
       reservation = try state.leaseCounts.reserve(path: path, in: namespace)
       made = try state.leases.register(

@@ -4,21 +4,29 @@ internal import Primitives
 
 /// The mounts of plugins.
 extension MountTable {
-  /// Whether the program itself has a meaning for this name, so that no plugin may take it.
-  package func isBuiltIn(_ pluginType: PluginType, _ name: String) -> Bool {
-    guard pluginType != .database else { return engineTypes.contains { $0.databasePlugins.contains(name) } }
-    // Code recognises the mounts that are always there by their type alone, whatever their class.
-    let isFixed = engineTypes.contains {
-      $0.isSingleton && [$0.name, BuiltinMounts.tenantPrefix + $0.name].contains(name)
-    }
-    return isFixed || name == "plugin" || type(name, pluginType == .auth ? .auth : .secret)?.isPlugin == false
+  package func isBuiltIn(_ type: PluginType, _ name: String) -> Bool {
+    PluginCatalog.isBuiltIn(type, name, among: engineTypes)
   }
 
-  /// The mounts that use an engine or a plugin, in any version. Every database mount counts as a user of all built-in
-  /// database plugins, because only the mount itself knows which ones it uses.
+  /// The mounts that use an engine or a plugin, in any version. Every database mount counts as a user of all database
+  /// plugins, because only the mount itself knows which ones it uses.
   package func mounts(of type: PluginType, _ name: String) -> [Mount] {
-    guard type != .database else { return all(.secret).filter { $0.type.databasePlugins.contains(name) } }
-    return all(type == .auth ? .auth : .secret).filter { $0.entry.type == name }
+    guard type == .database else { return all(type == .auth ? .auth : .secret).filter { $0.entry.type == name } }
+    let isKnown = isBuiltIn(type, name) || (try? plugins?.select(type, name, version: "")) != nil
+    return isKnown ? all(.secret).filter { !$0.type.databasePlugins.isEmpty } : []
+  }
+
+  /// Adds an entry to the catalog. The mounts of its type that have had no engine get this plugin.
+  /// - Returns: those mounts.
+  package func register(_ entry: PluginEntry) throws -> [Mount] {
+    guard let plugins else { throw Failures.internalError }
+    return try plugins.exclusively {
+      let absent = mounts(of: entry.type, entry.name).filter { !$0.hasEngine }
+      // After a crash between these steps, the mounts must not name a version that the catalog lacks.
+      for mount in absent { try change(mount) { $0.pluginVersion = entry.versionText } }
+      try plugins.put(entry)
+      return try absent.compactMap(replaceAbsentEngine)
+    }
   }
 
   /// Adds the mount of a plugin and starts its program. If that fails, the mount is removed again.
@@ -27,11 +35,9 @@ extension MountTable {
     _ entry: MountEntry, _ type: EngineType, version: String, revokeIssued: () throws -> Void
   ) throws {
     guard let plugins else { throw Failures.internalError }
-    let pluginType = PluginType(entry.mountClass)
     try plugins.exclusively {
       var entry = entry
-      let version = version.isEmpty ? plugins.preferredEntry(pluginType, entry.type)?.versionText ?? "" : version
-      entry.pluginVersion = try plugins.entry(pluginType, entry.type, version: version).versionText
+      entry.pluginVersion = try plugins.select(PluginType(entry.mountClass), entry.type, version: version).versionText
       try add(entry, type)
     }
     guard let mount = mount(accessor: entry.accessor) else { return }

@@ -10,6 +10,8 @@ package final class PluginCatalog: Sendable {
   /// The version of the cluster's protocol from which a node runs plugins. It is no `DataFormat`: older programs keep
   /// the catalog, the mounts and their leases, and only cannot use them.
   package static let protocolVersion: Int = 7
+  /// The host keeps its own records beside this folder.
+  private static let dataFolder: String = "plugin/"
 
   private let store: any LogicalStore
   private let stored: StoredObject
@@ -32,16 +34,31 @@ package final class PluginCatalog: Sendable {
 
   /// - Parameter version: in its canonical form; empty for the entry without a version.
   package func entry(_ type: PluginType, _ name: String, version: String) throws(EngineError) -> PluginEntry {
-    guard let entry = entries.first(where: { $0.type == type && $0.name == name && $0.versionText == version }) else {
+    guard let entry = entries(type, name).first(where: { $0.versionText == version }) else {
       throw .invalid("plugin not found in the catalog: \(name)" + (version.isEmpty ? "" : ", version=\(version)"))
     }
     return entry
   }
 
-  /// The entry for a mount that names no version: the one without a version, or else the highest.
-  package func preferredEntry(_ type: PluginType, _ name: String) -> PluginEntry? {
-    entries.filter { $0.type == type && $0.name == name }.max { a, b in
-      a.version.map { lower in b.version.map { lower < $0 } ?? true } ?? false
+  /// The same for something new, where an empty version means the preferred entry.
+  package func select(_ type: PluginType, _ name: String, version: String) throws(EngineError) -> PluginEntry {
+    if version.isEmpty, let preferred = PluginEntry.preferred(among: entries(type, name)) { return preferred }
+    return try entry(type, name, version: PluginVersion.canonical(version))
+  }
+
+  private func entries(_ type: PluginType, _ name: String) -> [PluginEntry] {
+    entries.filter { $0.type == type && $0.name == name }
+  }
+
+  /// Whether the program itself has a meaning for this name, so that no plugin may take it.
+  package static func isBuiltIn(_ type: PluginType, _ name: String, among engines: [EngineType]) -> Bool {
+    guard type != .database else { return engines.contains { $0.databasePlugins.contains(name) } }
+    if name == "plugin" || type == .secret && MountTable.kvAliases[name] != nil { return true }
+    return engines.contains { engine in
+      // Code recognises the mounts that are always there by their type alone, whatever their class.
+      engine.isSingleton
+        ? [engine.name, BuiltinMounts.tenantPrefix + engine.name].contains(name)
+        : engine.name == name && PluginType(engine.mountClass) == type
     }
   }
 
@@ -71,11 +88,15 @@ package final class PluginCatalog: Sendable {
   // MARK: Mounts
 
   /// The type for the mounts of a plugin. Nil if none has this name, or if this node runs no plugins.
-  package func engineType(_ name: String, _ mountClass: MountClass) -> EngineType? {
+  /// - Parameter migrated: the one mount that the type is for, if that has its data from another server.
+  func engineType(_ name: String, _ mountClass: MountClass, migrated: MountEntry? = nil) -> EngineType? {
     let type = PluginType(mountClass)
-    guard let host, preferredEntry(type, name) != nil else { return nil }
+    guard let host, !entries(type, name).isEmpty else { return nil }
+    let dataFolder = migrated == nil ? Self.dataFolder : MountEntry.unconvertedFolder
+    let backendUUID = migrated?.backendUUID ?? ""
     return EngineType(name: name, mountClass: mountClass, version: "") { [self] context in
       let services = PluginServices(
+        dataFolder: dataFolder, uuid: backendUUID.isEmpty ? context.uuid : backendUUID,
         entry: { [self] () throws(EngineError) in try entry(type, name, version: context.settings().pluginVersion) },
         entity: { [entity] id in entity.withLock { $0 }?(id) },
         cluster: { [store] in
@@ -84,6 +105,10 @@ package final class PluginCatalog: Sendable {
         })
       return host.engine(mountClass, context, services)
     }
+  }
+
+  func databases(for context: MountContext) -> (any ExternalDatabases)? {
+    host?.databases(context) { [self] name, version throws(EngineError) in try select(.database, name, version: version) }
   }
 
   /// Lets plugins look up entities. Those are loaded after the mounts.

@@ -87,6 +87,7 @@ extension ProblemKind {
       case .role: .roleFailing
       case .expiring: .credentialExpiring
       case .plugin: .pluginFailing
+      case .unconfirmed: .revocationUnconfirmed
       case .omitted: .problemsOmitted
       }
   }

@@ -57,6 +57,7 @@ package struct Lease: Sendable, Equatable {
   var request: LeaseRequest {
     var request = LeaseRequest(kind: kind, internalData: data, ttl: ttl, maxTTL: maxTTL, renewable: renewable)
     request.issued = issued
+    request.id = id
     return request
   }
 }

@@ -17,9 +17,12 @@ enum VaultTypes {
   /// - Parameter isRoot: whether the mount would be in the root namespace.
   static func notRegistered(_ name: String, _ mountClass: MountClass, isRoot: Bool) -> EngineError {
     let kind = mountClass == .auth ? "auth method" : "secrets engine"
-    let remedy = isRoot ? "register its plugin" : "only the root namespace can mount plugins"
     let isKnown = (mountClass == .auth ? authMethods : secretsEngines).contains(name)
-    let explanation = isKnown ? " (this \(kind) is not built into Coffer: \(remedy))" : ""
+    let hints = [
+      isKnown ? "this \(kind) is not built into Coffer, and needs its plugin" : nil,
+      isRoot ? nil : "only the root namespace can mount plugins",
+    ].compactMap { $0 }
+    let explanation = hints.isEmpty ? "" : " (\(hints.joined(separator: "; ")))"
     return .invalid("plugin not found in the catalog: \(name)\(explanation)")
   }
 }

@@ -70,7 +70,7 @@ extension SystemEngine {
       return names.map { Item(type: type, name: $0, version: engine.version) }
     }
     let registered = (table.plugins?.entries ?? []).filter { $0.type == type }
-      .sorted { a, b in b.version.map { higher in a.version.map { $0 < higher } ?? true } ?? false }
+      .sorted(by: PluginEntry.hasLowerVersion)
       .map { Item(type: type, name: $0.name, version: $0.versionText, entry: $0) }
     return (builtIn + registered).sorted { $0.name < $1.name }
   }
@@ -124,14 +124,42 @@ extension SystemEngine {
         let warning = "nothing was removed, because the plugin has no such entry. It has: \(others)"
         return .warnings([], ignored: items.isEmpty ? [] : [warning])
       }
-      let users = table.mounts(of: entry.type, entry.name).filter { $0.entry.pluginVersion == version }
+      let users = try users(of: entry, in: catalog, call)
       guard users.isEmpty else {
         throw EngineError.invalid(
-          "the plugin is in use: disable these mounts first, or tune them to another version: "
-            + users.map(\.entry.requestPath).joined(separator: ", "))
+          "the plugin is in use: remove these first, or give them another version: " + users.joined(separator: ", "))
       }
       try catalog.remove(entry)
       return .none
+    }
+  }
+
+  /// The paths of the mounts or the database connections that use an entry.
+  private static func users(of entry: PluginEntry, in catalog: PluginCatalog, _ call: Call) throws -> [String] {
+    let namespace = try call.namespace
+    let mounts = namespace.mounts.mounts(of: entry.type, entry.name).map(\.entry)
+    guard entry.type == .database else {
+      return mounts.filter { $0.pluginVersion == entry.versionText }.map(\.requestPath)
+    }
+    return try mounts.flatMap { mount in
+      try namespace.connections(in: mount, ofPlugin: entry.name, for: call)
+        .filter { (try? catalog.select(.database, entry.name, version: $0.version)) == entry }.map(\.path)
+    }
+  }
+}
+
+extension Namespace {
+  /// The connections of a database mount that use a plugin.
+  func connections(
+    in mount: MountEntry, ofPlugin plugin: String, for call: Call
+  ) throws -> [(path: String, version: String)] {
+    let folder = mount.requestPath + "config/"
+    let names = try ask(.list, folder, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    return try names.compactMap { name in
+      guard let record = try ask(.read, folder + name, for: call), record["plugin_name"]?.stringValue == plugin else {
+        return nil
+      }
+      return (folder + name, record["plugin_version"]?.stringValue ?? "")
     }
   }
 }

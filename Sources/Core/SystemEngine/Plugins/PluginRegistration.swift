@@ -37,7 +37,7 @@ enum PluginRegistration {
     guard !table.isBuiltIn(entry.type, entry.name) else {
       throw EngineError.invalid("\"\(entry.name)\" is the name of a built-in plugin: register it under another name")
     }
-    guard let catalog = table.plugins, let host = catalog.host else {
+    guard let host = table.plugins?.host else {
       throw EngineError.invalid("this server runs no plugins, because it is a drill")
     }
     try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
@@ -53,7 +53,12 @@ enum PluginRegistration {
         "plugin version mismatch: \(entry.name) reported version (\(reported)) did not match requested version "
           + "(\(entry.versionText))")
     }
-    try catalog.put(entry)
+    for mount in try table.register(entry) {
+      do {
+        try mount.engine.external?.start()
+        warnings.append("the mount \(mount.entry.requestPath) has had no engine, and now uses this plugin")
+      } catch { warnings.append("the mount \(mount.entry.requestPath) now uses this plugin, but fails: \(error)") }
+    }
     session.node.log.info(
       "registered a plugin", [("type", entry.type.rawValue), ("name", entry.name), ("version", entry.versionText)])
     return .warnings([], ignored: warnings)

@@ -26,8 +26,8 @@ struct DatabaseMount: Engine {
   let creations: AccountCreations
   /// Schedules the rotations of static roles, and prevents concurrent rotations of the same role.
   let rotations = PasswordRotations()
-  /// Names of connections whose root password is being rotated by a request.
-  let rotating = Locked<StringSet>([])
+  /// Names of connections whose root password is being rotated.
+  let rotating: ConditionLocked<StringSet> = ConditionLocked([])
   /// When the sessions that revocations have left open are tried next, and how often they have been.
   let sessionWatch: Locked<(rounds: Int, next: Timestamp?)> = Locked((rounds: 0, next: nil))
   let restored: RestoreVerification
@@ -76,11 +76,14 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems()
+    try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems() + pluginProblems
       + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 
-  func close() { databases.closeAll() }
+  func close() {
+    databases.closeAll()
+    context.databases?.close()
+  }
 
   // MARK: Connections
 
@@ -134,8 +137,11 @@ struct DatabaseMount: Engine {
     return refused.brake(for: database.ownAccount.identity, passwords: password.map { [$0] } ?? [])
   }
 
-  /// The type of the connection's database. Nil if this version does not have it.
-  func type(_ record: ConnectionRecord) -> DatabasePluginType? { plugins.first { $0.name == record.pluginName } }
+  /// The type of the connection's database. Nil if it is neither built in nor registered.
+  func type(_ record: ConnectionRecord) -> DatabasePluginType? {
+    plugins.first { $0.name == record.pluginName }
+      ?? context.databases.flatMap { ExternalPlugin.type(record.pluginName, version: record.pluginVersion, $0) }
+  }
 
   func urlFormat(_ record: ConnectionRecord) -> ConnectionURLFormat {
     type(record)?.urlFormat ?? ConnectionURLFormat()
@@ -143,7 +149,11 @@ struct DatabaseMount: Engine {
 
   /// Opens the database without caching it. The caller closes it.
   func open(_ record: ConnectionRecord, brake: LoginBrake? = nil) throws(DatabaseError) -> any DatabasePlugin {
-    let type = try PluginCatalog.type(record.pluginName, version: record.pluginVersion, among: plugins)
+    guard let type = type(record), type.isExternal || record.pluginVersion.isEmpty else {
+      let suffix = record.pluginVersion.isEmpty ? "" : ", version=\(record.pluginVersion)"
+      // The leases of a migrated connection wait until its plugin is registered.
+      throw DatabaseError("plugin not found in the catalog: \(record.pluginName)\(suffix)", isUnavailable: true)
+    }
     return try type.make(
       PluginDependencies(
         details: record.details, secrets: record.secrets, random: context.random, access: context.access, brake: brake))

@@ -74,6 +74,8 @@ package struct MountContext: Sendable {
   package var delaysTimedWork: @Sendable () -> Bool = { false }
   /// Whether the engine tries its stored credentials once a day, and its systems once an hour.
   package var verifiesCredentials: Bool = false
+  /// For an engine with `databasePlugins`. Nil where no plugins run, such as below the root namespace.
+  package var databases: (any ExternalDatabases)?
 
   package init(
     path: @escaping @Sendable () -> String, accessor: String, uuid: String, type: String, storage: StorageView,

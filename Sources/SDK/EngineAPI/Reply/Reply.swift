@@ -130,6 +130,10 @@ package struct LeaseRequest: Sendable, Equatable {
   package var renewable: Bool
   /// The time at which the secret was created. The kernel sets it when it renews or revokes the lease.
   package var issued: Timestamp?
+  /// The ID of the lease, which the kernel sets then, too.
+  package var id: String = ""
+  /// The secret is revoked at once if its client has hung up or was told that the request takes too long.
+  package var needsWaitingClient: Bool = false
   /// Writes to the engine's storage, with absolute keys, that are committed together with the lease. An engine can use
   /// them to delete its record of an unfinished secret at the moment in which the lease takes over. If a precondition
   /// fails, no lease is created and the kernel asks the engine to revoke the secret.

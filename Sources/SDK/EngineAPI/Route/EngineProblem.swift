@@ -28,6 +28,8 @@ package struct EngineProblem: Sendable, Equatable {
     case expiring
     /// The mount's plugin cannot be started, has crashed or hangs.
     case plugin
+    /// A plugin has revoked secrets without all the data that it had stored for that.
+    case unconfirmed
     /// The mount has more problems than it lists.
     case omitted
   }

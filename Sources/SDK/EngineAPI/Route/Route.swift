@@ -92,7 +92,7 @@ package struct RouteTraits: OptionSet, Sendable {
   /// Writes revoke something. Backups save that at once, also if the route has the trait `keepsConfiguration`.
   package static let revokes: RouteTraits = RouteTraits(rawValue: 1 << 44)
   /// The handler calls a plugin (see `ExternalEngine`). It gets only requests of clients, without their tokens, and
-  /// responds to requests for help itself. A secret whose client has left is revoked.
+  /// responds to requests for help itself.
   package static let external: RouteTraits = RouteTraits(rawValue: 1 << 46)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]

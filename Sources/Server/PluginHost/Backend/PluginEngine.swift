@@ -26,6 +26,7 @@ struct PluginEngine: Engine, ExternalEngine {
   }
 
   private var context: MountContext { mount.context }
+  private var unconfirmed: UnconfirmedRevocations { UnconfirmedRevocations(storage: context.storage) }
 
   // MARK: Requests of clients
 
@@ -39,7 +40,8 @@ struct PluginEngine: Engine, ExternalEngine {
     let result = try translatingErrors(for: call) {
       try BackendResult(send("/pb.Backend/HandleRequest", call, on: route))
     }
-    let lease = try translatingErrors { try PluginSecret.lease(in: result, path: call.path) }
+    let secret = PluginSecretRecord(path: call.path, internalData: [:], response: [:])
+    let lease = try translatingErrors { try secret.lease(after: result) }
     do {
       return try translatingErrors {
         try ClientReply(result: result, call: call, route: route, settings: context.settings()).reply(with: lease)
@@ -109,12 +111,25 @@ struct PluginEngine: Engine, ExternalEngine {
   }
 
   func revoke(_ lease: LeaseRequest) throws {
-    let request = try PluginSecret(lease).request("revoke", for: lease, now: context.clock.now())
+    let request = secret(of: lease).request("revoke", for: lease, now: context.clock.now())
     _ = try translatingErrors { try ask(request).checked() }
   }
 
+  func revokeWithWarning(_ lease: LeaseRequest) throws -> String? {
+    try revoke(lease)
+    guard secret(of: lease).response == nil else { return nil }
+    try unconfirmed.note(lease.id)
+    return UnconfirmedRevocations.warning
+  }
+
+  func remainder(of lease: LeaseRequest) -> String? {
+    secret(of: lease).response == nil ? "possibly the secret itself: " + UnconfirmedRevocations.warning : nil
+  }
+
+  private func secret(of lease: LeaseRequest) -> PluginSecretRecord { PluginSecretRecord(lease, mountPath: context.path()) }
+
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let secret = try PluginSecret(lease)
+    let secret = secret(of: lease)
     return try translatingErrors {
       let result = try ask(secret.request("renew", for: lease, increment: increment, now: context.clock.now()))
       guard try result.checked() != nil, var renewed = try secret.lease(after: result) else {
@@ -132,7 +147,7 @@ struct PluginEngine: Engine, ExternalEngine {
       guard let auth = try ask(request, client: call).checked()?.message(2) else {
         throw EngineError.invalid("the plugin has not renewed the login")
       }
-      return try PluginLogin.grant(auth, path: PluginLogin.path(of: login))
+      return try PluginLogin.grant(auth, path: PluginLoginRecord(stored: login.internalData).path)
     }
   }
 
@@ -153,6 +168,7 @@ struct PluginEngine: Engine, ExternalEngine {
       try mount.check()
       try supervisor.reload()
     } catch { throw error.refusal }
+    try unconfirmed.clear()
     if let failure = mount.initializationFailure { throw EngineError.invalid("the plugin runs, but \(failure)") }
   }
 
@@ -189,8 +205,8 @@ struct PluginEngine: Engine, ExternalEngine {
   }
 
   func problems() throws -> [EngineProblem] {
-    guard let failure = supervisor.failure ?? mount.initializationFailure else { return [] }
-    return [EngineProblem(.plugin, of: "", error: failure.description)]
+    let failure = supervisor.failure ?? mount.initializationFailure
+    return try (failure.map { [EngineProblem(.plugin, of: "", error: $0.description)] } ?? []) + unconfirmed.problems()
   }
 
   func close() { supervisor.close() }

@@ -1,10 +1,10 @@
 internal import EngineAPI
 internal import JSONText
+internal import PluginAPI
 internal import Primitives
 internal import Protobuf
 
-/// Converts between the SDK's message `Auth` and a `LoginGrant`. The grant's internal data has what a token does not
-/// keep, and the plugin gets back for a renewal.
+/// Converts between the SDK's message `Auth` and a `LoginGrant`.
 enum PluginLogin {
   /// The entity ID that a plugin names is ignored: only an alias of its own mount leads to an entity.
   /// - Parameter path: that of the login, below the mount.
@@ -28,43 +28,37 @@ enum PluginLogin {
     grant.explicitMaxTTL = auth.duration(16)
     grant.tokenType = [1: .service, 2: .batch][auth.int(17)]
     grant.noDefaultPolicy = auth.bool(18)
-    grant.internalData = [
-      "path": .string(path), "internal": .object(try auth.object(2) ?? [:]), "alias": .string(grant.aliasName),
-      "alias_metadata": .object(JSONObject(grant.aliasMetadata.map { ($0.key, .string($0.value)) })),
-      "groups": .strings(grant.groupAliases),
-    ]
+    var record = PluginLoginRecord(path: path, internalData: try auth.object(2) ?? [:])
+    record.alias = grant.aliasName
+    record.aliasMetadata = grant.aliasMetadata
+    record.groups = grant.groupAliases
+    grant.internalData = record.stored
     return grant
   }
 
-  static func path(of login: LoginGrant) -> String { login.internalData["path"]?.stringValue ?? "login" }
-
   static func renewal(of login: LoginGrant, increment: TimeSpan, now: Timestamp) -> BackendRequest {
-    let kept = login.internalData
+    let kept = PluginLoginRecord(stored: login.internalData)
     let auth = ProtobufWriter { auth in
       auth.leaseTerms(
         ttl: login.ttl, maxTTL: login.maxTTL, isRenewable: login.renewable, increment: increment, issued: now)
-      auth.bytes(2, JSONText(kept["internal"]?.objectValue ?? [:]).bytes)
+      auth.bytes(2, JSONText(kept.internalData).bytes)
       auth.text(3, login.displayName)
       auth.texts(4, login.policies)
       auth.map(5, login.metadata)
       auth.int(8, login.period.nanoseconds)
       auth.int(9, login.numberOfUses)
-      if let name = kept["alias"]?.stringValue, !name.isEmpty {
-        var metadata: StringMap<String> = [:]
-        for member in kept["alias_metadata"]?.objectValue?.members ?? [] {
-          metadata[member.name] = member.value.stringValue
-        }
+      if !kept.alias.isEmpty {
         auth.message(11) { alias in
-          alias.text(3, name)
-          alias.map(4, metadata)
+          alias.text(3, kept.alias)
+          alias.map(4, kept.aliasMetadata)
         }
       }
-      for name in kept["groups"]?.arrayValue?.compactMap(\.stringValue) ?? [] { auth.message(12) { $0.text(3, name) } }
+      for name in kept.groups { auth.message(12) { $0.text(3, name) } }
       auth.texts(13, login.boundCIDRs)
       auth.texts(14, login.policies)
       auth.int(16, login.explicitMaxTTL.nanoseconds)
     }
-    var request = BackendRequest("renew", path: path(of: login))
+    var request = BackendRequest("renew", path: kept.path)
     request.subject = (7, auth)
     return request
   }

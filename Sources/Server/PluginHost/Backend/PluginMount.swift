@@ -14,8 +14,6 @@ final class PluginMount: Sendable {
     var initializationFailure: PluginFailure?
   }
 
-  /// The plugin sees only this folder of the mount's storage.
-  private static let dataFolder: String = "plugin/"
   /// The special paths are stored, so that authorising a request neither waits for a start nor causes one.
   private static let pathsKey: String = "special-paths"
 
@@ -53,12 +51,12 @@ final class PluginMount: Sendable {
     facts.withLock { $0.entry = nil }
     let entry = try entry()
     let callbacks = HostCallbacks(
-      storage: context.storage.view(Self.dataFolder),
+      storage: context.storage.view(services.dataFolder),
       system: SystemView(serverVersion: host.serverVersion, mount: (context, services)))
     let connection = try PluginConnection(entry, host, watcher: watcher) { method, request throws(GRPCStatus) in
       try callbacks.respond(to: method, request)
     }
-    try connection.setUp(uuid: context.uuid, options: context.settings().options)
+    try connection.setUp(uuid: services.uuid, options: context.settings().options)
     try connection.checkType()
     let paths = try PluginConnection.step("it does not name its special paths") {
       try SpecialPaths(ProtobufMessage(connection.call("/pb.Backend/SpecialPaths")))

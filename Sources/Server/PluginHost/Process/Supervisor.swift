@@ -65,14 +65,19 @@ final class Supervisor: Sendable {
     try (result ?? .failure(PluginFailure("it is still starting"))).get()
   }
 
-  /// Ends the process for good.
-  func close() {
+  /// Ends the process for good, without waiting for that.
+  func beginClosing() {
     let starting = state.update { state in
       state.machine.isClosed = true
       state.wakeUps += 1
       return state.connection == nil ? state.program : nil
     }
     starting?.kill()
+  }
+
+  /// Ends the process for good.
+  func close() {
+    beginClosing()
     guard state.wait(atMost: .seconds(3), until: { $0.hasThread ? nil : true }) == nil else { return }
     state.withLock { $0.program }?.kill()
   }

@@ -43,7 +43,8 @@ struct MountConverter {
       }
     case "totp": try EngineSettings.totp(folder, calls, converted)
     case "ssh": try EngineSettings.ssh(folder, calls, converted)
-    case "database": try Database.migrate(folder, into: converted)
+    case "database":
+      try Database.migrate(folder, into: converted) { input.plugins.version(.database, $0, stored: $1) }
     case "pki":
       try PKI.migrate(folder, into: converted)
       try input.flush()
@@ -93,6 +94,7 @@ struct MountConverter {
     let converted: ConvertedData
     /// The paths of the transit keys that are left out.
     let droppedKeys: StringSet
+    let plugins: VaultPlugins
     /// Writes what was converted, so that the engine can read it.
     let flush: () throws -> Void
   }

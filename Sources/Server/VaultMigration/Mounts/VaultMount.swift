@@ -10,8 +10,9 @@ package struct VaultMount: Sendable {
   package var entry: MountEntry
   /// Where its data is in the Vault.
   let folder: String
-  /// The second UUID, which only mounts of type `kv` use.
+  /// The second UUID, which mounts of type `kv` and plugins use.
   let backendUUID: String
+  let pluginVersion: String
   /// Some versions of OpenBao keep the mounts of all namespaces in the root's tables.
   var namespaceID: NamespaceID
   var namespace: NamespacePath = .root
@@ -22,6 +23,9 @@ package struct VaultMount: Sendable {
   var storagePrefix: String { namespaceID.storagePrefix + entry.storagePrefix }
   /// With its namespace, for reports.
   package var path: String { namespace.description + entry.requestPath }
+
+  /// The part of a request's path that is below this mount.
+  func relative(_ path: String) -> String { path.part(from: entry.requestPath.utf8.count) }
 
   /// The type of a built-in mount that has no place here.
   static let agentRegistry = "agent_registry"
@@ -49,9 +53,14 @@ package struct VaultMount: Sendable {
     return mounts
   }
 
+  /// Old mounts of plugins have the type `plugin`, and the plugin's name in their settings.
+  private static func type(in record: JSONValue) -> String? {
+    record["type"] == "plugin" ? record["config"]?["plugin_name"]?.stringValue ?? "plugin" : record["type"]?.stringValue
+  }
+
   private init?(_ record: JSONValue, _ mountClass: MountClass) {
     let namespace = record["namespace_id"]?.stringValue ?? ""
-    guard let path = record["path"]?.stringValue, let type = record["type"]?.stringValue,
+    guard let path = record["path"]?.stringValue, let type = Self.type(in: record),
       let accessor = record["accessor"]?.stringValue, let uuid = record["uuid"]?.stringValue,
       let namespaceID = namespace.isEmpty ? .root : NamespaceID(namespace)
     else { return nil }
@@ -67,6 +76,7 @@ package struct VaultMount: Sendable {
     self.entry = entry
     folder = (mountClass == .auth ? "auth/" : "logical/") + uuid + "/"
     lostFields = StoredKind.mount.lostFields(in: record.objectValue ?? [:])
+    pluginVersion = record["plugin_version"]?.stringValue ?? ""
     backendUUID = record["backend_aware_uuid"]?.stringValue ?? ""
   }
 }

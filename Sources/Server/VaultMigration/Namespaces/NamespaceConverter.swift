@@ -17,6 +17,7 @@ struct NamespaceConverter {
   let state: ActiveState
   let engines: [EngineType]
   let droppedKeys: StringSet
+  let plugins: VaultPlugins
   let writer: BatchWriter
   let report: MigrationReport
 
@@ -49,10 +50,10 @@ struct NamespaceConverter {
     guard !MountConverter.lacks(mount, engines: engines),
       let type = engines.first(where: { $0.name == mount.entry.type && $0.mountClass == mount.entry.mountClass })
     else {
-      // A later version can convert them. The barrier encrypts them, as all values.
+      // A plugin can use them as they are. The barrier encrypts them, as all values.
       return try folder.forEach { name, value in
         try writer.put(source.id.storagePrefix + mount.entry.unconvertedPrefix + name, value)
-        report.count("entries that are kept for a later version")
+        report.count("entries that are kept for plugins")
       }
     }
     let context = context(mount.entry)
@@ -62,7 +63,7 @@ struct NamespaceConverter {
     try MountConverter.convert(
       MountConverter.Input(
         mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context, note: converted.note),
-        converted: converted, droppedKeys: droppedKeys, flush: writer.flush))
+        converted: converted, droppedKeys: droppedKeys, plugins: plugins, flush: writer.flush))
     if ["jwt", "oidc", "pki"].contains(mount.entry.type) {
       try folder.folder("cel/role/").forEach { name, _ in converted.note("the CEL role \(name) was left out") }
     }

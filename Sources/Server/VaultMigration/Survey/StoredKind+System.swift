@@ -88,7 +88,7 @@ extension StoredKind {
     "",
     """
     table path type description uuid backend_aware_uuid accessor options local seal_wrap external_entropy_access
-    namespace_id running_plugin_version running_sha256 config.default_lease_ttl config.max_lease_ttl
+    namespace_id plugin_version running_plugin_version running_sha256 config.default_lease_ttl config.max_lease_ttl
     config.force_no_cache config.listing_visibility config.audit_non_hmac_request_keys
     config.audit_non_hmac_response_keys config.passthrough_request_headers config.allowed_response_headers
     config.allowed_managed_keys config.delegated_auth_accessors config.identity_token_key

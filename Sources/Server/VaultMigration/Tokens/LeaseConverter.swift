@@ -7,6 +7,7 @@ internal import KubernetesEngine
 internal import LDAPEngine
 internal import Leases
 internal import PKIEngine
+internal import PluginAPI
 internal import Primitives
 internal import SSHEngine
 internal import VaultData
@@ -17,7 +18,7 @@ struct LeaseConverter {
   let source: VaultNamespace
   let state: ActiveState
   let writer: BatchWriter
-  /// The UUIDs of mounts whose data is only kept.
+  /// The UUIDs of mounts whose data is kept for a plugin.
   let unconverted: StringSet
 
   func convert(into report: MigrationReport) throws {
@@ -50,7 +51,12 @@ struct LeaseConverter {
     _ secret: JSONObject, _ record: JSONValue, _ mount: VaultMount, expires: Timestamp, _ report: MigrationReport
   ) throws -> (kind: String, data: JSONObject) {
     let data = secret["internal_data"]?.objectValue ?? [:]
-    if unconverted.contains(mount.entry.uuid) { return (data["secret_type"]?.stringValue ?? "", data) }
+    if unconverted.contains(mount.entry.uuid) {
+      let secret = PluginSecretRecord(
+        path: mount.relative(record["path"]?.stringValue ?? ""), internalData: data,
+        response: record["data"]?.objectValue ?? [:])
+      return (PluginSecretRecord.leaseKind, secret.stored)
+    }
     switch mount.entry.type {
     case "database": if let lease = Database.lease(vault: data) { return lease }
     case "pki": if let lease = PKI.lease(vault: data) { return lease }

@@ -3,6 +3,7 @@ internal import EngineAPI
 internal import GCPMethod
 internal import JSONText
 internal import Kernel
+internal import PluginAPI
 internal import Primitives
 internal import Tokens
 internal import VaultData
@@ -13,6 +14,8 @@ struct TokenConverter {
   let tokens: VaultTokens
   let state: ActiveState
   let writer: BatchWriter
+  /// The UUIDs of mounts whose data is kept for a plugin.
+  let unconverted: StringSet
   /// By the ID of a cubbyhole, the mounts below the root that have data of it. A token can write in any namespace.
   var cubbyholeMounts: StringMap<StringSet> = [:]
 
@@ -91,6 +94,13 @@ struct TokenConverter {
   private func methodData(_ entry: TokenEntry, _ auth: JSONValue?, in source: VaultNamespace) -> JSONObject {
     var data = auth?["internal_data"]?.objectValue ?? [:]
     let method = source.mounts.first { $0.entry.mountClass == .auth && entry.path.hasPrefix($0.entry.requestPath) }
+    if let method, unconverted.contains(method.entry.uuid) {
+      var login = PluginLoginRecord(path: method.relative(entry.path), internalData: data)
+      login.alias = auth?["alias"]?["name"]?.stringValue ?? ""
+      login.aliasMetadata = auth?["alias"]?["metadata"]?.stringMap ?? [:]
+      login.groups = auth?["group_aliases"]?.arrayValue?.compactMap { $0["name"]?.stringValue } ?? []
+      return login.stored
+    }
     switch method?.entry.type {
     case "userpass", "ldap": if let name = entry.metadata?["username"] { data["username"] = .string(name) }
     case "cert": if let name = entry.metadata?["cert_name"] { data["role"] = .string(name) }

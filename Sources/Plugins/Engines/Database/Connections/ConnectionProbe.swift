@@ -9,6 +9,8 @@ extension DatabaseMount: ProbedEngine {
 
   func probe(_ name: String, now: Timestamp) throws -> ProbeResult {
     guard try connections[name].exists() else { return .unused }
+    // A plugin gets only real requests.
+    if try isExternal(name) { return .unused }
     do {
       try verifyOwnLogin(to: name)
       return try database(name).isReadOnly() ? .fails("the database accepts logins, but no writes") : .works

@@ -86,14 +86,18 @@ extension DatabaseMount {
     let existing = try connection(name)
     var record = existing?.record ?? ConnectionRecord()
     try record.update(from: call)
+    if record.pluginName != existing?.record.pluginName, call.fields["plugin_version"] == nil { record.pluginVersion = "" }
+    selectVersion(of: &record)
 
     let account: DatabaseAccount
     do {
       let database = try open(record)
       defer { database.close() }
       account = database.ownAccount
-      if call.fields["username_template"] != nil { try database.checkUsernameTemplate() }
-      if record.isVerified {
+      if call.fields["username_template"] != nil { try (database as? any BuiltInDatabasePlugin)?.checkUsernameTemplate() }
+      if let plugin = database as? ExternalPlugin {
+        record.setPluginFields(try plugin.initialize(verify: record.isVerified))
+      } else if record.isVerified {
         do throws(DatabaseError) { try database.verify() } catch {
           let step = type(record)?.verificationError ?? "error verifying connection"
           throw EngineError.invalid("error creating database object: \(step): \(error.message)")
@@ -125,7 +129,8 @@ extension DatabaseMount {
     databases.close(name)
     let event = Self.event("config-write", "config/", name)
     let ignored = type(record).map { record.ignoredProtections($0) } ?? []
-    let reply = try Reply.written([Self.rootRotationStatements], call, ignored: ignored).reporting(event)
+    let statements = type(record)?.isExternal == true ? [] : [Self.rootRotationStatements]
+    let reply = try Reply.written(statements, call, ignored: ignored).reporting(event)
     guard record.urlContainsPassword(urlFormat(record)) else { return reply }
     let warning =
       "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password "

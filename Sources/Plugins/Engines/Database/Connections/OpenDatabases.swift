@@ -33,6 +33,11 @@ final class OpenDatabases: Sendable {
     return chosen
   }
 
+  /// In the order of their names.
+  var all: [(name: String, database: any DatabasePlugin)] {
+    state.withLock { $0.open }.map { ($0.key, $0.value.plugin) }.sorted { $0.name < $1.name }
+  }
+
   func close(_ name: String) {
     state.withLock { $0.open.removeValue(forKey: name) }?.plugin.close()
   }

@@ -20,13 +20,25 @@ extension DatabaseMount {
 
   private static let pauseAfterFailure = TimeSpan.seconds(15)
   private static let pauseForRequest = TimeSpan.seconds(1)
+  private static let waitForRotation: TimeSpan = .seconds(5)
+
+  /// Runs `body` with a connection's database. That refuses new logins from a rotation's change until the new password
+  /// is stored, so a failure that has changed nothing waits for a running rotation, and is tried once more after one.
+  func outlastingRootRotation<R>(of name: String, _ body: (any DatabasePlugin) throws -> R) throws -> R {
+    let before = try storage.get(Folder.connections + name)?.index
+    do { return try body(database(name)) } catch let error as DatabaseError where !error.isOutcomeUnknown {
+      _ = rotating.wait(atMost: Self.waitForRotation) { $0.contains(name) ? nil : true }
+      guard try storage.get(Folder.connections + name)?.index != before else { throw error }
+      return try body(database(name))
+    }
+  }
 
   private func rotateRoot(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard rotating.withLock({ $0.insert(name).inserted }) else {
       throw EngineError.list(status: 503, ["this connection is being rotated by another request"])
     }
-    defer { rotating.withLock { _ = $0.remove(name) } }
+    defer { rotating.update { _ = $0.remove(name) } }
     if let reason = try finishRootRotation(name) {
       throw EngineError.list(status: 503, ["an earlier rotation was interrupted, and is not finished yet: " + reason])
     }
@@ -76,7 +88,7 @@ extension DatabaseMount {
         next = now + Self.pauseForRequest
         continue
       }
-      defer { rotating.withLock { _ = $0.remove(name) } }
+      defer { rotating.update { _ = $0.remove(name) } }
       if try finishRootRotation(name) == nil { continue }
       context.log("an interrupted rotation could not be finished and will be retried", ["connection": name])
       next = [next, now + Self.pauseAfterFailure].compactMap(\.self).min()
@@ -92,7 +104,8 @@ extension DatabaseMount {
       return nil
     }
     var target = RootPassword(
-      mount: self, name: name, connection: record, index: stored.index, password: SecretBytes(copying: intent.bytes))
+      mount: self, name: name, connection: record, index: stored.index, password: SecretBytes(copying: intent.bytes),
+      isResumed: true)
     let outcome = try Rotation(.ownPassword, resuming: .recorded).run(&target)
     try report(ofConnection: name).note(outcome)
     if outcome.isUnfinished { context.probes.noteFailure(name) }
@@ -118,6 +131,10 @@ private struct RootPassword: RotationTarget {
   let connection: ConnectionRecord
   let index: CommitIndex
   let password: SecretBytes
+  var isResumed: Bool = false
+  var isAccepted: Bool = false
+
+  private var isExternal: Bool { mount.type(connection)?.isExternal == true }
 
   func record(_ stage: Rotation.Stage) throws {
     let key = DatabaseMount.Folder.rootRotations + name
@@ -127,9 +144,21 @@ private struct RootPassword: RotationTarget {
     _ = try mount.storage.commit(batch)
   }
 
-  func apply() -> ChangeResult {
+  mutating func apply() -> ChangeResult {
+    var result = change(loggingInWith: connection)
+    if result != .accepted, isResumed, isExternal {
+      // Only a change that a plugin accepts shows that the earlier attempt has set the new password.
+      var renewed = connection
+      renewed.setLogin(password: password, mount.urlFormat(connection))
+      if change(loggingInWith: renewed) == .accepted { result = .accepted }
+    }
+    isAccepted = result == .accepted
+    return result
+  }
+
+  private func change(loggingInWith login: ConnectionRecord) -> ChangeResult {
     do throws(DatabaseError) {
-      let database = try mount.open(connection)
+      let database = try mount.open(login)
       defer { database.close() }
       try database.rotateRoot(to: password, statements: connection.rootRotationStatements)
       return .accepted
@@ -137,7 +166,13 @@ private struct RootPassword: RotationTarget {
   }
 
   func verify(_ value: Rotation.Value) -> Verification {
-    mount.verifyLogin(connection, password: value == .new ? password : nil)
+    let verification = mount.verifyLogin(connection, password: value == .new ? password : nil)
+    guard isExternal, value == .new, verification == .works, !isAccepted else { return verification }
+    // Some plugins take any password. Their word counts only if they refuse the old one, and still take the new one.
+    let isTested =
+      mount.verifyLogin(connection, password: nil).isRefusal
+      && mount.verifyLogin(connection, password: password) == .works
+    return isTested ? .works : ExternalPlugin.passwordIsNotChecked
   }
 
   /// Connections to several databases of a server often share a login, so all of them get its new password.

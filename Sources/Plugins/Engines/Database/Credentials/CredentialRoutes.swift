@@ -20,12 +20,12 @@ extension DatabaseMount {
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
     let connection = try connection(role.connection, forRole: name)
     let type = type(connection)
-    guard type?.credentialTypes.contains(role.credential.type) == true else {
+    guard type?.credentialTypes.contains(role.credential.type) != false else {
       throw EngineError.invalid("unsupported credential_type: \"\(role.credential.type.rawValue)\"")
     }
     let statements =
       role.creationStatements.isEmpty ? type?.defaultCreationStatements ?? [] : role.creationStatements
-    if statements.isEmpty { throw EngineError.list(status: 500, ["empty creation statements"]) }
+    if statements.isEmpty, type?.isExternal == false { throw EngineError.list(status: 500, ["empty creation statements"]) }
 
     let settings = context.settings()
     var limits = EffectiveTTL.Limits(defaultTTL: settings.uncappedDefaultTTL, maxTTL: settings.maxTTL)
@@ -34,7 +34,12 @@ extension DatabaseMount {
       throw EngineError.invalid("no time to live is left")
     }
     do {
-      let database = try database(role.connection)
+      let end = call.now + granted.ttl + Self.grace
+      let opened = try database(role.connection)
+      if let plugin = opened as? ExternalPlugin {
+        return try issue(call, role: role, in: connection, by: plugin, until: end)
+      }
+      guard let database = opened as? any BuiltInDatabasePlugin else { throw DatabaseError("it cannot create users") }
       func newName(at time: Timestamp) throws(DatabaseError) -> String {
         try database.username(
           for: UsernameSubject(displayName: call.principal?.displayName ?? "", roleName: name, now: time),
@@ -48,7 +53,6 @@ extension DatabaseMount {
       let leased = LeasedUser(
         username: username, role: name, connection: role.connection, revocationStatements: role.revocationStatements,
         isOwn: isUnique)
-      let end = call.now + granted.ttl + Self.grace
       let credential = try makeCredential(
         role.credential, username: username, connection: connection, now: call.now, until: end)
       return try create(
@@ -60,13 +64,16 @@ extension DatabaseMount {
   }
 
   private func create(
-    _ user: NewUser, as leased: LeasedUser, role: RoleRecord, in database: any DatabasePlugin,
+    _ user: NewUser, as leased: LeasedUser, role: RoleRecord, in database: any BuiltInDatabasePlugin,
     credential: IssuedCredential, now: Timestamp
   ) throws -> Reply {
     let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, now: now, delete: deleteNewUser) {
       var created = leased
-      if let actual = try database.createUser(user), leased.isOwn == true {
+      let actual = try outlastingRootRotation(of: role.connection) {
+        try ($0 as? any BuiltInDatabasePlugin ?? database).createUser(user)
+      }
+      if let actual, leased.isOwn == true {
         created.username = actual.name
         created.number = actual.number
         created.wasSeen = actual.wasSeen
@@ -74,12 +81,16 @@ extension DatabaseMount {
         created.isOwn = false
       }
       try checkTime(since: now, created, database)
-      var reply: Reply = .data(credential.responseData)
-      reply.lease = LeaseRequest(
-        kind: Self.leaseKind, internalData: created.storedFields, ttl: role.defaultTTL, maxTTL: role.maxTTL,
-        renewable: credential.isRenewable)
-      return reply.reporting(Self.event("creds-create", "creds/", leased.role, isModified: false))
+      return reply(credential, for: created, role: role)
     }
+  }
+
+  func reply(_ credential: IssuedCredential, for user: LeasedUser, role: RoleRecord) -> Reply {
+    var reply: Reply = .data(credential.responseData)
+    reply.lease = LeaseRequest(
+      kind: Self.leaseKind, internalData: user.storedFields, ttl: role.defaultTTL, maxTTL: role.maxTTL,
+      renewable: credential.isRenewable)
+    return reply.reporting(Self.event("creds-create", "creds/", user.role, isModified: false))
   }
 
   /// A process that stood still may have lost its records to another node, which then knows nothing of the user.

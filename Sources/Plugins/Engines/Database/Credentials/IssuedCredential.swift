@@ -13,6 +13,13 @@ struct IssuedCredential: Sendable {
   var isRenewable = true
 }
 
+extension IssuedCredential {
+  init(username: String, password: SecretBytes) {
+    let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
+    self.init(stored: .password(password), responseData: ["username": .string(username), "password": .string(text)])
+  }
+}
+
 extension DatabaseMount {
   /// - Parameter end: when the database starts to reject the user.
   func makeCredential(
@@ -20,10 +27,7 @@ extension DatabaseMount {
   ) throws -> IssuedCredential {
     switch settings {
     case .password(let policy):
-      let password = try newPassword(policy: policy, connection: connection)
-      let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
-      return IssuedCredential(
-        stored: .password(password), responseData: ["username": .string(username), "password": .string(text)])
+      return IssuedCredential(username: username, password: try newPassword(policy: policy, connection: connection))
     case .clientCertificate(let settings):
       return try makeCertificate(settings, username: username, now: now, until: end)
     case .rsaPrivateKey:

@@ -64,8 +64,9 @@ extension DatabaseMount {
     var sessions: OpenSessions?
     do {
       try creations.revoke(lease) { _ in
-        let database = try database(user.connection)
-        try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
+        try outlastingRootRotation(of: user.connection) { database in
+          try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
+        }
       }
     } catch {
       context.probes.noteFailure(user.connection)
@@ -83,7 +84,7 @@ extension DatabaseMount {
     guard let user = try? user(of: lease), let database = try? database(user.connection),
       database.keepsSessions(ofOwnUser: user.deletion(in: database, leasedAt: lease.issued).isOwn)
     else { return nil }
-    return "the open sessions of \(user.username)"
+    return "the open sessions of \(user.username)" + (database is ExternalPlugin ? " (not checked)" : "")
   }
 
   /// Deletes the users of interrupted creations. Returns when to check again.

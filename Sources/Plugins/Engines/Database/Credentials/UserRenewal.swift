@@ -25,10 +25,11 @@ extension DatabaseMount {
     }
     let database: any DatabasePlugin
     do { database = try self.database(user.connection) } catch let error as DatabaseError { throw error.leaseFailure }
-    do throws(DatabaseError) {
-      try database.updateUser(
-        user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
-    } catch {
+    do {
+      try outlastingRootRotation(of: user.connection) {
+        try $0.updateUser(user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
+      }
+    } catch let error as DatabaseError {
       if !error.isUnavailable, user.deletion(in: database, leasedAt: lease.issued).isOwn,
         (try? database.hasUser(user.username)) == false
       {

@@ -9,12 +9,15 @@ package import VaultRecords
 extension Database {
   /// Converts connections and roles of a Vault's mount. No database is called, and no password is changed. A static
   /// role keeps the time of its next rotation.
-  package static func migrate(_ folder: VaultFolder, into converted: ConvertedData) throws {
+  /// - Parameter pluginVersion: the version with which a connection of a plugin continues.
+  package static func migrate(
+    _ folder: VaultFolder, into converted: ConvertedData, pluginVersion: (_ plugin: String, _ stored: String) -> String
+  ) throws {
     try folder.folder("config/").forEachObject { name, record in
-      let connection = ConnectionRecord(vault: record)
+      var connection = ConnectionRecord(vault: record)
+      connection.pluginVersion = pluginVersion(connection.pluginName, connection.pluginVersion)
       if !PluginCatalog.types.contains(where: { $0.name == connection.pluginName }) {
-        converted.note(
-          "the connection \(name) needs the plugin \(connection.pluginName), which this program does not have")
+        converted.note("the connection \(name) needs the program of the plugin \(connection.pluginName)")
       }
       try converted.put(DatabaseMount.Folder.connections + name, connection.encoded)
       converted.count("database connections")

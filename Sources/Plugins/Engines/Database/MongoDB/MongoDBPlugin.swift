@@ -16,7 +16,7 @@ extension MongoDBClient: PooledConnection {
 }
 
 /// `mongodb-database-plugin`. Each user belongs to a database.
-struct MongoDBPlugin: DatabasePlugin {
+struct MongoDBPlugin: BuiltInDatabasePlugin {
   static let type = DatabasePluginType(
     name: "mongodb-database-plugin", credentialTypes: [.password],
     urlFormat: ConnectionURLFormat(credentialsAreEscaped: true), verificationError: "failed to verify connection",

@@ -5,7 +5,7 @@ internal import Rotations
 internal import SecretMemory
 
 /// MySQL and MariaDB. The plugins differ only in the length of usernames.
-struct MySQLPlugin: DatabasePlugin {
+struct MySQLPlugin: BuiltInDatabasePlugin {
   static let types = [
     type("mysql-database-plugin", template: defaultTemplate),
     type("mysql-aurora-database-plugin", template: shortTemplate),

@@ -14,6 +14,8 @@ struct DatabaseError: AccountFailure, Equatable {
   var isRefusal = false
   /// The new user exists already. Its name can come from the client's, so that says nothing about the role.
   var isNameTaken: Bool
+  /// The connection's plugin is a program, which does not run.
+  var isPluginDown: Bool = false
   /// The setting of the connection that is wrong, if the database tells.
   var field: String?
 
@@ -39,6 +41,11 @@ struct DatabaseError: AccountFailure, Equatable {
   }
 
   /// The error response to a request.
-  var response: EngineError { .list(status: 500, [message]).beyondClient(!isNameTaken) }
+  var response: EngineError { isPluginDown ? leaseFailure : .list(status: 500, [message]).beyondClient(!isNameTaken) }
+
+  var leaseFailure: EngineError {
+    EngineError(status: isUnavailable ? 503 : 400, messages: [message], code: isPluginDown ? .pluginIsDown : nil)
+  }
+
   var effect: AccountError.Effect { isOutcomeUnknown ? .unknown : .none }
 }

@@ -6,7 +6,7 @@ internal import Rotations
 internal import SecretMemory
 
 /// A type of database, selected by `plugin_name`. To add one, create a folder with a type that conforms to
-/// `DatabasePlugin`, and add a line to `PluginCatalog`.
+/// `BuiltInDatabasePlugin`, and add a line to `PluginCatalog`.
 struct DatabasePluginType: Sendable {
   /// The `plugin_name` of a connection, such as `postgresql-database-plugin`.
   let name: String
@@ -24,6 +24,8 @@ struct DatabasePluginType: Sendable {
   let appliedProtections: @Sendable (ConnectionRecord) -> [String]
   /// Reads and validates the connection's details without connecting.
   let make: @Sendable (PluginDependencies) throws(DatabaseError) -> any DatabasePlugin
+  /// Whether it is a registered program. See `ExternalPlugin`.
+  var isExternal: Bool = false
 
   init(
     name: String, credentialTypes: Set<CredentialType>, defaultCreationStatements: [String] = [],
@@ -75,19 +77,6 @@ protocol DatabasePlugin: Sendable {
   /// Whether the database refuses all changes of the engine's user, as a replica does.
   func isReadOnly() throws(DatabaseError) -> Bool
 
-  /// Refuses a username template that gives several users the same name. Called only when a connection is written, so
-  /// that a stored one keeps working and its users can be deleted.
-  func checkUsernameTemplate() throws(DatabaseError)
-
-  /// Generates a unique username.
-  /// - Parameter template: nil for the connection's template.
-  func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String
-
-  /// Creates the user with the role's statements, completely or not at all.
-  /// - Throws: `DatabaseError`. If `isOutcomeUnknown` is set, the user may exist.
-  /// - Returns: nil if no user has this name afterwards, because the statements have changed a fixed account instead.
-  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser?
-
   /// Changes the user's credential or expiration. An empty list of statements means the database's default ones.
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError)
 
@@ -128,6 +117,22 @@ protocol DatabasePlugin: Sendable {
 
   /// The users whose names begin with `DatabaseMount.usernamePrefix`, sorted. Nil if the plugin cannot list them.
   func generatedUsers() throws(DatabaseError) -> [String]?
+}
+
+/// A plugin that lets the engine name new users, and so record them before they exist. All built-in ones do.
+protocol BuiltInDatabasePlugin: DatabasePlugin {
+  /// Refuses a username template that gives several users the same name. Called only when a connection is written, so
+  /// that a stored one keeps working and its users can be deleted.
+  func checkUsernameTemplate() throws(DatabaseError)
+
+  /// Generates a unique username.
+  /// - Parameter template: nil for the connection's template.
+  func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String
+
+  /// Creates the user with the role's statements, completely or not at all.
+  /// - Throws: `DatabaseError`. If `isOutcomeUnknown` is set, the user may exist.
+  /// - Returns: nil if no user has this name afterwards, because the statements have changed a fixed account instead.
+  func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser?
 }
 
 extension DatabasePlugin {

@@ -5,7 +5,7 @@ internal import Rotations
 internal import SecretMemory
 
 /// `postgresql-database-plugin`. Its users are roles of a PostgreSQL cluster.
-struct PostgreSQLPlugin: DatabasePlugin {
+struct PostgreSQLPlugin: BuiltInDatabasePlugin {
   static let type = DatabasePluginType(
     name: "postgresql-database-plugin", credentialTypes: [.password, .clientCertificate],
     appliedProtections: PostgreSQLDetails.appliedProtections

@@ -15,7 +15,7 @@ extension RedisConnection: PooledConnection {
 }
 
 /// `redis-database-plugin`. Its users are those of the access control lists of Redis and Valkey.
-struct RedisPlugin: DatabasePlugin {
+struct RedisPlugin: BuiltInDatabasePlugin {
   static let type = named("redis-database-plugin")
   /// OpenBao's name for the same plugin.
   static let valkeyType = named("valkey-database-plugin")

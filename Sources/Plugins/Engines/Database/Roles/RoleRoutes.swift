@@ -48,7 +48,9 @@ extension DatabaseMount {
       roles[name].put(role, in: &transaction)
       return role
     }
-    return try .written(Self.roleStatements, call, ignored: ignoredStatements(of: written))
+    // A registered plugin has placeholders of its own.
+    let statements = try isExternal(written.connection) ? [] : Self.roleStatements
+    return try .written(statements, call, ignored: ignoredStatements(of: written))
       .reporting(Self.event(call.operation == .create ? "role-create" : "role-update", "roles/", name))
   }
 }

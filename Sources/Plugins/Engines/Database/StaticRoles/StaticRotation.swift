@@ -34,6 +34,10 @@ extension DatabaseMount {
       return []
     }
     let connection = try connection(role.connection, forRole: name)
+    // The user's own change could not be confirmed, so an interrupted one could lose its password.
+    if role.isSelfManaged, type(connection)?.isExternal == true {
+      throw EngineError.invalid("self_managed_password needs a built-in plugin")
+    }
     if let database = try? database(role.connection),
       database.account(role.username, statements: role.rotationStatements).overlaps(database.ownAccount)
     {

@@ -22,6 +22,7 @@ extension DatabaseMount: StoredCredentials {
     guard let role = try staticRoles[name].get(), let password = role.password, let brake = try brake(role) else {
       return .impossible
     }
+    if try isExternal(role.connection) { return ExternalPlugin.passwordIsNotChecked }
     // A database that is being restored or upgraded refuses all passwords. So a refusal counts only if the connection's
     // own login works, and until then the password is not sent again.
     func confirmRefusal() throws {

@@ -37,7 +37,7 @@ final class FakeDatabase: Sendable {
     }
   }
 
-  private struct Session: DatabasePlugin {
+  private struct Session: BuiltInDatabasePlugin {
     let database: FakeDatabase
     let password: String?
     let hasConnected = Locked(false)

@@ -46,7 +46,7 @@ final class PasswordDatabase: Sendable {
     }
   }
 
-  private struct Login: DatabasePlugin {
+  private struct Login: BuiltInDatabasePlugin {
     let database: PasswordDatabase
     /// The login of this session.
     let user: String

@@ -117,6 +117,17 @@ import Testing
     #expect(try m.storage.list("root-rotations/").isEmpty)
   }
 
+  /// The database has the new password, and the rotation stores it only after the revocation's login was refused.
+  @Test func aRevocationDuringARotationWaitsForTheNewPassword() throws {
+    let m = try DynamicRoleMount()
+    let lease = try m.storeLease(try m.call(.read, "creds/app"))
+    m.database.fail(.brokeAfter)
+    #expect(throws: EngineError.self) { try m.call(.update, "rotate-root/lab") }
+    m.database.state.withLock { $0.afterRefusedLogin = { _ = try? m.work() } }
+    try m.mount.revoke(lease)
+    #expect(m.database.users.isEmpty)
+  }
+
   /// A failing request requests background work before it has ended.
   @Test func aRunningRotationIsCheckedAgain() throws {
     let m = try DynamicRoleMount()

@@ -23,6 +23,8 @@ final class FakeDatabase: Sendable {
     var closeCount = 0
     var deletedWith: [[String]] = []
     var whileCreating: @Sendable () -> Void = {}
+    /// Runs once.
+    var afterRefusedLogin: (@Sendable () -> Void)?
   }
 
   let state = Locked(State())
@@ -50,6 +52,7 @@ final class FakeDatabase: Sendable {
         if failure == nil || failure == .brokeAfter { body(&state) }
         return failure
       }
+      database.state.withLock { $0.passwords["root"] == password ? nil : $0.afterRefusedLogin.take() }?()
       switch failure {
       case nil: return
       case .refused: throw DatabaseError("refused")

@@ -110,6 +110,14 @@ server:
   # Added to every configuration, for example a seal stanza.
   extraConfig: ""
 
+  # Programs that each pod copies from images into plugin_directory before it starts (docs/operate/plugins.md). The
+  # images need no shell. A pod does not start while one of them is unavailable.
+  # - image: registry.example.com/plugins/shop:1.2.0    # with a tag or a digest
+  #   files:
+  #     shop-1.2.0: /vault-plugin-secrets-shop          # the name in plugin_directory: the path in the image
+  #   pullPolicy: IfNotPresent
+  plugins: []
+
   # A listener with only metrics, without TLS and tokens, so that Prometheus also sees sealed nodes.
   metrics:
     enabled: false
@@ -151,7 +159,9 @@ server:
   upgradeCheck:
     # false: do not check the server's settings and configuration.files.
     settings: true
-    # It includes pulling the image. With a wrong image, the Job fails only after this time.
+    # false: do not pull the images of server.plugins, and do not look for their files.
+    plugins: true
+    # It includes pulling the images. With a wrong image, the Job fails only after this time.
     deadlineSeconds: 120
 
   # If all volumes are empty, the first pod starts from this snapshot, and the others join it.
@@ -323,6 +333,7 @@ server:
         ports:
           - {port: 8200, protocol: TCP}
           - {port: 8201, protocol: TCP}
+    # Empty: no limit. Plugins run in the server's pods, so these rules must also allow what they call.
     egress: []
 
   # Lets the server check tokens of ServiceAccounts, for logins from the cluster.

@@ -44,6 +44,11 @@ service_registration "kubernetes" {}
 {{- end }}
 {{- end }}
 
+{{/* A text of HCL. Its strings stay, which can contain the marks of comments. */}}
+{{- define "coffer.withoutComments" -}}
+{{ regexReplaceAll `("(?:[^"\\\n]|\\.)*")|#[^\n]*|//[^\n]*|(?s:/\*.*?\*/)` . "${1}" }}
+{{- end }}
+
 {{/* Whether the values have a seal. */}}
 {{- define "coffer.hasOwnSeal" -}}
 {{- $given := print (include "coffer.configuration" .) "\n" (tpl .Values.server.extraConfig .) }}
@@ -74,6 +79,10 @@ extra.{{ hasPrefix "{" (trim .) | ternary "json" "hcl" }}: |
 {{- if include "coffer.hasPreset" . }}
 preset.hcl: |
   {{- include "coffer.preset.stanzas" . | trim | nindent 2 }}
+{{- end }}
+{{- if .Values.server.plugins }}
+plugins.hcl: |
+  plugin_directory = "{{ include "coffer.plugins.folder" . }}"
 {{- end }}
 {{- with .Values.notifications }}
 {{- if or .url .heartbeatUrl .secretName }}

@@ -102,6 +102,18 @@ With server.includeConfigAnnotation=true, they restart by themselves.
 {{- end }}
 {{- end }}
 
+{{- define "coffer.notes.plugins" }}
+{{- with .Values.server.plugins }}
+{{- $names := list }}
+{{- range . }}{{ $names = concat $names (keys .files) }}{{ end }}
+
+New pods have these programs in {{ include "coffer.plugins.folder" $ }}: {{ sortAlpha $names | join ", " }}.
+When all pods have a program, register it with the checksum of its publisher (docs/operate/plugins.md):
+
+    coffer plugin register -command=FILE -sha256=SHA256 -version=VERSION TYPE NAME
+{{- end }}
+{{- end }}
+
 {{- define "coffer.notes.files" }}
 {{- if (.Values.configuration).files }}
 {{- $namespace := include "coffer.namespace" . }}

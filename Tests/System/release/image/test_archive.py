@@ -11,6 +11,7 @@ import pytest
 from harness.other_checkout import other_checkout
 from harness.paths import QUICK_BUILD, cache
 
+from ..commands import readelf
 from ..hardening import assert_is_hardened
 from .image import SIZE_LIMIT, Image, blob_path, sha256
 
@@ -39,6 +40,12 @@ def test_files_have_their_owners(image):
             assert not entry.mode & 0o6000, f"{entry.name} runs with its owner's rights"
             if entry.name != "tmp" and not entry.issym():
                 assert not entry.mode & 0o022, f"{entry.name} can be changed by others"
+
+
+def test_busybox_needs_no_library(image):
+    """The chart runs it in the images of plugins, which have none."""
+    headers = readelf("--program-headers", image.root / "usr/bin/busybox")
+    assert "LOAD" in headers and "INTERP" not in headers
 
 
 def test_the_same_program_gives_the_same_bytes(image, binary):

@@ -27,8 +27,11 @@ metadata:
     {{- with $server.extraLabels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-  {{- if or $server.annotations (include "coffer.restartsOnChange" .) }}
+  {{- if or $server.annotations $server.plugins (include "coffer.restartsOnChange" .) }}
   annotations:
+    {{- if and $server.plugins (not (contains "kubectl.kubernetes.io/default-container" (toJson $server.annotations))) }}
+    kubectl.kubernetes.io/default-container: {{ include "coffer.name" . }}
+    {{- end }}
     {{- if and (include "coffer.restartsOnChange" .) (not $isDevelopment) }}
     checksum/config: {{ include "coffer.configurationFiles" . | sha256sum }}
     {{- end }}
@@ -62,9 +65,15 @@ spec:
     fsGroup: 1000
     {{- end }}
     {{- end }}
-  {{- with $server.extraInitContainers }}
+  {{- if or $server.plugins $server.extraInitContainers }}
   initContainers:
+    {{- if $server.plugins }}
+    {{- /* They end before the server starts, so its resources cost nothing, and keep the pod's quality of service. */}}
+    {{- include "coffer.plugins.initContainers" (dict "root" . "resources" $server.resources "securityContext" $server.statefulSet.securityContext.container) | nindent 4 }}
+    {{- end }}
+    {{- with $server.extraInitContainers }}
     {{- toYaml . | nindent 4 }}
+    {{- end }}
   {{- end }}
   containers:
     - name: {{ include "coffer.name" . }}
@@ -74,6 +83,9 @@ spec:
         - server
         {{- if $isDevelopment }}
         - -dev
+        {{- if $server.plugins }}
+        - -dev-plugin-dir={{ include "coffer.plugins.folder" . }}
+        {{- end }}
         {{- end }}
         {{- with $source }}
         - {{ print "-restore=" . | quote }}
@@ -249,6 +261,9 @@ spec:
         - name: tls
           mountPath: /vault/tls
         {{- end }}
+        {{- if $server.plugins }}
+        {{- include "coffer.plugins.mount" . | nindent 8 }}
+        {{- end }}
         {{- range $server.extraVolumes }}
         - name: userconfig-{{ .name }}
           mountPath: {{ .path | default "/vault/userconfig" }}/{{ .name }}
@@ -290,6 +305,9 @@ spec:
       secret:
         secretName: {{ $tlsSecret }}
         defaultMode: 0440
+    {{- end }}
+    {{- if $server.plugins }}
+    {{- include "coffer.plugins.volumes" . | nindent 4 }}
     {{- end }}
     {{- range $server.extraVolumes }}
     - name: userconfig-{{ .name }}

@@ -12,6 +12,16 @@
 {{- if ne (toString (.Values.server.upgradeCheck).settings) "false" }}true{{ end }}
 {{- end }}
 
+{{- define "coffer.checksPlugins" -}}
+{{- if and .Values.server.plugins (ne (toString (.Values.server.upgradeCheck).plugins) "false") }}true{{ end }}
+{{- end }}
+
+{{/* The shell's commands that report what the init containers could not copy. */}}
+{{- define "coffer.upgradeCheck.pluginScript" -}}
+{{- $file := print (include "coffer.plugins.folder" .) "/" (include "coffer.plugins.errorFile" .) -}}
+if [ -s {{ $file }} ]; then cat {{ $file }} && exit 1; fi
+{{- end }}
+
 {{/* The shell's commands for the majority and for drills. Empty if there is nothing to check. */}}
 {{- define "coffer.upgradeCheck.clusterScript" -}}
 {{- $namespace := include "coffer.namespace" . }}
@@ -34,7 +44,7 @@ lines, so that an error can name both. */}}
 {{- $files := list (dict "value" $main "text" (include "coffer.configuration" .)) }}
 {{- $files = append $files (dict "value" "server.extraConfig" "text" (tpl $server.extraConfig .)) }}
 {{- $generated := include "coffer.configurationFiles" . | fromYaml }}
-{{- range $file, $value := dict "metrics.hcl" "server.metrics" "notifications.hcl" "notifications" "preset.hcl" "preset" }}
+{{- range $file, $value := dict "metrics.hcl" "server.metrics" "notifications.hcl" "notifications" "plugins.hcl" "server.plugins" "preset.hcl" "preset" }}
 {{- with get $generated $file }}{{ $files = append $files (dict "value" $value "text" .) }}{{ end }}
 {{- end }}
 {{- if include "coffer.hasPreset" . }}
@@ -67,7 +77,7 @@ lines, so that an error can name both. */}}
 {{- toJson $settings }}
 {{- end }}
 
-{{/* A Job of the hook: {root, name, events, script, settings}. If it fails, its log says what to do. */}}
+{{/* A Job of the hook: {root, name, events, script, settings, pullsPlugins}. If it fails, its log says what to do. */}}
 {{- define "coffer.upgradeCheck.job" -}}
 {{- $root := .root }}
 {{- $server := $root.Values.server }}
@@ -80,12 +90,18 @@ lines, so that an error can name both. */}}
 {{- $_ := set $scheduling "affinity" (dict "nodeAffinity" .) }}
 {{- end }}
 {{- end }}
-{{- $scheduling = include "coffer.scheduling" (dict "root" $root "values" $scheduling) | trim -}}
+{{- $scheduling = include "coffer.scheduling" (dict "root" $root "values" $scheduling) | trim }}
+{{- /* A ResourceQuota can require each of these. */}}
+{{- $resources := dict "requests" (dict "cpu" "10m" "memory" "64Mi") "limits" (dict "cpu" "500m" "memory" "256Mi") }}
+{{- $plugins := "" }}
+{{- if .pullsPlugins }}
+{{- $plugins = include "coffer.plugins.initContainers" (dict "root" $root "resources" $resources "keepsErrors" true) }}
+{{- end -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot change, and `kubectl apply` takes it for an ordinary object.
-  name: {{ .name }}-{{ print .events .script .settings $image $server.image.pullPolicy $deadline $scheduling | sha256sum | trunc 6 }}
+  name: {{ .name }}-{{ print .events .script .settings $image $server.image.pullPolicy $deadline $scheduling $plugins | sha256sum | trunc 6 }}
   namespace: {{ include "coffer.namespace" $root }}
   labels:
     app.kubernetes.io/component: upgrade-check
@@ -116,6 +132,10 @@ spec:
       {{- end }}
       securityContext:
         {{- include "coffer.podSecurity" $root | nindent 8 }}
+      {{- with $plugins }}
+      initContainers:
+        {{- . | nindent 8 }}
+      {{- end }}
       containers:
         - name: check
           image: {{ quote $image }}
@@ -135,18 +155,26 @@ spec:
               }
               {{- .script | trim | nindent 14 }}
           terminationMessagePolicy: FallbackToLogsOnError
-          # A ResourceQuota can require each of these.
           resources:
-            requests: {cpu: 10m, memory: 64Mi}
-            limits: {cpu: 500m, memory: 256Mi}
+            {{- toYaml $resources | nindent 12 }}
           securityContext:
             {{- include "coffer.containerSecurity" $root | nindent 12 }}
-      {{- if .settings }}
+      {{- if or .settings $plugins }}
           volumeMounts:
+            {{- if .settings }}
             - {name: settings, mountPath: /vault/check}
+            {{- end }}
+            {{- if $plugins }}
+            {{- include "coffer.plugins.mount" $root | nindent 12 }}
+            {{- end }}
       volumes:
+        {{- if .settings }}
         - name: settings
           configMap: {name: {{ .name }}}
+        {{- end }}
+        {{- if $plugins }}
+        {{- include "coffer.plugins.volumes" $root | nindent 8 }}
+        {{- end }}
       {{- end }}
 {{- end }}
 

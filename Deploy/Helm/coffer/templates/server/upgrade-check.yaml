@@ -8,6 +8,10 @@
 {{- $settings = include "coffer.upgradeCheck.settings" . }}
 {{- $script = print "run_if_known -chart-settings operator diagnose -chart-settings=/vault/check/settings.json" $script }}
 {{- end }}
+{{- $pullsPlugins := include "coffer.checksPlugins" . }}
+{{- if $pullsPlugins }}
+{{- $script = print (include "coffer.upgradeCheck.pluginScript" .) "\n" (trim $script) }}
+{{- end }}
 {{- if $script }}
 {{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 apiVersion: v1
@@ -37,7 +41,7 @@ data:
   settings.json: {{ quote . }}
 {{- end }}
 ---
-{{ include "coffer.upgradeCheck.job" (dict "root" . "name" $name "events" "pre-install,pre-upgrade" "script" $script "settings" $settings) }}
+{{ include "coffer.upgradeCheck.job" (dict "root" . "name" $name "events" "pre-install,pre-upgrade" "script" $script "settings" $settings "pullsPlugins" $pullsPlugins) }}
 {{- with $clusterScript }}
 ---
 # A rollback is a repair, so no check of settings stands in its way.

@@ -34,7 +34,12 @@ from harness.programs import Missing, find
 from harness.rabbitmq import Broker
 from harness.waiting import HANG_LIMIT, eventually
 
-PAGES = {path.stem: path for path in (ROOT / "docs").rglob("*.md")}
+GUIDES = {path.stem for path in (ROOT / "docs/operate").glob("*.md")}
+# A subject of the reference may have the name of its guide.
+PAGES = {
+    f"subjects/{path.stem}" if path.parent.name == "subjects" and path.stem in GUIDES else path.stem: path
+    for path in (ROOT / "docs").rglob("*.md")
+}
 
 # With these, no program asks for the credentials of a machine at AWS.
 OFFLINE_AWS = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "AKIAEXAMPLE", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}

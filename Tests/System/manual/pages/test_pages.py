@@ -16,6 +16,7 @@ from harness.console import Shell, commands, difference, matches, squeezed
 from harness.paths import ROOT
 
 from .k3s import K3s
+from .real_plugin import RealPlugin
 from .settings import PAGES, SETTINGS
 
 pytestmark = pytest.mark.independent
@@ -24,7 +25,7 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.S | re.M)
 # The shell reports a failure anywhere in a pipeline. It is none if `head` ends before the writer has written the rest.
 SUCCESS = (0, 128 + signal.SIGPIPE)
 LONG = [pytest.mark.long, pytest.mark.timeout(1800)]
-LONG_SETTINGS = {"k3s": K3s}
+LONG_SETTINGS = {"k3s": K3s, "plugins": RealPlugin}
 ALL_SETTINGS = SETTINGS | LONG_SETTINGS
 
 

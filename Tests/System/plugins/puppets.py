@@ -203,6 +203,11 @@ class Puppet:
     def await_call(self, call, **facts):
         return eventually(lambda: self.calls(call, **facts), f"the plugin reports {call} {facts}", every=0.01)[-1]
 
+    def await_timed_call(self, call, clock, minutes):
+        """Moves the server's clock to each of the `minutes` in turn, because it may not have planned the call yet."""
+        eventually(lambda: self.calls(call) or clock.shift(60 * next(minutes)), f"the plugin reports {call}", every=0.5)
+        return self.calls(call)[-1]
+
     def try_to_register(self, **fields):
         return self.root.answer("POST", self.catalog_path, self.entry | fields)
 

@@ -1,6 +1,7 @@
 """A copy of a server must not act on other systems through its plugins: drills, opened snapshots and paused servers."""
 
 import contextlib
+import itertools
 
 import pytest
 
@@ -68,7 +69,7 @@ class TestPausedServer:
         """A mount of a copy that its original has paused. The original has ended."""
         original, bucket = site.start(), site.servers.enter_context(contextlib.closing(Bucket()))
         puppet = site.puppet(original).enable()
-        puppet.lease = puppet.issue(ttl=60)
+        puppet.issue(ttl=60)
         backup, copy = Backup(original, bucket.address), site.successor(original)
         copy.environment |= backup.variables
         puppet.clock = Clock(copy)
@@ -108,5 +109,4 @@ class TestPausedServer:
     @pytest.mark.parametrize("call", ["revoke", "rollback"])
     def test_it_makes_up_for_both_when_it_is_resumed(self, puppet, call):
         puppet.root.write(RESUME, force=True)
-        puppet.clock.shift(240)
-        puppet.await_call(call)
+        puppet.await_timed_call(call, puppet.clock, itertools.count(3))

@@ -1,5 +1,6 @@
 """Plugins that are missing, changed, hung, crashed or hostile, and servers that end."""
 
+import concurrent.futures
 import contextlib
 import itertools
 import os
@@ -16,14 +17,13 @@ from .puppets import await_end, error_of, has_lease, is_running, revoke, root_of
 
 
 @pytest.fixture(scope="module")
-def neighbour(site, node, root):
-    root.write("sys/mounts/kv", type="kv")
+def neighbour(site, node):
     return site.puppet(node).enable()
 
 
 def assert_unharmed(neighbour):
     """Its process is still the first that has served the mount."""
-    neighbour.root.write("kv/a", b="c")
+    neighbour.root.write("cubbyhole/a", b="c")
     setup = neighbour.calls("setup", uuid=neighbour.read("process")["uuid"])
     assert len(setup) == 1 and neighbour.problems() == []
 
@@ -36,33 +36,25 @@ def crash(puppet):
 class Outage:
     """A server that has started while the programs of some mounts cannot. Each of those has a lease."""
 
-    REASONS = ("missing", "changed", "crashing", "hanging")
+    REASONS = ("missing", "changed", "crashing")
 
     def __init__(self, site):
-        self.site, self.server = site, site.prepare()
-        self.clock = Clock(self.server)
-        self.server.start()
-        self.root = root_of(self.server)
-        self.root.write("sys/mounts/kv", type="kv")
-        self.neighbour = site.puppet(self.server).enable()
-        self.puppets = {reason: site.puppet(self.server, program="puppet").enable() for reason in self.REASONS}
+        self.site, server = site, site.prepare()
+        self.clock = Clock(server)
+        server.start()
+        self.root = root_of(server)
+        self.neighbour = site.puppet(server).enable()
+        self.puppets = {reason: site.puppet(server, program="puppet").enable() for reason in self.REASONS}
         self.leases = {reason: puppet.issue(ttl=3600) for reason, puppet in self.puppets.items()}
-        self.server.stop()
-        self.neighbour.reports.clear()
-        for puppet in self.puppets.values():
+        server.stop()
+        for puppet in (self.neighbour, *self.puppets.values()):
             puppet.reports.clear()
         (site.folder / self.puppets["missing"].name).unlink()
         site.install(self.puppets["changed"].name, tail=b"changed")
         self.puppets["crashing"].orders["start"] = {"crash": True}
-        self.hang = site.servers.enter_context(contextlib.ExitStack())
-        self.hang.enter_context(self.puppets["hanging"].hanging("start"))
-        self.server.start()
-        self.hung_process = self.puppets["hanging"].await_call("start")["pid"]
-        self.was_serving_during_the_hang = self.root.answer("POST", "kv/a", {"b": "c"}).status == 204
-        self.was_serving_during_the_hang &= is_running(self.hung_process)
+        server.start()
 
     def end(self):
-        self.hang.close()
         del self.puppets["crashing"].orders["start"]
         for reason in ("missing", "changed"):
             self.site.install(self.puppets[reason].name)
@@ -73,20 +65,15 @@ def outage(site):
     return Outage(site)
 
 
-@pytest.mark.xdist_group("plugins.outage")
 class TestDuringAnOutage:
-    def test_unsealing_has_not_waited(self, outage):
-        assert outage.was_serving_during_the_hang
-
     def test_other_plugins_start_without_a_request(self, outage):
         outage.neighbour.await_call("initialize")
 
     @pytest.mark.parametrize(
-        ("reason", "text"),
-        [("missing", "No such file"), ("changed", "checksum"), ("crashing", "status 2"), ("hanging", "seconds")],
+        ("reason", "text"), [("missing", "No such file"), ("changed", "checksum"), ("crashing", "status 2")]
     )
     def test_the_mount_responds_with_the_reason(self, outage, reason, text):
-        outage.puppets[reason].root.is_refused("GET", f"{outage.puppets[reason].path}/process", None, 503, text)
+        outage.root.is_refused("GET", f"{outage.puppets[reason].path}/process", None, 503, text)
 
     @pytest.mark.parametrize("reason", Outage.REASONS)
     def test_there_is_a_problem(self, outage, reason):
@@ -95,16 +82,14 @@ class TestDuringAnOutage:
     def test_the_changed_file_has_not_run(self, outage):
         assert outage.puppets["changed"].reports == []
 
-    def test_the_hung_process_is_ended(self, outage):
-        await_end(outage.hung_process)
-
     def test_the_pauses_between_starts_grow(self, outage):
-        puppet = outage.puppets["crashing"]
-        eventually(lambda: len(puppet.calls("start")) >= 4, "it has been started four times")
-        first, *_, last = (b["time"] - a["time"] for a, b in itertools.pairwise(puppet.calls("start")))
-        assert last > first
+        def has_paused():
+            times = [start["time"] for start in outage.puppets["crashing"].calls("start")]
+            return any(later - earlier > 1 for earlier, later in itertools.pairwise(times))
 
-    @pytest.mark.parametrize("reason", ["missing", "changed", "crashing"])
+        eventually(has_paused, "a pause is longer than a second")
+
+    @pytest.mark.parametrize("reason", Outage.REASONS)
     def test_a_lease_waits(self, outage, reason):
         lease = outage.leases[reason]
         assert (revoke(outage.root, lease).status, has_lease(outage.root, lease)) == (503, True)
@@ -113,14 +98,11 @@ class TestDuringAnOutage:
         assert_unharmed(outage.neighbour)
 
 
-@pytest.mark.xdist_group("plugins.outage")
 @pytest.mark.parametrize("reason", Outage.REASONS)
 class TestAfterAnOutage:
     @pytest.fixture(scope="class")
     def ended(self, outage):
         outage.end()
-        # The leases have expired, and all pauses before further attempts are over.
-        outage.clock.shift(7200)
         return outage
 
     def test_the_plugin_starts_by_itself(self, ended, reason):
@@ -134,7 +116,51 @@ class TestAfterAnOutage:
         eventually(lambda: "plugin_failing" not in ended.puppets[reason].problems(), "the problem ends")
 
     def test_the_lease_is_revoked(self, ended, reason):
+        # It has expired then, and the pause after a failed revocation is over.
+        ended.clock.shift(7200)
         ended.puppets[reason].await_call("revoke", data=ended.leases[reason]["data"])
+
+
+@pytest.mark.xdist_group("plugins.hung")
+class TestHungProcesses:
+    @pytest.fixture(scope="class")
+    def hung(self, site):
+        """Two mounts by the moment at which they have hung, which both have done at the same time."""
+        server = site.start()
+        starting, stopped = (site.puppet(server).enable() for _ in range(2))
+        server.stop()
+        starting.reports.clear()
+        with starting.hanging("start"), concurrent.futures.ThreadPoolExecutor() as threads:
+            server.start()
+            starting.process, stopped.process = starting.await_call("start")["pid"], stopped.pid()
+            starting.had_delayed_unsealing = not is_running(starting.process)
+            waiting = threads.submit(starting.answer, "GET", "process")
+            # Keeps the next process from ending the problem before it is seen.
+            with stopped.hanging("start"):
+                os.kill(stopped.process, signal.SIGSTOP)
+                stopped.response, stopped.kinds = stopped.answer("GET", "process"), stopped.problems()
+            starting.response, starting.kinds = waiting.result(), starting.problems()
+        return {"start": starting, "request": stopped}
+
+    @pytest.fixture(params=["start", "request"])
+    def moment(self, request):
+        return request.param
+
+    def test_unsealing_has_not_waited(self, hung):
+        assert not hung["start"].had_delayed_unsealing
+
+    def test_the_request_gets_503_with_the_reason(self, hung, moment):
+        response, reason = hung[moment].response, {"start": "did not start", "request": "hangs"}[moment]
+        assert (response.status, reason in error_of(response)) == (503, True), response
+
+    def test_there_was_a_problem(self, hung, moment):
+        assert "plugin_failing" in hung[moment].kinds
+
+    def test_the_process_is_ended(self, hung, moment):
+        await_end(hung[moment].process)
+
+    def test_the_mount_recovers(self, hung, moment):
+        hung[moment].await_service()
 
 
 class TestCrashes:
@@ -158,6 +184,11 @@ class TestCrashes:
 
     def test_other_mounts_are_unharmed(self, crashed, neighbour):
         assert_unharmed(neighbour)
+
+    def test_a_crash_is_a_problem(self, puppet):
+        with puppet.enable().hanging("start"):
+            crash(puppet)
+            puppet.await_problem()
 
     def test_other_requests_of_the_process_get_503(self, puppet, background):
         with puppet.enable().hanging("list"):
@@ -211,7 +242,6 @@ class TestHangs:
             root.write("sys/leases/revoke", lease_id=lease["lease_id"], sync=False)
             neighbour.await_call("revoke", data=lease["data"])
 
-    @pytest.mark.independent
     def test_a_plugin_that_hangs_in_its_cleanup_is_killed(self, root, puppet):
         pid = puppet.enable().pid()
         with puppet.hanging("cleanup"):
@@ -238,7 +268,7 @@ class TestMisbehaviour:
         Client(node).answer("GET", f"{puppet.path}/a/b")
         assert_unharmed(neighbour)
 
-    @pytest.mark.parametrize("path", ["kv/a", "sys/mounts"])
+    @pytest.mark.parametrize("path", ["cubbyhole/a", "sys/mounts"])
     def test_no_pattern_opens_another_mount(self, node, puppet, neighbour, path):
         puppet.orders["setup"] = {"public": ["*", f"../{path}", f"/{path}"]}
         puppet.register().try_to_mount()

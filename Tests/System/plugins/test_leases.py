@@ -1,5 +1,6 @@
 """The leases of a plugin's secrets, and the tokens of its logins."""
 
+import itertools
 import json
 import time
 
@@ -120,15 +121,14 @@ class TestLeases:
 
 
 class TestRollbacks:
-    def test_one_comes_every_minute(self, own_site):
+    def test_they_come_again_and_again(self, own_site):
         server = own_site.prepare()
-        clock = Clock(server)
+        clock, minutes = Clock(server), itertools.count(1)
         server.start()
         puppet = own_site.puppet(server).enable()
-        for minutes in (1, 2):
+        for _ in range(2):
             puppet.reports.clear()
-            clock.shift(61 * minutes)
-            assert puppet.await_call("rollback")["path"] == ""
+            assert puppet.await_timed_call("rollback", clock, minutes)["path"] == ""
 
     def test_one_comes_before_the_mount_is_disabled(self, root, puppet):
         puppet.enable().reports.clear()

@@ -3,8 +3,6 @@
 import contextlib
 import itertools
 import json
-import os
-import signal
 
 import pytest
 
@@ -191,26 +189,27 @@ class TestOtherSDKs:
         assert client.request("POST", "auth/token/renew-self")["auth"]["policies"] == ["a", "default"]
 
 
-class TestStoppedPlugin:
-    """The server waits 90 seconds for a response."""
+class TestRequestWithoutEnd:
+    """The process still answers gRPC, so the server waits its 90 seconds."""
 
     @pytest.fixture(scope="class")
-    def stopped(self, site, node):
+    def hung(self, site, node):
         puppet = site.puppet(node).enable()
         puppet.process = puppet.pid()
-        # Keeps the next process from ending the problem before it is seen.
-        with puppet.hanging("start"):
-            os.kill(puppet.process, signal.SIGSTOP)
-            puppet.response = puppet.answer("GET", "process")
-            puppet.await_problem()
+        # The hanging start keeps the next process from ending the problem before it is seen.
+        with puppet.hanging("start"), puppet.hanging("read"), puppet.hanging("rollback"):
+            puppet.response, puppet.kinds = puppet.answer("GET", "process"), puppet.problems()
         return puppet
 
-    def test_the_request_gets_503(self, stopped):
-        assert stopped.response.status == 503
+    def test_the_request_gets_503(self, hung):
+        assert hung.response.status == 503
 
-    def test_the_process_is_replaced(self, stopped):
-        await_end(stopped.process)
-        stopped.await_service()
+    def test_there_was_a_problem(self, hung):
+        assert "plugin_failing" in hung.kinds
+
+    def test_the_process_is_replaced(self, hung):
+        await_end(hung.process)
+        hung.await_service()
 
 
 class TestFailovers:

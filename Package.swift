@@ -31,6 +31,7 @@ let cLibraries: [Target] = [
   cLibrary("CQRencode", links: ["qrencode"]),
   cLibrary("CRaft", links: ["raft"], isStatic: true),
   cLibrary("CRNP"),
+  cLibrary("CSandbox"),
   cLibrary("CSystem"),
   cLibrary("CWebInterface", settings: [.headerSearchPath("../../../Web")]),
   cLibrary("CYAML", links: ["yaml"]),
@@ -74,6 +75,7 @@ let formats = Folder(
     Module("Filters"),
     Module("GoTemplate"),
     Module("HCL"),
+    Module("Protobuf"),
     Module("QRCode", imports: ["Archive", "CQRencode"]),
     Module("RegularExpression"),
     Module(
@@ -92,7 +94,7 @@ let network = Folder(
   "Network",
   [
     Module("DNSClient", imports: ["CAres", "SocketStream"]),
-    Module("GRPC"),
+    Module("GRPC", imports: ["CNGHTTP2", "COpenSSL", "CSystem", "SocketStream"]),
     Module("HTTPClient", imports: ["CCurl", "COpenSSL", "CSystem", "HTTPClientAPI", "SocketStream"]),
     Module("HTTPClientAPI"),
     Module("HTTPServer", imports: ["CNGHTTP2", "COpenSSL", "CSystem", "SocketStream"]),
@@ -100,7 +102,7 @@ let network = Folder(
     Module("RequestRetries", imports: ["HTTPClientAPI"]),
     Module("SocketStream", imports: ["COpenSSL", "MemoryFiles"]),
     Module("Tracing", imports: ["HTTPClientAPI", "ServerLogging", "ServerMetrics"]),
-  ], tests: ["FiberFixture", "HTTPServerFixture", "SocketFixture"])
+  ], tests: ["CertificateFixture", "FiberFixture", "HTTPServerFixture", "SocketFixture"])
 
 /// Clients of other systems, and of Coffer itself.
 let clients = Folder(
@@ -137,6 +139,7 @@ let sdk = Folder(
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
     Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "Rotations", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
+    Module("PluginAPI", imports: ["EngineAPI"]),
     Module("Rotations", imports: ["Cryptography", "EngineAPI", "StorageAPI"]),
     Module("SealAPI"),
     Module("SnapshotStorageAPI"),
@@ -199,7 +202,8 @@ let plugins = Folder(
       "Kubernetes",
       imports: ["KubernetesClient", "ManagedAccounts", "NameTemplates", "VaultRecords", "YAML"],
       tests: ["EngineFixture"]),
-    .engine("KV", imports: ["FieldCopies", "KVRotation", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
+    .engine(
+      "KV", imports: ["FieldCopies", "KVRotation", "Protobuf", "Rotations", "VaultRecords"], tests: ["EngineFixture"]),
     .engine(
       "LDAP",
       imports: ["DirectoryAccess", "LDAPClient", "ManagedAccounts", "NameTemplates", "Rotations", "VaultRecords"],
@@ -251,10 +255,9 @@ let core = Folder(
       "Kernel",
       imports: [
         "AccessPolicy", "Archive", "AuditAPI", "AuditTrail", "Barrier", "Cryptography", "EngineAPI", "Events",
-        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenPGP", "Schedules", "SealAPI",
-        "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "SnapshotStorageAPI", "StorageAPI", "Tokens",
-        "Tracing",
-        "UserLockout",
+        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenPGP", "PluginAPI", "Schedules",
+        "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "SnapshotStorageAPI", "StorageAPI",
+        "Tokens", "Tracing", "UserLockout",
       ],
       tests: [
         "AppRoleMethod", "CubbyholeEngine", "EngineFixture", "FiberFixture", "GnuPGFixture", "IdentityEngine",
@@ -267,13 +270,13 @@ let core = Folder(
       "SystemEngine",
       imports: [
         "AccessPolicy", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "FieldCopies",
-        "Identity", "IdentityTemplates", "Kernel", "Leases", "ServerLogging", "ServerMetrics", "ServerProblems",
-        "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
+        "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging", "ServerMetrics",
+        "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
       "Tokens",
-      imports: ["Cryptography", "EngineAPI", "JOSE", "ServerMetrics", "StorageAPI", "VaultRecords"],
+      imports: ["Cryptography", "EngineAPI", "JOSE", "Protobuf", "ServerMetrics", "StorageAPI", "VaultRecords"],
       tests: ["MemoryStore"]),
     Module("UserLockout", tests: []),
   ])
@@ -303,7 +306,10 @@ let server = Folder(
     Module(
       "SelfInitialization", imports: ["Cryptography", "KubernetesClient", "SealAPI", "ServerLogging"],
       tests: ["ClusterFixture"]),
-    Module("PluginPrograms"),
+    Module(
+      "PluginHost",
+      imports: ["Cryptography", "EngineAPI", "GRPC", "PluginAPI", "PluginPrograms", "Protobuf", "StorageAPI", "X509"]),
+    Module("PluginPrograms", imports: ["Cryptography", "CSandbox"], tests: ["CheckoutFixture", "ChildPrograms"]),
     Module(
       "PodCertificates", imports: ["Cryptography", "KubernetesClient", "ServerLogging", "X509"],
       tests: ["ClusterFixture"]),
@@ -313,14 +319,14 @@ let server = Folder(
     Module(
       "RaftStore", at: "Stores/Raft", imports: ["CFileSpace", "CLMDB", "Consensus", "CSystem", "StorageAPI"],
       tests: ["FiberFixture"]),
-    Module("VaultData", imports: ["Archive", "Cryptography", "Shamir", "VaultRecords"], tests: []),
+    Module("VaultData", imports: ["Archive", "Cryptography", "Protobuf", "Shamir", "VaultRecords"], tests: []),
     Module(
       "VaultMigration",
       imports: [
         "AccessPolicy", "AppRoleMethod", "AWSEngine", "AWSMethod", "Cryptography", "DatabaseEngine", "EngineAPI",
         "GCPMethod", "Identity", "IdentityEngine", "JWTMethod", "Kernel", "KubernetesEngine", "KVEngine", "LDAPEngine",
-        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "SSHEngine", "StorageAPI", "TokenMethod", "Tokens",
-        "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
+        "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "Protobuf", "SSHEngine", "StorageAPI", "TokenMethod",
+        "Tokens", "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
       ],
       tests: ["CheckoutFixture", "CubbyholeEngine", "EngineFixture", "ShamirSeal", "SystemEngine"]),
     Module("WebInterface", imports: ["Archive", "Cryptography", "CWebInterface"], tests: ["CheckoutFixture"]),
@@ -480,7 +486,8 @@ let program = Folder(
         "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",
         "LDAPMethod", "LocalSnapshotStorage", "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal",
-        "PKIEngine", "PodCertificates", "ProbeEndpoints", "RabbitMQEngine", "RaftStore", "Reconciliation",
+        "PKIEngine", "PluginHost", "PluginPrograms", "PodCertificates", "ProbeEndpoints", "RabbitMQEngine",
+        "RaftStore", "Reconciliation",
         "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "SelfInitialization",
         "ServerConfiguration", "ServerLogging", "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal",
         "SnapshotStorageAPI", "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI",

@@ -97,6 +97,11 @@ extension ProblemKind {
         .warning, summary: "the token of a seal ends within 21 days",
         remedy: "give the seal a periodic token, and restart the node", runbook: "a-lost-kms-key",
         end: "the seal has a lasting token")
+    case .sealOpenToPlugins:
+      ProblemDefinition(
+        .warning, [.keepsHeartbeat], summary: "plugins can use the cloud identity of a seal",
+        remedy: "give the seal credentials of its own, and take its rights from the machine's identity",
+        runbook: "other-problems", end: "plugins cannot use the identity of a seal")
     case .configurationInvalid:
       ProblemDefinition(
         .failure, summary: "the node could not start with its configuration files",
@@ -270,6 +275,11 @@ extension ProblemKind {
         .warning, group: "engines", summary: "a credential that a mount uses expires soon, or has expired",
         remedy: "write a new one to the mount's configuration", runbook: "a-system-that-does-not-answer",
         end: "the credential is replaced")
+    case .pluginFailing:
+      ProblemDefinition(
+        .failure, [.pages], group: "engines", summary: "a plugin does not work",
+        remedy: "put the registered program into plugin_directory on every node, or register one that works",
+        runbook: "a-plugin-that-does-not-work", end: "the plugin works again")
     case .roleFailing:
       ProblemDefinition(
         .failure, [.pages, .acceptableFailure], group: "engines", summary: "a role can no longer issue credentials",

@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 from harness.client import Client
+from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
 from harness.paths import ROOT
 from harness.programs import Missing
@@ -77,8 +78,22 @@ def has_lease(root, lease):
     return root.answer("POST", "sys/leases/lookup", {"lease_id": lease["lease_id"]}).status == 200
 
 
-def revoke(root, lease):
-    return root.answer("POST", "sys/leases/revoke", {"lease_id": lease["lease_id"], "sync": True})
+def revoke(root, lease, sync=True):
+    return root.answer("POST", "sys/leases/revoke", {"lease_id": lease["lease_id"], "sync": sync})
+
+
+class LateClock:
+    """The wall clock of servers that have not started. It stays behind the true one, because a plugin has that, and
+    would refuse a certificate from the future."""
+
+    def __init__(self, *servers):
+        self.clocks, self.seconds = [Clock(server) for server in servers], -24 * 3600
+        self.advance(0)
+
+    def advance(self, seconds):
+        self.seconds += seconds
+        for clock in self.clocks:
+            clock.shift(self.seconds)
 
 
 class Handler(MockHandler):
@@ -203,9 +218,9 @@ class Puppet:
     def await_call(self, call, **facts):
         return eventually(lambda: self.calls(call, **facts), f"the plugin reports {call} {facts}", every=0.01)[-1]
 
-    def await_timed_call(self, call, clock, minutes):
-        """Moves the server's clock to each of the `minutes` in turn, because it may not have planned the call yet."""
-        eventually(lambda: self.calls(call) or clock.shift(60 * next(minutes)), f"the plugin reports {call}", every=0.5)
+    def await_timed_call(self, call, clock):
+        """Advances the clock again and again, because the server may not have planned the call yet."""
+        eventually(lambda: self.calls(call) or clock.advance(60), f"the plugin reports {call}", every=0.5)
         return self.calls(call)[-1]
 
     def try_to_register(self, **fields):

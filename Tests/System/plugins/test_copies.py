@@ -1,17 +1,15 @@
 """A copy of a server must not act on other systems through its plugins: drills, opened snapshots and paused servers."""
 
 import contextlib
-import itertools
 
 import pytest
 
 from data.command_line import CommandLine
 from data.snapshots.schedules import OPEN, RESUME, Backup, problems
 from harness.bucket import Bucket
-from harness.faults import Clock
 from harness.waiting import eventually
 
-from .puppets import await_end, error_of, root_of
+from .puppets import LateClock, await_end, error_of, revoke, root_of
 
 
 class TestSnapshots:
@@ -21,7 +19,7 @@ class TestSnapshots:
         server = site.start()
         puppet = site.puppet(server).enable()
         with puppet.hanging("revoke"):
-            puppet.root.write("sys/leases/revoke", lease_id=puppet.issue()["lease_id"], sync=False)
+            revoke(puppet.root, puppet.issue(), sync=False)
             puppet.snapshot = site.save_snapshot(server)
             pid = puppet.await_call("revoke")["pid"]
             server.kill()
@@ -67,12 +65,15 @@ class TestPausedServer:
     @pytest.fixture(scope="class")
     def puppet(self, site):
         """A mount of a copy that its original has paused. The original has ended."""
-        original, bucket = site.start(), site.servers.enter_context(contextlib.closing(Bucket()))
+        original, bucket = site.prepare(), site.servers.enter_context(contextlib.closing(Bucket()))
+        copy = site.successor(original)
+        clock = LateClock(original, copy)
+        original.start()
         puppet = site.puppet(original).enable()
-        puppet.issue(ttl=60)
-        backup, copy = Backup(original, bucket.address), site.successor(original)
-        copy.environment |= backup.variables
-        puppet.clock = Clock(copy)
+        puppet.clock = clock
+        puppet.issue(ttl=3600)
+        backup = Backup(original, bucket.address)
+        copy.root, copy.environment = original.root, copy.environment | backup.variables
         copy.start(flags=["-restore=" + backup.status()["last_snapshot_url"]])
         eventually(lambda: any(key.endswith(".claim") for key in list(bucket.objects)), "the copy claims")
         # A write of the schedule makes a server look at once.
@@ -94,7 +95,7 @@ class TestPausedServer:
     def test_it_stops_the_idle_plugin(self, puppet):
         pid = puppet.pid()
         # The lease expires and a rollback is due, while the process could take both.
-        puppet.clock.shift(120)
+        puppet.clock.advance(7200)
         await_end(pid)
 
     def test_it_has_sent_no_rollback(self, puppet):
@@ -109,4 +110,4 @@ class TestPausedServer:
     @pytest.mark.parametrize("call", ["revoke", "rollback"])
     def test_it_makes_up_for_both_when_it_is_resumed(self, puppet, call):
         puppet.root.write(RESUME, force=True)
-        puppet.await_timed_call(call, puppet.clock, itertools.count(3))
+        puppet.await_timed_call(call, puppet.clock)

@@ -10,10 +10,9 @@ import socket
 import pytest
 
 from harness.client import Client
-from harness.faults import Clock
 from harness.waiting import eventually
 
-from .puppets import await_end, error_of, has_lease, is_running, revoke, root_of
+from .puppets import LateClock, await_end, error_of, has_lease, is_running, revoke, root_of
 
 
 @pytest.fixture(scope="module")
@@ -40,7 +39,7 @@ class Outage:
 
     def __init__(self, site):
         self.site, server = site, site.prepare()
-        self.clock = Clock(server)
+        self.clock = LateClock(server)
         server.start()
         self.root = root_of(server)
         self.neighbour = site.puppet(server).enable()
@@ -117,7 +116,7 @@ class TestAfterAnOutage:
 
     def test_the_lease_is_revoked(self, ended, reason):
         # It has expired then, and the pause after a failed revocation is over.
-        ended.clock.shift(7200)
+        ended.clock.advance(7200)
         ended.puppets[reason].await_call("revoke", data=ended.leases[reason]["data"])
 
 
@@ -236,10 +235,10 @@ class TestHangs:
 
     def test_a_hung_revocation_delays_no_other_mount(self, root, puppet, neighbour):
         with puppet.enable().hanging("revoke"):
-            root.write("sys/leases/revoke", lease_id=puppet.issue()["lease_id"], sync=False)
+            revoke(root, puppet.issue(), sync=False)
             puppet.await_call("revoke")
             lease = neighbour.issue()
-            root.write("sys/leases/revoke", lease_id=lease["lease_id"], sync=False)
+            revoke(root, lease, sync=False)
             neighbour.await_call("revoke", data=lease["data"])
 
     def test_a_plugin_that_hangs_in_its_cleanup_is_killed(self, root, puppet):

@@ -1,15 +1,13 @@
 """The leases of a plugin's secrets, and the tokens of its logins."""
 
-import itertools
 import json
 import time
 
 import pytest
 
 from harness.client import Client
-from harness.faults import Clock
 
-from .puppets import SECOND, error_of, has_lease, holder, revoke
+from .puppets import SECOND, LateClock, error_of, has_lease, holder, revoke
 
 
 @pytest.fixture(scope="module")
@@ -123,12 +121,12 @@ class TestLeases:
 class TestRollbacks:
     def test_they_come_again_and_again(self, own_site):
         server = own_site.prepare()
-        clock, minutes = Clock(server), itertools.count(1)
+        clock = LateClock(server)
         server.start()
         puppet = own_site.puppet(server).enable()
         for _ in range(2):
             puppet.reports.clear()
-            assert puppet.await_timed_call("rollback", clock, minutes)["path"] == ""
+            assert puppet.await_timed_call("rollback", clock)["path"] == ""
 
     def test_one_comes_before_the_mount_is_disabled(self, root, puppet):
         puppet.enable().reports.clear()

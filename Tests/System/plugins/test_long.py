@@ -7,7 +7,6 @@ import json
 import pytest
 
 from harness.client import Client
-from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
 from harness.program import Silence
@@ -15,7 +14,7 @@ from harness.releases import MARKS, OVERRIDES_SEALS, program_of, replace_program
 from harness.waiting import eventually
 
 from .failover import Load, leader_of
-from .puppets import await_end, error_of, revoke, root_of
+from .puppets import LateClock, await_end, error_of, revoke, root_of
 
 # The first test of a program waits for its compiler.
 pytestmark = MARKS
@@ -249,15 +248,16 @@ class TestEarlierRelease:
     @pytest.fixture(scope="class")
     def returned(self, site, binary):
         """A mount that has been under that release, with leases by what it has done to them."""
-        server = site.start()
+        server = site.prepare()
+        clock = LateClock(server)
+        server.start()
         puppet = site.puppet(server).enable()
         root = puppet.root
         puppet.write("entries/a", value="kept")
         puppet.leases = {name: puppet.issue(name, ttl=7200) for name in ("untouched", "revoked", "renewed")}
         puppet.leases["expired"] = puppet.issue("expired", ttl=600)
-        clock = Clock(server)
         server.stop()
-        clock.shift(900)
+        clock.advance(900)
         replace_program(server, program_of(BEFORE_PLUGINS))
         error_of(revoke(root, puppet.leases["revoked"]))
         error_of(root.answer("POST", "sys/leases/renew", {"lease_id": puppet.leases["renewed"]["lease_id"]}))
@@ -267,7 +267,7 @@ class TestEarlierRelease:
         # This rewrites the table of mounts.
         root.write("sys/mounts/kv", type="kv")
         replace_program(server, binary)
-        clock.shift(1800)
+        clock.advance(900)
         return puppet
 
     def test_the_mount_has_its_data(self, returned):

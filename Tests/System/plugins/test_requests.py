@@ -10,6 +10,7 @@ from harness.client import Client
 from .puppets import SECOND, error_of, holder
 
 ALL_BYTES = bytes(range(256))
+ELSEWHERE = "https://example.invalid/a"
 PATCH = [("Content-Type", "application/merge-patch+json")]
 
 
@@ -83,7 +84,7 @@ class TestRequests:
         assert first == again != other
 
     def test_a_large_request_and_response_pass(self, engine):
-        data = {"text": "x" * 3_000_000}
+        data = {"texts": ["x" * 500_000] * 10}
         assert respond(engine, data=data).json["data"] == data
 
     def test_requests_run_at_the_same_time(self, engine, background):
@@ -177,9 +178,16 @@ class TestResponses:
     def test_warnings_pass(self, engine):
         assert respond(engine, data={"a": 1}, warnings=["careful"]).json["warnings"] == ["careful"]
 
-    def test_a_redirect(self, engine):
-        answer = respond(engine, redirect="https://example.invalid/a")
-        assert (answer.status, answer.headers["location"]) == (307, "https://example.invalid/a")
+    def test_a_client_without_a_token_is_redirected(self, node, engine):
+        answer = Client(node).answer("POST", f"{engine.path}/login", {"response": {"redirect": ELSEWHERE}})
+        assert (answer.status, answer.headers["location"]) == (307, ELSEWHERE)
+
+    def test_a_client_with_a_token_is_not_redirected(self, engine):
+        assert "allowed_response_headers" in error_of(respond(engine, redirect=ELSEWHERE))
+
+    def test_a_mount_can_allow_that(self, puppet):
+        answer = respond(puppet.enable(config={"allowed_response_headers": ["Location"]}), redirect=ELSEWHERE)
+        assert (answer.status, answer.headers["location"]) == (307, ELSEWHERE)
 
     @pytest.mark.parametrize(
         ("body", "expected"), [(encoded(ALL_BYTES), ALL_BYTES), ("no base64", b"no base64")], ids=["bytes", "text"]
@@ -198,10 +206,11 @@ class TestResponses:
         assert "x-added" not in engine.answer("POST", "respond", {"response": response}).headers
 
     @pytest.mark.parametrize("field", ["redirect", "http_content_type"])
-    def test_no_other_field_can_add_a_header(self, engine, field):
+    def test_no_other_field_can_add_a_header(self, node, engine, field):
         text = "a/b\r\nX-Added: 2"
         raw = {"data": {"http_status_code": 200, field: text, "http_raw_body": "a"}}
-        assert "x-added" not in respond(engine, **({field: text} if field == "redirect" else raw)).headers
+        fields = {"response": {field: text} if field == "redirect" else raw}
+        assert "x-added" not in Client(node).answer("POST", f"{engine.path}/login", fields).headers
 
     @pytest.mark.parametrize("asker", ["client", "plugin"])
     def test_wrapping(self, root, engine, asker):

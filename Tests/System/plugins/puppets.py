@@ -255,15 +255,15 @@ class Puppet:
     def issue(self, name="a", client=None, **fields):
         return (client or self.root).request("POST", f"{self.path}/credentials/{name}", fields)
 
-    def abandon_secret(self, server):
-        """Hangs up while the plugin makes a secret. Returns the data that the client would have got."""
+    def abandon_secret(self, server, seconds=0):
+        """Hangs up while the plugin makes a secret, which takes `seconds` more. Returns the secret's data."""
+        path = f"credentials/left-{next(self.numbers)}"
         with self.hanging("issue"):
             with socket.create_connection(("127.0.0.1", server.port)) as connection:
-                head = f"GET /v1/{self.path}/credentials/left HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {server.root}"
+                head = f"GET /v1/{self.path}/{path} HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {server.root}"
                 connection.sendall(f"{head}\r\n\r\n".encode())
-                issued = self.await_call("issue", path="credentials/left")
-            # A request takes longer than the server needs to see the closed connection.
-            root_of(server).read(f"{self.path}/process")
+                issued = self.await_call("issue", path=path)
+            time.sleep(seconds)
         return {"password": issued["password"]}
 
     def try_to_log_in(self, error="", data=None, **auth):

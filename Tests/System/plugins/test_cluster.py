@@ -47,7 +47,15 @@ def test_a_standby_forwards_a_login(site, nodes):
 
 
 def test_a_secret_is_revoked_if_the_client_of_a_standby_has_hung_up(nodes, engine):
-    engine.await_call("revoke", data=engine.abandon_secret(standby_of(nodes)))
+    """A standby looks at its client twice a second. Nothing shows when it has, so a busy one gets further secrets."""
+    abandoned = []
+
+    def has_revoked_one():
+        abandoned.append(engine.abandon_secret(standby_of(nodes), seconds=1))
+        engine.pid()
+        return any(engine.calls("revoke", data=data) for data in abandoned)
+
+    eventually(has_revoked_one, "an abandoned secret is revoked")
 
 
 def test_only_the_leader_has_started_the_plugin(nodes, engine):

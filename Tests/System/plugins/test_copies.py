@@ -14,7 +14,7 @@ from .puppets import LateClock, await_end, error_of, revoke, root_of
 
 class TestSnapshots:
     @pytest.fixture(scope="class")
-    def saved(self, site):
+    def puppet(self, site):
         """The mount of a server that has ended. Its snapshot has a revocation that is due."""
         server = site.start()
         puppet = site.puppet(server).enable()
@@ -24,17 +24,13 @@ class TestSnapshots:
             pid = puppet.await_call("revoke")["pid"]
             server.kill()
             await_end(pid)
+        puppet.reports.clear()
         return puppet
 
-    @pytest.fixture
-    def puppet(self, saved):
-        saved.reports.clear()
-        return saved
-
     @pytest.fixture(scope="class")
-    def drill(self, site, saved):
-        server = site.successor(saved.root.server)
-        server.start(flags=[f"-restore={saved.snapshot}", "-drill"])
+    def drill(self, site, puppet):
+        server = site.successor(puppet.root.server)
+        server.start(flags=[f"-restore={puppet.snapshot}", "-drill"])
         return root_of(server)
 
     def test_a_drill_starts_no_plugin(self, puppet, drill):

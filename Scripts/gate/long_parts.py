@@ -19,7 +19,7 @@ PATHS: dict[str, tuple[str, ...]] = {
     "providers": ("engines/rotation", "engines/oidc/test_real_providers.py"),
     "plugins": ("plugins",),
     "kubernetes": ("kubernetes", "manual"),
-    "originals": ("kubernetes/originals", "data/migrate/test_live_vault.py"),
+    "originals": ("kubernetes/originals", "data/migrate/test_live_vault.py", "plugins/test_live_vault.py"),
     "recovery": ("kubernetes/pods/test_lost_cluster.py",),
     "server": ("server",),
     "security": ("security",),

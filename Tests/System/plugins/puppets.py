@@ -255,16 +255,20 @@ class Puppet:
     def issue(self, name="a", client=None, **fields):
         return (client or self.root).request("POST", f"{self.path}/credentials/{name}", fields)
 
-    def abandon_secret(self, server, seconds=0):
-        """Hangs up while the plugin makes a secret, which takes `seconds` more. Returns the secret's data."""
-        path = f"credentials/left-{next(self.numbers)}"
-        with self.hanging("issue"):
+    def hang_up(self, server, path, call, seconds=0):
+        """Reads a path, and hangs up during the call, which then lasts `seconds` more. Returns its report."""
+        earlier = len(self.calls(call))
+        with self.hanging(call):
             with socket.create_connection(("127.0.0.1", server.port)) as connection:
                 head = f"GET /v1/{self.path}/{path} HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {server.root}"
                 connection.sendall(f"{head}\r\n\r\n".encode())
-                issued = self.await_call("issue", path=path)
+                (report,) = eventually(lambda: self.calls(call)[earlier:], f"the plugin reports {call}", every=0.01)
             time.sleep(seconds)
-        return {"password": issued["password"]}
+        return report
+
+    def abandon_secret(self, server, seconds=0):
+        """Returns the data that the client has not waited for."""
+        return {"password": self.hang_up(server, "credentials/left", "issue", seconds)["password"]}
 
     def try_to_log_in(self, error="", data=None, **auth):
         """Asks for this grant, in the SDK's JSON form."""

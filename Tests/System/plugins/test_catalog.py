@@ -365,6 +365,3 @@ class TestRefusals:
 
     def test_a_seal_plugin(self, root, puppet):
         root.is_refused("POST", f"{CATALOG}/kms/{puppet.name}", puppet.entry, 400, "not supported")
-
-    def test_a_database_plugin(self, site, node):
-        assert "not supported" in self.refusal(site.puppet(node, "database"))

@@ -3,10 +3,12 @@
 import contextlib
 import itertools
 import json
+import socket
 
 import pytest
 
 from harness.client import Client
+from harness.databases import Redis
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
 from harness.program import Silence
@@ -153,6 +155,55 @@ class TestJWT:
 
     def test_another_audience_is_refused(self, log_in):
         assert "audience" in error_of(log_in("other"))
+
+
+class TestRedis:
+    @pytest.fixture(scope="class")
+    def redis(self):
+        server = Redis()
+        yield server
+        server.remove()
+
+    @pytest.fixture(scope="class")
+    def engine(self, site, node, redis):
+        engine = site.puppet(node, "database", "redis").register(args=[], env=[]).mount(type="database")
+        redis.run("ask", "acl", "setuser", "manager", "on", ">first", "~*", "+@all")
+        login = {"username": "manager", "password": "first", "allowed_roles": "*"}
+        engine.write("config/main", **redis.configuration() | login | {"plugin_name": engine.name})
+        engine.write("roles/app", db_name="main", creation_statements=['["~*", "+@all"]'], default_ttl=600)
+        return engine
+
+    @staticmethod
+    def can_log_in(redis, username, password, **_):
+        with socket.create_connection(("127.0.0.1", redis.port)) as connection:
+            connection.sendall(f'AUTH "{username}" "{password}"\r\n'.encode())
+            return connection.recv(100).startswith(b"+OK")
+
+    def test_a_user_can_log_in(self, redis, engine):
+        assert self.can_log_in(redis, **engine.read("creds/app"))
+
+    def test_a_lease_is_renewed(self, root, engine):
+        fields = {"lease_id": root.request("GET", f"{engine.path}/creds/app")["lease_id"], "increment": 900}
+        assert root.request("POST", "sys/leases/renew", fields)["lease_duration"] == 900
+
+    def test_a_revoked_user_cannot_log_in(self, root, redis, engine):
+        lease = root.request("GET", f"{engine.path}/creds/app")
+        revoke(root, lease)
+        assert not self.can_log_in(redis, **lease["data"])
+
+    def test_a_static_role(self, redis, engine):
+        redis.run("ask", "acl", "setuser", "service", "on", ">known")
+        engine.write("static-roles/service", db_name="main", username="service", rotation_period="24h")
+        engine.write("rotate-role/service")
+        assert self.can_log_in(redis, **engine.read("static-creds/service"))
+
+    def test_a_root_rotation_ends_the_first_password(self, redis, engine):
+        engine.write("rotate-root/main")
+        assert not self.can_log_in(redis, "manager", "first")
+
+    def test_users_are_made_after_a_root_rotation(self, redis, engine):
+        engine.write("rotate-root/main")
+        assert self.can_log_in(redis, **engine.read("creds/app"))
 
 
 @pytest.mark.parametrize("program", ["puppet-2023", "puppet-openbao"], scope="class")

@@ -1,4 +1,4 @@
-// Puppet is the plugin of Coffer's system tests. It is a secrets engine, or with the argument "auth" an auth method.
+// Puppet is the plugin of Coffer's system tests. It is a secrets engine, unless an argument is "auth" or "database".
 //
 // It reports each call to the service at PUPPET_SERVICE, and follows the orders in the response. Without that variable,
 // it just serves. "puppet attempt JSON" makes one attempt of attempts.go without any host, and prints its error.
@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -34,6 +35,10 @@ func main() {
 		log.Fatal(err)
 	}
 	fmt.Print(given.Print)
+	if slices.Contains(os.Args[1:], "database") {
+		serveDatabase()
+		return
+	}
 	serve := plugin.ServeMultiplex
 	if given.IsSingle {
 		serve = plugin.Serve

@@ -52,11 +52,11 @@ class Installation:
         root_of(self).write(f"sys/plugins/pins/secret/{self.pinned.name}", version="v2.0.0")
 
     def migrate(self, binary):
-        """Returns the report."""
+        """Returns the warnings, which come before the report."""
         self.data = self.site.top / f"coffer-{self.port}"
         done = migrate(binary, self.data, self.snapshot, self.keys)
         assert done.returncode == 0, done.stderr
-        return done.stdout
+        return done.stderr
 
     def start(self, binary):
         server = Server(binary, self.site.top, self.data, self.port, self.site.settings)
@@ -67,12 +67,12 @@ class TestMigration:
     @pytest.fixture(scope="class")
     def moved(self, site, vault, binary):
         moved = Installation(site, vault)
-        moved.report = moved.migrate(binary)
+        moved.warnings = moved.migrate(binary)
         moved.start(binary)
         return moved
 
-    def test_the_report_names_the_programs_before_the_mounts(self, site, moved):
-        assert moved.report.index(site.checksum) < moved.report.index(f"{moved.engine.path}/")
+    def test_the_programs_to_bring_are_named(self, site, moved):
+        assert any(moved.engine.name in line and site.checksum in line for line in moved.warnings.splitlines())
 
     def test_the_catalog_is_kept(self, site, moved):
         entry = root_of(moved).read(moved.method.catalog_path)

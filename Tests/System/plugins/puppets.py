@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 from harness.client import Client
+from harness.faults import Clock
 from harness.http_mock import MockHandler, MockServer
 from harness.paths import ROOT
 from harness.programs import Missing
@@ -77,8 +78,22 @@ def has_lease(root, lease):
     return root.answer("POST", "sys/leases/lookup", {"lease_id": lease["lease_id"]}).status == 200
 
 
-def revoke(root, lease):
-    return root.answer("POST", "sys/leases/revoke", {"lease_id": lease["lease_id"], "sync": True})
+def revoke(root, lease, sync=True):
+    return root.answer("POST", "sys/leases/revoke", {"lease_id": lease["lease_id"], "sync": sync})
+
+
+class LateClock:
+    """The wall clock of servers that have not started. It stays behind the true one, because a plugin has that, and
+    would refuse a certificate from the future."""
+
+    def __init__(self, *servers):
+        self.clocks, self.seconds = [Clock(server) for server in servers], -24 * 3600
+        self.advance(0)
+
+    def advance(self, seconds):
+        self.seconds += seconds
+        for clock in self.clocks:
+            clock.shift(self.seconds)
 
 
 class Handler(MockHandler):
@@ -203,6 +218,11 @@ class Puppet:
     def await_call(self, call, **facts):
         return eventually(lambda: self.calls(call, **facts), f"the plugin reports {call} {facts}", every=0.01)[-1]
 
+    def await_timed_call(self, call, clock):
+        """Advances the clock again and again, because the server may not have planned the call yet."""
+        eventually(lambda: self.calls(call) or clock.advance(60), f"the plugin reports {call}", every=0.5)
+        return self.calls(call)[-1]
+
     def try_to_register(self, **fields):
         return self.root.answer("POST", self.catalog_path, self.entry | fields)
 
@@ -235,16 +255,20 @@ class Puppet:
     def issue(self, name="a", client=None, **fields):
         return (client or self.root).request("POST", f"{self.path}/credentials/{name}", fields)
 
-    def abandon_secret(self, server):
-        """Hangs up while the plugin makes a secret. Returns the data that the client would have got."""
-        with self.hanging("issue"):
+    def hang_up(self, server, path, call, seconds=0):
+        """Reads a path, and hangs up during the call, which then lasts `seconds` more. Returns its report."""
+        earlier = len(self.calls(call))
+        with self.hanging(call):
             with socket.create_connection(("127.0.0.1", server.port)) as connection:
-                head = f"GET /v1/{self.path}/credentials/left HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {server.root}"
+                head = f"GET /v1/{self.path}/{path} HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {server.root}"
                 connection.sendall(f"{head}\r\n\r\n".encode())
-                issued = self.await_call("issue", path="credentials/left")
-            # A request takes longer than the server needs to see the closed connection.
-            root_of(server).read(f"{self.path}/process")
-        return {"password": issued["password"]}
+                (report,) = eventually(lambda: self.calls(call)[earlier:], f"the plugin reports {call}", every=0.01)
+            time.sleep(seconds)
+        return report
+
+    def abandon_secret(self, server, seconds=0):
+        """Returns the data that the client has not waited for."""
+        return {"password": self.hang_up(server, "credentials/left", "issue", seconds)["password"]}
 
     def try_to_log_in(self, error="", data=None, **auth):
         """Asks for this grant, in the SDK's JSON form."""

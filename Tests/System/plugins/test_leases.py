@@ -6,9 +6,8 @@ import time
 import pytest
 
 from harness.client import Client
-from harness.faults import Clock
 
-from .puppets import SECOND, error_of, has_lease, holder, revoke
+from .puppets import SECOND, LateClock, error_of, has_lease, holder, revoke
 
 
 @pytest.fixture(scope="module")
@@ -120,15 +119,14 @@ class TestLeases:
 
 
 class TestRollbacks:
-    def test_one_comes_every_minute(self, own_site):
+    def test_they_come_again_and_again(self, own_site):
         server = own_site.prepare()
-        clock = Clock(server)
+        clock = LateClock(server)
         server.start()
         puppet = own_site.puppet(server).enable()
-        for minutes in (1, 2):
+        for _ in range(2):
             puppet.reports.clear()
-            clock.shift(61 * minutes)
-            assert puppet.await_call("rollback")["path"] == ""
+            assert puppet.await_timed_call("rollback", clock)["path"] == ""
 
     def test_one_comes_before_the_mount_is_disabled(self, root, puppet):
         puppet.enable().reports.clear()

@@ -3,13 +3,12 @@
 import contextlib
 import itertools
 import json
-import os
-import signal
+import socket
 
 import pytest
 
 from harness.client import Client
-from harness.faults import Clock
+from harness.databases import Redis
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
 from harness.program import Silence
@@ -17,7 +16,7 @@ from harness.releases import MARKS, OVERRIDES_SEALS, program_of, replace_program
 from harness.waiting import eventually
 
 from .failover import Load, leader_of
-from .puppets import await_end, error_of, revoke, root_of
+from .puppets import LateClock, await_end, error_of, revoke, root_of
 
 # The first test of a program waits for its compiler.
 pytestmark = MARKS
@@ -158,6 +157,55 @@ class TestJWT:
         assert "audience" in error_of(log_in("other"))
 
 
+class TestRedis:
+    @pytest.fixture(scope="class")
+    def redis(self):
+        server = Redis()
+        yield server
+        server.remove()
+
+    @pytest.fixture(scope="class")
+    def engine(self, site, node, redis):
+        engine = site.puppet(node, "database", "redis").register(args=[], env=[]).mount(type="database")
+        redis.run("ask", "acl", "setuser", "manager", "on", ">first", "~*", "+@all")
+        login = {"username": "manager", "password": "first", "allowed_roles": "*"}
+        engine.write("config/main", **redis.configuration() | login | {"plugin_name": engine.name})
+        engine.write("roles/app", db_name="main", creation_statements=['["~*", "+@all"]'], default_ttl=600)
+        return engine
+
+    @staticmethod
+    def can_log_in(redis, username, password, **_):
+        with socket.create_connection(("127.0.0.1", redis.port)) as connection:
+            connection.sendall(f'AUTH "{username}" "{password}"\r\n'.encode())
+            return connection.recv(100).startswith(b"+OK")
+
+    def test_a_user_can_log_in(self, redis, engine):
+        assert self.can_log_in(redis, **engine.read("creds/app"))
+
+    def test_a_lease_is_renewed(self, root, engine):
+        fields = {"lease_id": root.request("GET", f"{engine.path}/creds/app")["lease_id"], "increment": 900}
+        assert root.request("POST", "sys/leases/renew", fields)["lease_duration"] == 900
+
+    def test_a_revoked_user_cannot_log_in(self, root, redis, engine):
+        lease = root.request("GET", f"{engine.path}/creds/app")
+        revoke(root, lease)
+        assert not self.can_log_in(redis, **lease["data"])
+
+    def test_a_static_role(self, redis, engine):
+        redis.run("ask", "acl", "setuser", "service", "on", ">known")
+        engine.write("static-roles/service", db_name="main", username="service", rotation_period="24h")
+        engine.write("rotate-role/service")
+        assert self.can_log_in(redis, **engine.read("static-creds/service"))
+
+    def test_a_root_rotation_ends_the_first_password(self, redis, engine):
+        engine.write("rotate-root/main")
+        assert not self.can_log_in(redis, "manager", "first")
+
+    def test_users_are_made_after_a_root_rotation(self, redis, engine):
+        engine.write("rotate-root/main")
+        assert self.can_log_in(redis, **engine.read("creds/app"))
+
+
 @pytest.mark.parametrize("program", ["puppet-2023", "puppet-openbao"], scope="class")
 class TestOtherSDKs:
     @pytest.fixture(scope="class")
@@ -191,26 +239,27 @@ class TestOtherSDKs:
         assert client.request("POST", "auth/token/renew-self")["auth"]["policies"] == ["a", "default"]
 
 
-class TestStoppedPlugin:
-    """The server waits 90 seconds for a response."""
+class TestRequestWithoutEnd:
+    """The process still answers gRPC, so the server waits its 90 seconds."""
 
     @pytest.fixture(scope="class")
-    def stopped(self, site, node):
+    def hung(self, site, node):
         puppet = site.puppet(node).enable()
         puppet.process = puppet.pid()
-        # Keeps the next process from ending the problem before it is seen.
-        with puppet.hanging("start"):
-            os.kill(puppet.process, signal.SIGSTOP)
-            puppet.response = puppet.answer("GET", "process")
-            puppet.await_problem()
+        # The hanging start keeps the next process from ending the problem before it is seen.
+        with puppet.hanging("start"), puppet.hanging("read"), puppet.hanging("rollback"):
+            puppet.response, puppet.kinds = puppet.answer("GET", "process"), puppet.problems()
         return puppet
 
-    def test_the_request_gets_503(self, stopped):
-        assert stopped.response.status == 503
+    def test_the_request_gets_503(self, hung):
+        assert hung.response.status == 503
 
-    def test_the_process_is_replaced(self, stopped):
-        await_end(stopped.process)
-        stopped.await_service()
+    def test_there_was_a_problem(self, hung):
+        assert "plugin_failing" in hung.kinds
+
+    def test_the_process_is_replaced(self, hung):
+        await_end(hung.process)
+        hung.await_service()
 
 
 class TestFailovers:
@@ -250,15 +299,16 @@ class TestEarlierRelease:
     @pytest.fixture(scope="class")
     def returned(self, site, binary):
         """A mount that has been under that release, with leases by what it has done to them."""
-        server = site.start()
+        server = site.prepare()
+        clock = LateClock(server)
+        server.start()
         puppet = site.puppet(server).enable()
         root = puppet.root
         puppet.write("entries/a", value="kept")
         puppet.leases = {name: puppet.issue(name, ttl=7200) for name in ("untouched", "revoked", "renewed")}
         puppet.leases["expired"] = puppet.issue("expired", ttl=600)
-        clock = Clock(server)
         server.stop()
-        clock.shift(900)
+        clock.advance(900)
         replace_program(server, program_of(BEFORE_PLUGINS))
         error_of(revoke(root, puppet.leases["revoked"]))
         error_of(root.answer("POST", "sys/leases/renew", {"lease_id": puppet.leases["renewed"]["lease_id"]}))
@@ -268,7 +318,7 @@ class TestEarlierRelease:
         # This rewrites the table of mounts.
         root.write("sys/mounts/kv", type="kv")
         replace_program(server, binary)
-        clock.shift(1800)
+        clock.advance(900)
         return puppet
 
     def test_the_mount_has_its_data(self, returned):

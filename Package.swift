@@ -435,7 +435,8 @@ let cli = Folder(
         "KubernetesCommands", "MigrationCommands",
       ]),
     Module(
-      "ConfigurationAsCode", imports: ["AccessPolicy", "Client", "FieldCopies", "HCL", "HTTPClientAPI"], tests: []),
+      "ConfigurationAsCode",
+      imports: ["AccessPolicy", "Client", "EngineAPI", "FieldCopies", "HCL", "HTTPClientAPI", "PluginAPI"], tests: []),
     Module(
       "ConfigurationCommands",
       imports: [
@@ -486,8 +487,8 @@ let program = Folder(
         "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",
         "LDAPMethod", "LocalSnapshotStorage", "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal",
-        "PKIEngine", "PluginHost", "PluginPrograms", "PodCertificates", "ProbeEndpoints", "RabbitMQEngine",
-        "RaftStore", "Reconciliation",
+        "PKIEngine", "PluginAPI", "PluginHost", "PluginPrograms", "PodCertificates", "ProbeEndpoints",
+        "RabbitMQEngine", "RaftStore", "Reconciliation",
         "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "SelfInitialization",
         "ServerConfiguration", "ServerLogging", "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal",
         "SnapshotStorageAPI", "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI",

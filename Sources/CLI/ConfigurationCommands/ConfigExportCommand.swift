@@ -8,10 +8,10 @@ struct ConfigExportCommand: Command {
   let synopsis = "Write a server's configuration as files"
   let usage = "FOLDER"
   let details = """
-    Writes mounts, auth methods, roles, policies, audit devices, quotas, database connections, groups
-    and namespaces as HCL files. "config plan" shows no changes for them. Files contain references to
-    environment variables in place of secrets. A warning names each mount whose contents are not
-    exported, such as the secrets of a KV engine.
+    Writes mounts, auth methods, plugins, roles, policies, audit devices, quotas, database connections,
+    groups and namespaces as HCL files. "config plan" shows no changes for them. Files contain
+    references to environment variables in place of secrets. A warning names each mount whose contents
+    are not exported, such as the secrets of a KV engine.
 
         $ coffer config export infrastructure
 
@@ -25,7 +25,7 @@ struct ConfigExportCommand: Command {
     becomes a comment, and the exit status is 2. -prune never deletes it.
 
     The server does not reveal whether some secrets are set, so add their references yourself:
-    client_tls_cert and client_tls_key of the LDAP engine, and aws_session_token and
+    env of a plugin, client_tls_cert and client_tls_key of the LDAP engine, and aws_session_token and
     google_service_account_key of a snapshot_schedule.
 
     -format=tofu writes resources for the Vault provider to vault.tf, and import blocks to imports.tf.
@@ -98,6 +98,9 @@ struct ConfigExportCommand: Command {
     for mount in ExportedFiles.uncoveredMounts(objects) {
       call.warn("Not exported: the contents of \(mount.title)")
     }
+    for plugin in objects where plugin.kind.name == "plugin" {
+      call.warn("Not exported: env of \(plugin.title), if it has any. The server never returns it")
+    }
     do throws(FileError) {
       for file in files {
         let path = "\(folder)/\(file.path)"
@@ -113,7 +116,7 @@ struct ConfigExportCommand: Command {
   /// Kinds for which tokens for exports often lack the rights.
   private static let optionalKinds: StringMap<String> = [
     "snapshot_schedule": "schedules of snapshots", "namespace": "namespaces", "access_role": "access roles",
-    "control_group_config": "the settings of control groups",
+    "control_group_config": "the settings of control groups", "plugin": "plugins",
   ]
 
   private static func read(

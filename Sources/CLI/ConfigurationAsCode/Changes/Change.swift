@@ -20,6 +20,11 @@ package struct Change: Sendable {
   package var sendsSecrets = false
   /// Why the change cannot be made. Then nothing is changed at all.
   package var refusal: String?
+  /// For a mount or a database connection: the checksum of its plugin, if the files declare that.
+  var program: String?
+
+  /// Whether the object's `plugin_version` is known only after its plugin has been registered.
+  var awaitsVersion: Bool { program != nil && object.fields["plugin_version"] == nil }
 
   /// Whether this change has to wait, because an earlier one has failed.
   package func waits(for failed: Change) -> Bool {

@@ -34,6 +34,7 @@ package struct Comparison: Sendable {
   private func mayDestroy(_ kind: ObjectKind) -> Bool {
     switch kind.name {
     case "namespace": destroyable.contains { $0.hasPrefix("sys/namespaces/") }
+    case "plugin": destroyable.contains { $0.hasPrefix("sys/plugins/catalog/") }
     case "audit_device": destroyable.contains { $0.hasPrefix("audit/") || $0.hasPrefix("sys/audit/") }
     default: !destroyable.isEmpty && kind.holdsData
     }
@@ -57,15 +58,18 @@ package struct Comparison: Sendable {
     let groups = StringSet((declared + server.objects).filter { $0.kind.name == "group" }.map(\.name))
     let connections = DatabaseConnections(declared: declared, existing: server.objects)
     let adoption = Adoption(declared: declared, existing: existing)
+    let plugins = DeclaredPlugins(declared: declared, existing: server.objects)
     var changes: [Change] = []
-    for object in ObjectOrder.sorted(declared) {
+    for object in ObjectOrder.sorted(declared).map(plugins.completed) {
       let recorded = server.secretVersions[object.path] ?? 1
-      guard var change = change(of: object, from: existing[object.path], secretVersion: recorded) else { continue }
+      let previous = existing[plugins.storedPath(of: object)]
+      guard var change = change(of: object, from: previous, secretVersion: recorded, plugins) else { continue }
+      change.program = plugins.program(of: object)
       if let path = object.ownerPath, !Self.accepts(object.kind, mountTypes[path]) {
         change.refusal = "there is no mount at \"\(object.mount)\" that has such objects. Declare it, too"
       }
-      change.refusal =
-        change.refusal ?? missing(change, groups) ?? withoutKey(change) ?? unsupported(change, server.catalog)
+      change.refusal = change.refusal ?? missing(change, groups) ?? withoutKey(change)
+      if !plugins.provide(for: object) { change.refusal = change.refusal ?? unsupported(change, server.catalog) }
       change.refusal = change.refusal ?? occupied(change, mountTypes) ?? connections.refusal(change)
       if change.refusal == nil, !adopting.contains(object.app), adoption.isAdoption(change) {
         change.refusal =
@@ -74,7 +78,12 @@ package struct Comparison: Sendable {
       }
       changes.append(change)
     }
-    return changes + deletions(declared, server)
+    changes += deletions(declared, server, plugins)
+    return changes.map { change in
+      var change = change
+      change.refusal = change.refusal ?? plugins.refusal(change, after: changes)
+      return change
+    }
   }
 
   private static func accepts(_ kind: ObjectKind, _ type: String?) -> Bool {
@@ -88,7 +97,8 @@ package struct Comparison: Sendable {
 
   private func unsupported(_ change: Change, _ catalog: PluginCatalog) -> String? {
     let isNew = change.action == .create || change.action == .replace
-    return isNew || change.fields.contains { $0.field == "plugin_name" } ? catalog.refusal(change.object) : nil
+    let hasOtherPlugin = change.fields.contains { ["plugin_name", "plugin_version"].contains($0.field) }
+    return isNew || hasOtherPlugin ? catalog.refusal(change.object) : nil
   }
 
   /// A mount cannot be above or below another one.
@@ -128,14 +138,18 @@ package struct Comparison: Sendable {
   // MARK: Declared objects
 
   private func change(
-    of object: ConfigurationObject, from previous: ConfigurationObject?, secretVersion: Int64
+    of object: ConfigurationObject, from previous: ConfigurationObject?, secretVersion: Int64,
+    _ plugins: DeclaredPlugins
   ) -> Change? {
-    let fields = fieldChanges(previous, object)
+    var fields = fieldChanges(previous, object)
     guard let previous else {
       return Change(
         action: .create, object: object, previous: nil, fields: fields, sendsSecrets: !object.references.isEmpty)
     }
-    let sendsSecrets = !object.references.isEmpty && object.version > secretVersion
+    fields += plugins.runningChanges(previous, object)
+    // Each registration replaces the variables of a plugin. The server never changes them, so none is outdated.
+    let replacesSecrets = object.kind.name == "plugin" && !fields.isEmpty
+    let sendsSecrets = !object.references.isEmpty && (object.version > secretVersion || replacesSecrets)
     if fields.isEmpty && !sendsSecrets { return nil }
     let isFixed = fields.contains { object.kind.field($0.field)?.isFixed == true }
     var change = Change(
@@ -171,10 +185,12 @@ package struct Comparison: Sendable {
 
   // MARK: Other objects
 
-  private func deletions(_ declared: [ConfigurationObject], _ server: ServerState) -> [Change] {
+  private func deletions(
+    _ declared: [ConfigurationObject], _ server: ServerState, _ plugins: DeclaredPlugins
+  ) -> [Change] {
     let kinds = StringSet(declared.map(\.kind.name))
     // A mount stays if it has declared objects.
-    let paths = StringSet(declared.map(\.path)).union(declared.compactMap(\.ownerPath))
+    let paths = StringSet(declared.map(plugins.storedPath)).union(declared.compactMap(\.ownerPath))
     let extra = server.objects.filter { object in
       object.kind.hasName && !paths.contains(object.path) && !object.kind.builtinNames.contains(object.name)
         && object.isAddressable && (deletesUndeclared && kinds.contains(object.kind.name) || isDestroyable(object))

@@ -51,6 +51,9 @@ struct BlockReader {
     let reader = kind.name == "policy" ? BlockReader(variables: variables.forPolicy) : self
     for item in body.items { try reader.add(item, to: &object) }
     if kind.name == "mount" { object.fields = MountFields.normalized(object.fields) }
+    if kind.name == "plugin" { try PluginFields.complete(&object) }
+    // The server takes an empty version for none that was given.
+    if object.canonical("plugin_version") == "" { object.fields["plugin_version"] = nil }
     try check(object)
     return object
   }
@@ -79,9 +82,9 @@ struct BlockReader {
       return
     }
     let value = try located(position) { () throws(ConfigurationFileError) in try json(item) }
-    if item.key == "version" {
+    if item.key == object.kind.secretVersionField {
       guard let version = FieldValue.canonical(value, .number).int64Value, version > 0 else {
-        throw ConfigurationFileError("\"version\" must be a positive number", at: position)
+        throw ConfigurationFileError("\"\(item.key)\" must be a positive number", at: position)
       }
       object.version = version
       return

@@ -65,6 +65,7 @@ package struct ExportedFiles {
     case "auth_method", "token_role": "auth"
     case "mount": "mounts"
     case "audit_device": "audit"
+    case "plugin": "plugins"
     case "group": "groups"
     case "access_role", "control_group_config": "approvals"
     case "snapshot_schedule": "snapshots"

@@ -1,3 +1,4 @@
+internal import Client
 internal import HCL
 package import JSONText
 internal import Primitives
@@ -23,6 +24,10 @@ package struct ConfigurationObject: Sendable {
   /// The IDs that the server has given to a group and to its alias. Empty for other objects.
   var id = ""
   var aliasID = ""
+  /// Nil unless this is the server's form of a plugin's mount.
+  var running: RunningPlugin?
+  /// For the server's form of a plugin: the mounts that use this entry.
+  var pluginMounts: [ConfigurationObject] = []
 
   package init(_ kind: ObjectKind, mount: String = "", name: String = "", fields: JSONObject) {
     self.kind = kind
@@ -32,7 +37,9 @@ package struct ConfigurationObject: Sendable {
   }
 
   /// The object's path in the API, which identifies it in its namespace.
-  package var path: String { kind.path(mount: mount, name: name) }
+  package var path: String {
+    kind.path(mount: mount, name: name) + (entryVersion.isEmpty ? "" : "?version=\(entryVersion)")
+  }
 
   /// The path in the API as the namespace of the command has it.
   package var completePath: String { namespace + path }
@@ -45,7 +52,9 @@ package struct ConfigurationObject: Sendable {
       && !text.split(separator: "/", omittingEmptySubsequences: false).contains { ["", ".", ".."].contains($0) }
   }
 
-  package var title: String { namespace.isEmpty ? heading : "\(heading) in \(namespace)" }
+  package var title: String {
+    heading + (entryVersion.isEmpty ? "" : " \(entryVersion)") + (namespace.isEmpty ? "" : " in \(namespace)")
+  }
 
   /// The object as a file declares it, such as `kubernetes_role "kubernetes" "billing"`.
   var heading: String {

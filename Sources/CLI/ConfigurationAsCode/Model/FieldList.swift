@@ -38,6 +38,8 @@ enum FieldList {
     if isComputed { words.removeFirst() }
     let isTransient = words.first == "transient"
     if isTransient { words.removeFirst() }
+    let isOptional = words.first == "optional"
+    if isOptional { words.removeFirst() }
     guard let type = words.popFirst() else { return [] }
     return words.map { word in
       if type == "declared" {
@@ -50,6 +52,7 @@ enum FieldList {
       field.isFixed = isFixed
       field.isComputed = isComputed
       field.isTransient = isTransient
+      field.isOptional = isOptional
       return field
     }
   }

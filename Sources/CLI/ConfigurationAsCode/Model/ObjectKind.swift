@@ -42,7 +42,11 @@ package struct ObjectKind: Sendable {
   /// Whether the server has no such configuration until it is written. Others always exist, with their defaults.
   package var existsOnlyIfWritten = false
   /// Whether only the root namespace has such objects.
-  package var isOnlyInRoot: Bool { ["sys/audit/", "sys/quotas/", "sys/storage/"].contains { path.hasPrefix($0) } }
+  package var isOnlyInRoot: Bool {
+    ["sys/audit/", "sys/plugins/", "sys/quotas/", "sys/storage/"].contains { path.hasPrefix($0) }
+  }
+  /// The field of a block that sets `ConfigurationObject.version`.
+  var secretVersionField: String = "version"
   /// Names of objects that the server creates and keeps.
   package var builtinNames: StringSet = []
 
@@ -63,7 +67,7 @@ package struct ObjectKind: Sendable {
   package var isPlain: Bool {
     ![
       "mount", "auth_method", "audit_device", "namespace", "group", "oidc_key", "oidc_assignment", "oidc_provider",
-      "pki_issuer", "pki_default_issuer",
+      "pki_issuer", "pki_default_issuer", "plugin",
     ].contains(name)
   }
 

@@ -25,6 +25,7 @@ package enum ObjectKinds {
     duration default_lease_ttl max_lease_ttl
     text listing_visibility
     list audit_non_hmac_request_keys audit_non_hmac_response_keys passthrough_request_headers allowed_response_headers
+    optional text plugin_version
     """
 
   /// The settings that the tokens of all auth methods share.
@@ -39,7 +40,7 @@ package enum ObjectKinds {
   // MARK: The server
 
   private static let serverKinds: [ObjectKind] = [
-    auditDevice, secretsMount, authMethod, policy, passwordPolicy, rateLimit, rateLimitConfig, leaseLimit,
+    auditDevice, plugin, secretsMount, authMethod, policy, passwordPolicy, rateLimit, rateLimitConfig, leaseLimit,
   ]
 
   private static let auditDevice = ObjectKind(
@@ -50,6 +51,18 @@ package enum ObjectKinds {
     fixed map options
     """
   ).with { $0.holdsData = true }
+
+  /// An entry of the catalog, with a name such as `secret/consul`. The server never tells whether it has variables, so no
+  /// response has their mark.
+  private static let plugin: ObjectKind = ObjectKind(
+    "plugin", at: "sys/plugins/catalog/{name}",
+    """
+    computed text version
+    text command sha256
+    statements args
+    secret env=env_set
+    """
+  ).with { $0.secretVersionField = "env_version" }
 
   private static let secretsMount = ObjectKind("mount", at: "sys/mounts/{name}", mount).with {
     $0.updatePath = "sys/mounts/{name}/tune"
@@ -282,7 +295,7 @@ package enum ObjectKinds {
     duration rotation_period rotation_window
     text rotation_schedule
     declared disable_automated_rotation
-    without plugin_version rotation_policy skip_static_role_import_rotation
+    without rotation_policy skip_static_role_import_rotation
     """
   ).with {
     $0.hasOtherFields = true

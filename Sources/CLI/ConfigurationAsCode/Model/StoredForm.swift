@@ -7,6 +7,8 @@ enum StoredForm {
   static func of(_ value: JSONValue, _ field: Field, _ kind: ObjectKind) -> JSONValue {
     switch (kind.name, field.name) {
     case ("mount", "options"): MountFields.withoutDefaultVersion(value)
+    case ("plugin", "version"), (_, "plugin_version"): PluginFields.canonical(version: value)
+    case ("plugin", "sha256"): .string(value.stringValue?.lowercased() ?? "")
     case ("aws_secrets_role", "policy_document"): compact(value)
     case ("aws_config", "allowed_sts_header_values"), ("ldap_group", "policies"), ("ldap_user", "policies"),
       ("token_role", "allowed_policies"):

@@ -33,6 +33,10 @@ struct OpenTofuAttributes {
 
   /// Mount and name.
   mutating func addIdentity(of object: ConfigurationObject) {
+    if object.kind.name == "plugin" {
+      add("type", expression: OpenTofuText.quoted(object.pluginIdentity.type))
+      return add("name", expression: OpenTofuText.quoted(object.pluginIdentity.name))
+    }
     if object.kind.hasMount { add(resource.mount, expression: OpenTofuText.quoted(object.mount)) }
     if object.kind.hasName { add(resource.name, expression: OpenTofuText.quoted(object.name)) }
   }
@@ -40,8 +44,7 @@ struct OpenTofuAttributes {
   mutating func addFields(of object: ConfigurationObject, except others: [String] = []) {
     let fields = object.kind.fields.filter { !others.contains($0.name) }
     for field in fields {
-      // The provider may not know the optional ones.
-      if field.isOptional || resource.unsupported.contains(field.name) {
+      if field.isOptional && !resource.optional.contains(field.name) || resource.unsupported.contains(field.name) {
         omit(field, object)
       } else if let spelling = resource.spellings[field.name] {
         guard isWritten(field, object) else { continue }

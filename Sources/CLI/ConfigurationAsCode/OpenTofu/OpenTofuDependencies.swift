@@ -24,6 +24,9 @@ struct OpenTofuDependencies {
       }
       paths = [owner] + earlier.map(\.path)
     }
+    if let plugin = object.usedPlugin {
+      paths += (objects[""] ?? []).filter { $0.kind.name == "plugin" && $0.name == plugin }.map(\.path)
+    }
     if !text("db_name").isEmpty { paths.append("\(object.mount)/config/\(text("db_name"))") }
     if !text("password_policy").isEmpty { paths.append("sys/policies/password/\(text("password_policy"))") }
     if object.kind.name == "oidc_role" { paths.append("identity/oidc/key/\(text("key"))") }

@@ -55,7 +55,7 @@ package struct OpenTofuFiles {
         omitted.append("\(object.title), because \(obstacle)")
         continue
       }
-      let words = [object.mount, object.name].filter { !$0.isEmpty }
+      let words = [object.mount, object.name, object.entryVersion].filter { !$0.isEmpty }
       let label = newLabel(resource.type, words.isEmpty ? "server" : words.joined(separator: "_"))
       known[object.path] = "\(resource.type).\(label)"
       if resource.includesMount, let owner = object.ownerPath { known[owner] = "\(resource.type).\(label)" }

@@ -14,6 +14,8 @@ struct OpenTofuResource: Sendable {
   var spellings: StringMap<OpenTofuSpelling> = [:]
   /// Fields that the resource does not have.
   var unsupported: [String] = []
+  /// The optional fields that the resource has. The provider may not know others.
+  var optional: [String] = []
   /// Fields that are written even with their default, because the provider needs them or has another default.
   var explicit: [String] = []
   /// Attributes that the provider would change after the import, because it has other defaults or misreads them.
@@ -43,6 +45,12 @@ struct OpenTofuResource: Sendable {
   }
 
   func id(of object: ConfigurationObject) -> String {
-    object.kind.name == "group" ? object.id : object.kind.path(mount: object.mount, name: object.name, template: id)
+    switch object.kind.name {
+    case "group": return object.id
+    case "plugin":
+      let (type, name) = object.pluginIdentity
+      return type + (object.entryVersion.isEmpty ? "" : "/version/\(object.entryVersion)") + "/name/\(name)"
+    default: return object.kind.path(mount: object.mount, name: object.name, template: id)
+    }
   }
 }

@@ -10,7 +10,8 @@ enum OpenTofuResources {
 
   static let mount = OpenTofuResource(
     type: "vault_mount", id: "{name}", name: "path",
-    renamed: ["default_lease_ttl": "default_lease_ttl_seconds", "max_lease_ttl": "max_lease_ttl_seconds"])
+    renamed: ["default_lease_ttl": "default_lease_ttl_seconds", "max_lease_ttl": "max_lease_ttl_seconds"],
+    optional: ["plugin_version"])
 
   static let authMethod = OpenTofuResource(
     type: "vault_auth_backend", id: "{name}", name: "path",
@@ -24,6 +25,7 @@ enum OpenTofuResources {
 
   private static let server: StringMap<Resource> = [
     "audit_device": Resource(type: "vault_audit", id: "{name}", name: "path", explicit: ["options"]),
+    "plugin": Resource(type: "vault_plugin"),
     "mount": mount,
     "auth_method": authMethod,
     "policy": Resource(type: "vault_policy", id: "{name}"),

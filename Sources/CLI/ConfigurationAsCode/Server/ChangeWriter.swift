@@ -33,8 +33,11 @@ package struct ChangeWriter {
   package func make(_ change: Change) throws(Failure) {
     let object = change.object
     // Missing secrets must not leave a deleted object behind.
-    let fields = try self.fields(change)
+    var fields = try self.fields(change)
     do throws(APIError) {
+      let plugins = PluginWriter(client)
+      if change.action == .delete, object.kind.name == "plugin" { return try plugins.deregister(object) }
+      if change.awaitsVersion { fields["plugin_version"] = try plugins.reportedVersion(for: change) }
       if change.action == .delete || change.action == .replace {
         try client.accepted(APIRequest("DELETE", object.path))
         if object.kind.name == "namespace", try client.awaitDeletion(ofNamespace: object.name) != nil {
@@ -47,6 +50,7 @@ package struct ChangeWriter {
         isUpdate
         ? object.kind.path(mount: object.mount, name: object.name, template: object.kind.updatePath) : object.path
       switch object.kind.name {
+      case "plugin": try plugins.register(change, fields)
       case "group": try GroupWriter(client).write(object, fields)
       case "oidc_key", "oidc_assignment", "oidc_provider": try OIDCWriter(client).write(object, fields)
       case "pki_issuer": try IssuerWriter(client).write(object, fields, isNew: !isUpdate)
@@ -56,6 +60,7 @@ package struct ChangeWriter {
         let warnings = try client.accepted(APIRequest("POST", path, body: body))?.warnings ?? []
         // A secret cannot be read back, so only a warning tells that it may be wrong.
         if change.sendsSecrets, !warnings.isEmpty { client.warn(warnings) }
+        if isUpdate { try plugins.finishTuning(change) }
       }
       if change.sendsSecrets, let store { try record(object, store) }
     } catch { throw .server(error) }
@@ -68,6 +73,15 @@ package struct ChangeWriter {
       let fields = try self.fields(change)
       do throws(APIError) { try OIDCWriter(client).write(change.object, fields) } catch { throw .server(error) }
     }
+  }
+
+  /// Ends the change of a plugin's entry without a version. If the new program reports one, the server has added an
+  /// entry instead, and the earlier one can go once its mounts have been tuned.
+  package func removeSupersededEntry(_ change: Change) throws(APIError) {
+    guard let previous = change.previous, previous.kind.name == "plugin", change.action == .update,
+      previous.entryVersion.isEmpty, previous.text("sha256") != change.object.text("sha256")
+    else { return }
+    try PluginWriter(client).deregister(previous)
   }
 
   /// All declared fields, since some endpoints reset those that are not sent, and the defaults of fields that only the

@@ -7,6 +7,8 @@ internal import Primitives
 package struct PluginCatalog: Sendable {
   /// Names by class: `secret`, `auth` and `database`. Nothing is refused for a missing class.
   private var names: StringMap<StringSet> = [:]
+  /// The entries that are not built in, each with the name of its `plugin` block.
+  private(set) var registered: [(name: String, version: String, sha256: String)] = []
 
   package init() {}
 
@@ -14,6 +16,12 @@ package struct PluginCatalog: Sendable {
     for pluginClass in ["secret", "auth", "database"] {
       guard let list = data[pluginClass]?.arrayValue, !list.isEmpty else { continue }
       names[pluginClass] = StringSet(list.compactMap(\.stringValue))
+    }
+    // The lists of names lack the plugins that have only entries with versions.
+    for entry in data["detailed"]?.arrayValue ?? [] where entry["builtin"] == false {
+      func text(_ field: String) -> String { entry[field]?.stringValue ?? "" }
+      names[text("type")]?.insert(text("name"))
+      registered.append(("\(text("type"))/\(text("name"))", text("version"), text("sha256")))
     }
     // The old name of the KV engine is not in the catalog.
     names["secret"]?.insert("generic")
@@ -30,9 +38,17 @@ package struct PluginCatalog: Sendable {
   func refusal(_ object: ConfigurationObject) -> String? {
     guard let (pluginClass, field) = Self.field(object.kind), let known = names[pluginClass] else { return nil }
     let type = object.fields[field]?.stringValue ?? ""
-    if known.contains(type) { return nil }
+    if known.contains(type) { return missingVersion(object) }
     let problem = type.isEmpty ? "\"\(field)\" is missing" : "the server has no \(field) \(HCLText.quoted(type))"
     return "\(problem). It has \(known.sorted().joined(separator: ", "))"
+  }
+
+  private func missingVersion(_ object: ConfigurationObject) -> String? {
+    let wanted = object.text("plugin_version")
+    let versions = registered.filter { $0.name == object.usedPlugin }.map(\.version)
+    if wanted.isEmpty || versions.isEmpty || versions.contains(wanted) { return nil }
+    let known = versions.map { $0.isEmpty ? "one without a version" : $0 }.joined(separator: ", ")
+    return "the server has no plugin_version \(HCLText.quoted(wanted)). It has \(known)"
   }
 
   private static func field(_ kind: ObjectKind) -> (pluginClass: String, field: String)? {

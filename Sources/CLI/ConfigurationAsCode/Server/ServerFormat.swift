@@ -23,8 +23,11 @@ enum ServerFormat {
     case "cert_config":
       // The server returns 0 for a size that was never set, but does not accept it.
       for name in ["ocsp_cache_size", "role_cache_size"] where data[name] == 0 { data[name] = nil }
+    case "plugin" where data["version"] == "": data["version"] = nil
     default: break
     }
+    // The version of a built-in engine belongs to one release of the server.
+    if data["plugin_version"]?.stringValue?.contains("+builtin") == true { data["plugin_version"] = nil }
     return JSONObject(
       members: data.members.filter { member in
         if let field = kind.field(member.name) { return !field.isSecret }

@@ -29,6 +29,7 @@ package struct ServerReader {
       case ("mount", _): objects += mounts
       case ("auth_method", _): objects += methods
       case ("audit_device", _): objects += try table(kind)
+      case ("plugin", _): objects += try plugins(kind)
       case ("namespace", _): objects += try namespaces(kind)
       case ("group", _): objects += try GroupReader(client).groups(kind)
       case ("oidc_key", _), ("oidc_assignment", _), ("oidc_provider", _):
@@ -57,7 +58,26 @@ package struct ServerReader {
   /// Returns the server's form of a declared object, or nil if it has none.
   func stored(_ object: ConfigurationObject) throws(APIError) -> ConfigurationObject? {
     if object.kind.isPlain { return try one(object.kind, mount: object.mount, name: object.name) }
-    return try read([object.kind], of: object.ownerPath.map { [$0] }).objects.first { $0.path == object.path }
+    let all = try read([object.kind], of: object.ownerPath.map { [$0] }).objects
+    let path = DeclaredPlugins(declared: [object], existing: all).storedPath(of: object)
+    return all.first { $0.path == path }
+  }
+
+  /// The entries of the catalog that are not built in.
+  private func plugins(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
+    let catalog = PluginCatalog(try client.stored("sys/plugins/catalog", unknownPath: unknownPath)?.data ?? [:])
+    if catalog.registered.isEmpty { return [] }
+    var mounts: [ConfigurationObject] = []
+    for kind in ["mount", "auth_method"].compactMap(ObjectKinds.named) { mounts += try table(kind) }
+    var plugins: [ConfigurationObject] = []
+    for (name, version, _) in catalog.registered {
+      let query = version.isEmpty ? [] : [(name: "version", value: version)]
+      guard let data = try client.stored(kind.path(mount: "", name: name), query: query)?.data else { continue }
+      var plugin = ConfigurationObject(kind, name: name, fields: ServerFormat.decoded(data, kind))
+      plugin.pluginMounts = mounts.filter { $0.usedPlugin == name && $0.text("plugin_version") == version }
+      plugins.append(plugin)
+    }
+    return plugins
   }
 
   private func mounts(
@@ -90,8 +110,10 @@ package struct ServerReader {
     let data = try client.stored(kind.listPath(mount: ""))?.data ?? [:]
     return data.sorted.members.compactMap { member in
       guard let info = member.value.objectValue, member.name.hasSuffix("/") else { return nil }
-      return ConfigurationObject(
+      var object = ConfigurationObject(
         kind, name: String(member.name.dropLast()), fields: ServerFormat.decoded(info, kind))
+      object.running = RunningPlugin(mount: member.value)
+      return object
     }
   }
 

@@ -72,6 +72,7 @@ struct AccessPlan {
     let object = change.object
     if case .secretsEngine = object.kind.owner { return nil }
     if harmlessKinds.contains(object.kind.name) || object.path.hasPrefix("identity/oidc/") { return nil }
+    if object.kind.name == "plugin", object.pluginIdentity.type != "auth" || change.action != .update { return nil }
     // They have no holders at first, and lose them only with their own deletion.
     if ["auth_method", "namespace"].contains(object.kind.name), [.create, .update].contains(change.action) {
       return nil

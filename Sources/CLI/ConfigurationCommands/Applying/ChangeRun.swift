@@ -79,6 +79,11 @@ struct ChangeRun {
     } catch {
       fail("keys", "Error allowing new clients to use their keys: \(error)")
     }
+    for change in made where failed.isEmpty {
+      do throws(APIError) { try writers[change.object.namespace]?.removeSupersededEntry(change) } catch {
+        fail(change.object.title, "Error removing the earlier entry of \(change.object.title): \(error)")
+      }
+    }
   }
 
   /// The server responds to most writes without content, and so can a proxy that has not passed them on.

@@ -35,6 +35,9 @@ struct ConfigurationRights {
     if declared.namespace.isEmpty, kinds.contains(where: PluginCatalog.describes) {
       policy.allow(.read, path: "sys/plugins/catalog")
     }
+    if declared.namespace.isEmpty, makesChanges, declared.objects.contains(where: \.mayNeedReload) {
+      policy.allow(.update, path: "sys/plugins/reload/*")
+    }
     if declared.namespace.isEmpty, comparison.keepsPoliciesOfLogins, kinds.contains(where: { $0.name == "policy" }) {
       policy.allow(.list, .sudo, path: "sys/emergency-access")
       policy.allow(.read, .sudo, path: "sys/emergency-access/*")
@@ -58,6 +61,7 @@ struct ConfigurationRights {
   }
 
   fileprivate func require(_ kind: ObjectKind, _ policy: inout RequiredPolicy) {
+    if kind.name == "plugin" { return requirePlugins(&policy) }
     switch kind.owner {
     case .server: break
     case .secretsEngine: policy.allow(.read, path: "sys/mounts")
@@ -97,6 +101,16 @@ struct ConfigurationRights {
       }
     default: break
     }
+  }
+
+  /// The mount tables show which programs run.
+  private func requirePlugins(_ policy: inout RequiredPolicy) {
+    for path in ["sys/plugins/catalog", "sys/mounts", "sys/auth"] { policy.allow(.read, path: path) }
+    policy.allow(.read, .sudo, path: "sys/plugins/catalog/*")
+    guard makesChanges else { return }
+    // Even without `-prune`, a program that begins to report a version takes the place of an entry.
+    policy.allow(.create, .update, .delete, path: "sys/plugins/catalog/*")
+    policy.allow(.update, path: "sys/plugins/reload/*")
   }
 
   /// The mounts whose objects are read. All of them if objects can be deleted that the files do not declare.

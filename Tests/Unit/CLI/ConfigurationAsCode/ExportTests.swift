@@ -5,6 +5,9 @@ import Testing
 @testable import ConfigurationAsCode
 
 @Suite struct ExportTests {
+  /// The name and fields of a plugin cannot be any text, so `PluginTests` exports those.
+  private static let kinds: [String] = ObjectKinds.all.map(\.name).filter { $0 != "plugin" }
+
   /// A server without the secrets that files refer to.
   private func state(_ objects: [ConfigurationObject]) -> ServerState {
     var state = ServerState(objects: objects)
@@ -43,7 +46,7 @@ import Testing
   }
 
   @Test(
-    arguments: ObjectKinds.all.map(\.name),
+    arguments: kinds,
     [
       "plain", "a \"quoted\" \\ text", "two\nlines ${var.x}\n", "$${a} ${b", "tab\t, EOT\nEOT\n", "ü€\u{1}\u{7F}",
       "%{x}",
@@ -55,7 +58,7 @@ import Testing
     #expect(found.isEmpty, "\(found.flatMap(ChangeText.lines)) \(ExportedBlock(object).text())")
   }
 
-  @Test(arguments: ObjectKinds.all.map(\.name))
+  @Test(arguments: kinds)
   func objectsWithDefaultsAreUnchanged(kind: String) throws {
     let kind = try #require(ObjectKinds.named(kind))
     if kind.name == "policy" { return }  // the server refuses empty policies

@@ -20,6 +20,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case certificateExpired = "certificate_expired"
   case sealTokenExpiring = "seal_token_expiring"
   case sealOpenToPlugins = "seal_open_to_plugins"
+  case pluginMissing = "plugin_missing"
   case configurationInvalid = "configuration_invalid"
   case notificationFailed = "notification_failed"
   case checkFailed = "check_failed"

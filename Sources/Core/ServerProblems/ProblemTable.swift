@@ -102,6 +102,11 @@ extension ProblemKind {
         .warning, [.keepsHeartbeat], summary: "plugins can use the cloud identity of a seal",
         remedy: "give the seal credentials of its own, and take its rights from the machine's identity",
         runbook: "other-problems", end: "plugins cannot use the identity of a seal")
+    case .pluginMissing:
+      ProblemDefinition(
+        .warning, summary: "the node could not start a plugin that is in use",
+        remedy: "put the registered program into plugin_directory on this node", runbook: "a-node-that-lacks-a-plugin",
+        end: "the node can start the plugin, or nothing uses it")
     case .configurationInvalid:
       ProblemDefinition(
         .failure, summary: "the node could not start with its configuration files",

@@ -117,7 +117,8 @@ struct ServerProcess {
     certificates.start()
     let problems = ProblemWatch(
       node: node, process: ProcessChecks(plan, node: node, server: server, control: control),
-      delivery: DeliveryCheck(plan.settings.isDrill ? nil : plan.kubernetes, http: http), notifier: notifier)
+      delivery: DeliveryCheck(plan.settings.isDrill ? nil : plan.kubernetes, http: http),
+      plugins: PluginCheck(host: composition.pluginHost, folder: plan.plugins?.settings.folder), notifier: notifier)
     problems.start()
     printLine("==> Coffer server started! Log data will stream in below:\n")
     startup?.finish()

@@ -11,15 +11,17 @@ final class ProblemWatch: Sendable {
   private let node: Node
   private let process: ProcessChecks
   private let delivery: DeliveryCheck
+  private let plugins: PluginCheck
   private let notifier: Notifier?
   private let isStopped: ConditionLocked<Bool> = ConditionLocked(false)
   /// The time by which each group of checks must finish its next round, or be reported as hanging.
   private let deadlines: Locked<StringMap<Deadline>> = Locked([:])
 
-  init(node: Node, process: ProcessChecks, delivery: DeliveryCheck, notifier: Notifier?) {
+  init(node: Node, process: ProcessChecks, delivery: DeliveryCheck, plugins: PluginCheck, notifier: Notifier?) {
     self.node = node
     self.process = process
     self.delivery = delivery
+    self.plugins = plugins
     self.notifier = notifier
   }
 
@@ -42,6 +44,7 @@ final class ProblemWatch: Sendable {
       node.storeProblems()
     }
     every(.seconds(2), "Kubernetes") { [self] in delivery.run(for: node) }
+    every(.seconds(1), "plugins") { [self] in plugins.run(for: node) }
     if let notifier { every(.seconds(1), "notifications") { [self] in notifier.work(for: node) } }
   }
 

@@ -176,7 +176,7 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false, 
  * @param {string[]} versioned the mounts of KV version 2
  */
 function findingRow(finding, text, versioned) {
-  const isUnchecked = finding.kind === 'unchecked';
+  const isUnchecked = finding.kind.startsWith('unchecked');
   const isUnused = finding.kind === 'unused_capability';
   const corrected = () =>
     isUnused ? withListMoved(text.peek(), finding, versioned) : withSuggestion(text.peek(), finding);

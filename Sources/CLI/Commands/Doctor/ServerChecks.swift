@@ -276,6 +276,13 @@ struct ServerChecks {
     for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
       findings += authority(Invocation.trimmed(mount.name)).map { $0.about(mount: mount.name) }
     }
+    for (table, prefix) in [("auth", "auth/"), ("secret", "")] {
+      for mount in mounts[table]?.objectValue?.members ?? [] where RunningPlugin(mount: mount.value) != nil {
+        let path = prefix + mount.name
+        let text = "it is a plugin, so its settings, roles and users are not checked"
+        findings.append(DoctorFinding(.skipped, Invocation.trimmed(path), text).about(mount: path))
+      }
+    }
     let databases = (mounts["secret"]?.objectValue?.members ?? []).filter { $0.value["type"] == "database" }
       .map(\.name)
     return findings + (isQuick ? [] : RecoveryChecks(client: client).databaseUsers(in: databases))

@@ -22,6 +22,8 @@ struct PolicyCheckCommand: Command {
     - grants something that its paths do not support, such as read on pki/issue/web (unused_capability).
     - is outside the mounts that the caller may see, or beyond 512 bytes, 1,000 rules or 2 seconds
     (unchecked).
+    - is in the mount of a plugin, whose paths the server does not know (unchecked_plugin). Nothing can
+    change that, so this kind alone does not make the command fail.
     """
   let arity: Arity = .exactly(1)
   let argumentKinds: [ArgumentKind] = [.file]
@@ -43,6 +45,7 @@ struct PolicyCheckCommand: Command {
       (response["warnings"]?.arrayValue ?? []).compactMap(\.stringValue)
       + findings.map { "Line \($0["line"]?.int64Value ?? 0): \($0["text"]?.stringValue ?? "")" }
     if output.isTable { output.line(lines.isEmpty ? "Success! Every rule can match." : lines.joined(separator: "\n")) }
-    if !lines.isEmpty { throw .remote("Rules that need attention: \(lines.count)") }
+    let count = lines.count - findings.count { $0["kind"] == "unchecked_plugin" }
+    if count > 0 { throw .remote("Rules that need attention: \(count)") }
   }
 }

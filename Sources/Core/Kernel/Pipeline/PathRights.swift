@@ -29,6 +29,8 @@ package struct PathRights: Sendable {
   package private(set) var isMounted = false
   /// True if the mount's engine has a route for the path.
   package private(set) var hasRoute = false
+  /// True if a plugin serves the mount. Its routes take all paths, also those that it does not have.
+  package private(set) var isForPlugin: Bool = false
   /// True if the route exists, but not in this namespace.
   package private(set) var isForRootNamespace: Bool = false
   package private(set) var hasOtherPaths = false
@@ -50,6 +52,7 @@ package struct PathRights: Sendable {
     else { return }
     defer { mount.leave() }
     isMounted = true
+    isForPlugin = mount.engine.external != nil
     guard let match = try? mount.engine.match(rest, isList: operation.listsNames) else { return }
     let route = match.route
     let mountPoint = mount.entry.requestPath

@@ -92,6 +92,7 @@ private struct SecretPresence {
       exists = false
       return
     }
+    guard mount.engine.external == nil else { return }
     if mount.entry.type == "kv", operation != .update {
       let fields: JSONObject = mount.isVersionedKV && version > 0 ? ["version": .int(version)] : [:]
       let found = try namespace.ask(operation, path + (operation == .list ? "/" : ""), fields, for: call)

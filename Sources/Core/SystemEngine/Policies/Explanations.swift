@@ -175,7 +175,12 @@ extension SystemEngine {
     guard rights.hasRoute else {
       return ["The engine mounted there has no such path: an allowed request finds nothing."]
     }
-    guard rights.distinguishesCreate, operation == .create || operation == .update else { return [] }
+    let isWrite = operation == .create || operation == .update
+    if rights.isForPlugin {
+      return ["A plugin is mounted there, and was not asked whether it has this path."]
+        + (isWrite ? ["The plugin decides whether a write needs \"create\" or \"update\"."] : [])
+    }
+    guard rights.distinguishesCreate, isWrite else { return [] }
     return ["A write to this path needs \"create\" if nothing exists there yet, and \"update\" otherwise."]
   }
 

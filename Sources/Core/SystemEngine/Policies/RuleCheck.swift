@@ -13,6 +13,7 @@ struct RuleCheck {
     case noRoute = "no_route"
     case unusedCapability = "unused_capability"
     case unchecked
+    case uncheckedPlugin = "unchecked_plugin"
   }
 
   struct Finding {
@@ -124,6 +125,9 @@ struct RuleCheck {
     }
     if rule.isMalformed { return nil }
     let home = mounts.first { (rule.path + "/").hasPrefix($0.entry.requestPath) }
+    if home?.engine.external != nil {
+      return finding(.uncheckedPlugin, rule, "was not checked: only the mount's plugin knows its paths.")
+    }
     // Nobody means `secret/{{…}}/*` for an entity with the name "data".
     let shape = home?.isVersionedKV == true ? rule.sampleShape : rule.shape
     let reached =

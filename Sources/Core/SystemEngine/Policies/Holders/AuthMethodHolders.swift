@@ -50,10 +50,10 @@ struct AuthMethodHolders {
   private(set) var isComplete: Bool = true
   private var isCaseSensitive: Bool = false
 
-  /// Nil for an unknown type.
+  /// Nil for an unknown type, and for a plugin.
   /// - Parameter policyNames: those that the patterns of token roles are compared with.
   init?(_ mount: Mount, policyNames: [String], until deadline: Deadline, _ call: Call) {
-    guard mount.hasEngine, let layout = Layout(type: mount.type.name) else { return nil }
+    guard mount.hasEngine, mount.engine.external == nil, let layout = Layout(type: mount.type.name) else { return nil }
     self.layout = layout
     self.mount = mount
     if layout.folders.contains(where: { $0.kind == .groupMapping }), let fields = ask(.read, "config", call) {

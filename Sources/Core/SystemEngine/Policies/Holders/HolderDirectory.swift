@@ -87,7 +87,9 @@ struct HolderDirectory {
       let method = AuthMethodHolders(mount, policyNames: policyNames, until: deadline, call)
       methods[mount.entry.accessor] = method
       all += method?.all ?? []
-      if method?.isComplete != true {
+      if mount.engine.external != nil {
+        gaps.append("The roles and users of \(mount.entry.requestPath) are unknown, because it is a plugin.")
+      } else if method?.isComplete != true {
         gaps.append("Not all roles and users of \(mount.entry.requestPath) could be read.")
       }
     }

@@ -221,6 +221,9 @@ struct ProposedChange {
     login path: String, _ holder: PolicyHolder?, _ data: JSONObject?, _ directory: HolderDirectory, _ call: Call
   ) throws {
     let mount = try call.namespace.mounts.resolve(path).flatMap { $0.mount.entry.mountClass == .auth ? $0.mount : nil }
+    guard mount?.engine.external == nil else {
+      return gaps.append("The change of \(path) was not compared, because only its plugin knows what it means.")
+    }
     guard let holder else { return try add(login: path, in: mount, data, directory, call) }
     attach(to: holder, data)
     guard let data else { return }

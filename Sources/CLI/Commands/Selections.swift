@@ -21,6 +21,7 @@ extension LeaseRevokeCommand: RequiresSelection {}
 extension NamespaceDeleteCommand: RequiresSelection {}
 extension NamespaceLockCommand: RequiresSelection {}
 extension NamespaceUnlockCommand: RequiresSelection {}
+extension PluginRuntimeDeregisterCommand: RequiresSelection {}
 extension PolicyDeleteCommand: RequiresSelection {}
 extension RaftRemovePeerCommand: RequiresSelection {}
 extension SecretsDisableCommand: RequiresSelection {}

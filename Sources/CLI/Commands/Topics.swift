@@ -131,7 +131,8 @@ extension CommandTopic {
     CommandTopic("plugin", "Manage the plugin catalog") {
       [
         PluginListCommand(), PluginInfoCommand(), PluginRegisterCommand(), PluginDeregisterCommand(),
-        PluginReloadCommand(), PluginReloadStatusCommand(), PluginRuntimeListCommand(),
+        PluginReloadCommand(), PluginReloadStatusCommand(), PluginRuntimeListCommand(), PluginRuntimeInfoCommand(),
+        PluginRuntimeRegisterCommand(), PluginRuntimeDeregisterCommand(),
       ]
     }
   }

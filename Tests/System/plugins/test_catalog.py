@@ -224,6 +224,24 @@ class TestCommands:
         assert output == f"Success! Deregistered secret plugin: {puppet.name}\n"
         assert root.answer("GET", f"{puppet.catalog_path}?version=v1.0.0").status == 404
 
+    def test_deregister_names_the_versions_that_exist(self, cli, versioned):
+        done = cli.run("plugin", "deregister", "secret", versioned.name)
+        assert done.returncode == 0 and "does not exist in the catalog" in done.stdout
+        assert "It has: v1.9.0" in done.stderr
+
+    @pytest.mark.parametrize(
+        "words",
+        [
+            "register -version=1 -oci_image=a secret a",
+            "register -version=1 -runtime=a secret a",
+            "register -version=1 -download secret a",
+            "runtime register -type=container a",
+        ],
+    )
+    def test_what_is_not_supported_says_so(self, cli, words):
+        done = cli.run("plugin", *words.split())
+        assert done.returncode == 2 and "not supported" in done.stderr
+
     def test_list(self, cli, versioned):
         rows = [line.split() for line in cli.output("plugin", "list").splitlines() if versioned.name in line]
         assert rows == [[versioned.name, "secret", version] for version in ("v1.9.0", "v1.10.0")]

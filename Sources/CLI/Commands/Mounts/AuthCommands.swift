@@ -23,7 +23,8 @@ struct AuthEnableCommand: Command {
   let synopsis = "Mount an auth method"
   let usage = "TYPE"
   let details = """
-    Mounts an auth method at auth/TYPE/, or at the path in -path.
+    Mounts an auth method at auth/TYPE/, or at the path in -path. TYPE is a built-in method, or the name
+    of a registered plugin: "plugin list auth" shows both.
 
         $ coffer auth enable userpass
         $ coffer auth enable -path=ci approle
@@ -42,7 +43,7 @@ struct AuthEnableCommand: Command {
       try client.post("sys/auth/\(path)", mount.mounting(call, type: type))
     }
     if let secret { try call.output().warnings(of: secret) }
-    call.print("Success! Enabled \(type) auth method at: \(path)/")
+    call.print("Success! Enabled \(type) auth method\(mount.versionPhrase(call)) at: \(path)/")
   }
 }
 

@@ -17,7 +17,8 @@ struct MountFlags {
   let allowedHeaders = Flag<[String]>(
     "allowed-response-headers", "Response header that the mount may set. Repeatable.")
   let options = Flag<KeyValueFlag>("options", "Option of the mount, as KEY=VALUE. Repeatable.")
-  let pluginVersion = Flag<String>("plugin-version", "Version of the plugin.")
+  let pluginVersion = Flag<String>(
+    "plugin-version", "Version of a registered plugin. After tuning, it applies from \"plugin reload\" on.")
   let identityTokenKey = Flag<String>("identity-token-key", "Key that signs identity tokens of plugins.")
   let trimSlashes = Flag<Bool>("trim-request-trailing-slashes", "Remove trailing slashes from request paths.")
 
@@ -102,6 +103,11 @@ struct MountFlags {
     var entries = call[options].entries.map { ($0.key, JSONValue.string($0.value)) }
     if call[version] > 0 { entries.append(("version", .string(String(call[version])))) }
     return entries.isEmpty ? nil : JSONObject(entries)
+  }
+
+  /// For the message about a new mount, after its type.
+  func versionPhrase(_ call: Invocation) -> String {
+    call[pluginVersion].isEmpty ? "" : " version \(call[pluginVersion])"
   }
 
   /// The body of a tuning request.

@@ -23,7 +23,8 @@ struct SecretsEnableCommand: Command {
   let synopsis = "Mount a secrets engine"
   let usage = "TYPE"
   let details = """
-    Mounts a secrets engine at TYPE/, or at the path in -path.
+    Mounts a secrets engine at TYPE/, or at the path in -path. TYPE is a built-in engine, or the name
+    of a registered plugin: "plugin list secret" shows both.
 
         $ coffer secrets enable -path=apps -version=2 kv
         $ coffer secrets enable transit
@@ -42,7 +43,7 @@ struct SecretsEnableCommand: Command {
       try client.post("sys/mounts/\(path)", mount.mounting(call, type: type))
     }
     if let secret { try call.output().warnings(of: secret) }
-    call.print("Success! Enabled the \(type) secrets engine at: \(path)/")
+    call.print("Success! Enabled the \(type) secrets engine\(mount.versionPhrase(call)) at: \(path)/")
   }
 }
 

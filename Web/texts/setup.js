@@ -102,6 +102,27 @@ export const setup = {
     getCredentials: 'Get credentials',
   },
 
+  plugins: {
+    /** @param {string} name @param {string} [version] */
+    type: (name, version) => `Plugin ${name} ${version ?? ''}`.trim(),
+    about: 'A registered plugin.',
+    use: 'How to use it',
+    useHint: 'Each plugin has paths of its own, so there are no forms for it. Its help lists the paths.',
+    openConsole: 'Open the API console',
+    commands: 'Commands',
+    help: 'The plugin’s help',
+    noHelp: 'The plugin has no help.',
+    runningVersion: 'Running version',
+    runningSHA256: 'Running SHA-256',
+    noVersion: 'None',
+    notRunning: 'The plugin is not running',
+    restart: 'Restart the plugin',
+    /** @param {string} name */
+    restarted: (name) => `Restarted the plugin of ${name}`,
+    /** @param {string} [version] */
+    awaitsRestart: (version) => `Version ${version} is selected, but runs only after a restart of the plugin.`,
+  },
+
   appRole: {
     roleId: 'Role ID',
     secretId: 'Secret ID',

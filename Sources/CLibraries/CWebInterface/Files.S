@@ -137,6 +137,7 @@
   FILE("parts/mounts/mounts.js") \
   FILE("parts/mounts/object-page.js") \
   FILE("parts/mounts/offer.js") \
+  FILE("parts/mounts/plugins.js") \
   FILE("parts/name-picker.js") \
   FILE("parts/namespaces/picker.js") \
   FILE("parts/operations/acceptance.js") \

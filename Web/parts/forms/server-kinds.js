@@ -41,7 +41,7 @@ const mount = (table, block) => ({
   block,
   usual: `description default_lease_ttl max_lease_ttl ${table === 'auth' ? 'listing_visibility' : ''}`,
   notInBlock: `allowed_managed_keys delegated_auth_accessors identity_token_key trim_request_trailing_slashes
-    force_no_cache external_entropy_access plugin_version`,
+    force_no_cache external_entropy_access`,
   fields: {
     default_lease_ttl: MOUNT_TTL,
     max_lease_ttl: MOUNT_TTL,

@@ -52,6 +52,7 @@ function rewrite(rules, path) {
 
 /** @param {Mount} mount @param {string} path below the mount @param {string[]} segments of that path */
 function enginePage(mount, path, segments) {
+  if (mount.plugin) return `setup/engines/${mount.path}`;
   if (['kv', 'generic', 'cubbyhole'].includes(mount.type)) {
     // In version 2, the whole name is one segment. Others follow it, such as `details`.
     return `secrets/${mount.path}${rewrite(SECRETS, path) ?? (segments[0] === 'kv' ? (segments[1] ?? '') : '')}`;

@@ -1,7 +1,7 @@
 // What each login method has: users, roles and the like.
 
 import { read } from '../../lib/api.js';
-import { plainType } from './mounts.js';
+import { mountType } from './mounts.js';
 
 /** The lists of each type, as the API names them. @type {Record<string, string[]>} */
 export const COLLECTIONS = {
@@ -28,6 +28,6 @@ export const COLLECTIONS = {
 export async function authMethods(signal) {
   const { data } = await read('sys/auth', { signal });
   return Object.entries(data)
-    .map(([path, entry]) => ({ ...entry, type: plainType(entry.type), path }))
+    .map(([path, entry]) => ({ ...entry, ...mountType(entry), path }))
     .sort((one, other) => (one.path < other.path ? -1 : 1));
 }

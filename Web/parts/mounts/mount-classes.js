@@ -4,7 +4,7 @@ import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
 import { forgetRights, may } from '../../lib/rights.js';
 import { setup } from '../../texts/setup.js';
-import { forgetMounts, plainType } from './mounts.js';
+import { forgetMounts, mountType } from './mounts.js';
 
 /**
  * @typedef {object} MountClass
@@ -17,7 +17,8 @@ import { forgetMounts, plainType } from './mounts.js';
  */
 /**
  * @typedef {import('../forms/kinds.js').Owner & { name: string, description: string, accessor: string, config:
- *   import('../forms/values.js').Values }} Entry `name` is the path without the prefix and the last slash.
+ *   import('../forms/values.js').Values, plugin?: string, plugin_version?: string, running_plugin_version?: string,
+ *   running_sha256?: string }} Entry `name` is the path without the prefix and the last slash.
  */
 
 /** @type {MountClass} */
@@ -46,8 +47,10 @@ export const isBuiltIn = ({ type }) => ['system', 'identity', 'cubbyhole', 'toke
 export const mountHref = ({ address }, name, below = '') => href(`${address}/${name}/${below}`);
 
 /** @param {MountClass} mountClass @param {Entry} mount */
-export const typeName = ({ texts }, { type, options }) =>
-  texts.types[type === 'kv' && options?.version === '2' ? 'kv-v2' : type]?.[0] ?? setup.builtIn[type] ?? type;
+export const typeName = ({ texts }, { type, options, plugin, plugin_version: version }) =>
+  plugin
+    ? setup.plugins.type(plugin, version)
+    : (texts.types[type === 'kv' && options?.version === '2' ? 'kv-v2' : type]?.[0] ?? setup.builtIn[type] ?? type);
 
 /**
  * All mounts, or for people who may not read the table those in which they have a right.
@@ -65,7 +68,7 @@ export async function entriesOf({ name, table, prefix }, signal) {
     .map(([path, entry]) => ({
       config: {},
       ...entry,
-      type: plainType(entry.type),
+      ...mountType(entry),
       path: prefix + path,
       name: path.slice(0, -1),
     }))

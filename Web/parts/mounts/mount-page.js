@@ -12,6 +12,7 @@ import { drawContents, loadContents } from './contents.js';
 import { disable, move, tune } from './mount-actions.js';
 import { entriesOf, isBuiltIn, mountHref, typeName } from './mount-classes.js';
 import { absentPage } from './object-page.js';
+import { drawPlugin, mayRestart, pluginFacts, restart } from './plugins.js';
 
 /** @typedef {import('./mount-classes.js').MountClass} MountClass */
 /** @typedef {import('../../lib/paths.js').Place} Place */
@@ -37,7 +38,8 @@ async function load(mountClass, name, signal) {
     may(`${table}/${name}`, isSudo, 'delete'),
   ]);
   const mount = all.find((entry) => entry.name === name);
-  return mount && { mount, contents: await loadContents(mount), canTune, canMove, canDisable };
+  const canRestart = Boolean(mount?.plugin) && (await mayRestart());
+  return mount && { mount, contents: await loadContents(mount), canTune, canMove, canDisable, canRestart };
 }
 
 /** The page on which people use an engine. @param {import('./mount-classes.js').Entry} mount */
@@ -49,7 +51,7 @@ function useOf({ type, path }) {
 }
 
 /** @param {MountClass} mountClass @param {NonNullable<Data>} data */
-function draw(mountClass, { mount, contents, canTune, canMove, canDisable }) {
+function draw(mountClass, { mount, contents, canTune, canMove, canDisable, canRestart }) {
   const { name, description, accessor, config } = mount;
   const isOwn = !isBuiltIn(mount);
   const ttl = (/** @type {number} */ seconds) => seconds > 0 && inWords(seconds);
@@ -59,7 +61,8 @@ function draw(mountClass, { mount, contents, canTune, canMove, canDisable }) {
       above: [[mountClass.texts.title, mountClass.address]],
       about: [typeName(mountClass, mount), description].filter(Boolean).join(' · '),
       actions: [
-        isOwn && mountClass.name === 'secret' && useOf(mount),
+        isOwn && mountClass.name === 'secret' && !mount.plugin && useOf(mount),
+        canRestart && button(setup.plugins.restart, () => restart(mount)),
         canTune &&
           (isOwn || mount.type === 'token') &&
           button(t.tune, () => tune(mountClass, mount), { icon: icon('settings') }),
@@ -67,12 +70,13 @@ function draw(mountClass, { mount, contents, canTune, canMove, canDisable }) {
         canDisable && isOwn && button(t.disable, () => disable(mountClass, mount), { kind: 'danger' }),
       ],
     },
-    drawContents(contents, (below) => mountHref(mountClass, name, below)),
+    mount.plugin ? drawPlugin(mount) : drawContents(contents, (below) => mountHref(mountClass, name, below)),
     section(
       t.details,
       facts([
         [t.apiPath, h('code', null, mount.path)],
         [t.accessor, accessor && h('code', null, accessor)],
+        ...pluginFacts(mount),
         [t.defaultTTL, ttl(config.default_lease_ttl)],
         [t.maxTTL, ttl(config.max_lease_ttl)],
       ]),

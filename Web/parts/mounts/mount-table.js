@@ -18,6 +18,7 @@ import { table } from '../table.js';
 import { toast } from '../toast.js';
 import { entriesOf, mountHref, mountsChanged, typeName } from './mount-classes.js';
 import { offer } from './offer.js';
+import { registeredPlugins } from './plugins.js';
 
 /** @typedef {import('./mount-classes.js').MountClass} MountClass */
 /** @typedef {import('./mount-classes.js').Entry} Entry */
@@ -31,12 +32,16 @@ const FOR_PEOPLE = ['userpass', 'oidc', 'ldap'];
 /** @param {MountClass} mountClass */
 export const tableView = (mountClass) => ({
   title: () => mountClass.texts.title,
-  /** @param {Place} _place @param {AbortSignal} signal */
-  load: (_place, signal) =>
-    Promise.all([entriesOf(mountClass, signal), may(`${mountClass.table}/${ANY_NAME}`, mountClass.isSudo, 'update')]),
-  /** @param {{ place: Place, data: [Entry[], boolean] }} shown */
-  render: ({ place, data: [all, canEnable] }) =>
-    place.query.has('new') && canEnable ? catalogue(mountClass, all) : overview(mountClass, all, canEnable),
+  /** @param {Place} place @param {AbortSignal} signal */
+  load: ({ query }, signal) =>
+    Promise.all([
+      entriesOf(mountClass, signal),
+      may(`${mountClass.table}/${ANY_NAME}`, mountClass.isSudo, 'update'),
+      query.has('new') ? registeredPlugins(mountClass, signal) : [],
+    ]),
+  /** @param {{ place: Place, data: [Entry[], boolean, string[]] }} shown */
+  render: ({ place, data: [all, canEnable, plugins] }) =>
+    place.query.has('new') && canEnable ? catalogue(mountClass, all, plugins) : overview(mountClass, all, canEnable),
 });
 
 /** @param {MountClass} mountClass @param {Entry[]} all @param {boolean} canEnable */
@@ -82,11 +87,11 @@ function overview(mountClass, all, canEnable) {
   );
 }
 
-/** @param {MountClass} mountClass @param {Entry[]} all */
-function catalogue(mountClass, all) {
+/** @param {MountClass} mountClass @param {Entry[]} all @param {string[]} plugins */
+function catalogue(mountClass, all, plugins) {
   const { texts, address, table: path } = mountClass;
-  const enable = async (/** @type {string} */ type, /** @type {string} */ usualPath) => {
-    const [title, about] = texts.types[type];
+  /** @param {string} type @param {string} usualPath @param {string} title @param {string} about */
+  const enable = async (type, usualPath, title, about) => {
     const isForPeople = mountClass.name === 'auth' && FOR_PEOPLE.includes(type);
     const result = await formDialog(
       t.enableTitle(title),
@@ -118,8 +123,11 @@ function catalogue(mountClass, all) {
       { class: 'cards' },
       Object.entries(texts.types).map(([type, [title, about]]) => {
         const [family] = type.split('-');
-        return offer(mountIcon(family), title, about, () => enable(type, family));
+        return offer(mountIcon(family), title, about, () => enable(type, family, title, about));
       }),
+      plugins.map((name) =>
+        offer(mountIcon('plugin'), name, setup.plugins.about, () => enable(name, name, name, setup.plugins.about)),
+      ),
     ),
   );
 }

@@ -4,8 +4,8 @@ import { read } from '../../lib/api.js';
 import { identify, person } from '../../lib/session.js';
 
 /**
- * @typedef {{ path: string, type: string, version: number, description: string, accessor: string }} Mount `path` ends
- *   with a slash.
+ * @typedef {{ path: string, type: string, plugin?: string, version: number, description: string, accessor: string }}
+ *   Mount `path` ends with a slash.
  */
 
 /** @type {{ who: string, time: number, answer: Promise<Mount[]> } | null} */
@@ -20,7 +20,19 @@ export const forgetMounts = () => {
 };
 
 /** Below the root, the types of built-in mounts have a prefix. @param {string} type */
-export const plainType = (type) => type.replace(/^ns_/, '');
+export const plainType = (type) => type.replace(/^ns_(?=(system|identity|cubbyhole|token)$)/, '');
+
+/**
+ * The type of an entry in a mount table. Pages choose by it, and a plugin can have any name, such as that of an engine
+ * for an auth method. So all plugins get the type `plugin`, which none can have as its name. No field marks them, but
+ * all other mounts have a built-in version or a deprecation status.
+ * @param {Record<string, any>} entry
+ * @returns {{ type: string, plugin?: string }}
+ */
+export const mountType = ({ type, running_sha256: sha256, running_plugin_version: version, deprecation_status }) =>
+  sha256 || (sha256 === '' && !version && !deprecation_status)
+    ? { type: 'plugin', plugin: type }
+    : { type: plainType(type) };
 
 /**
  * @param {import('../../lib/api.js').Answer} [given] the server's answer, if the caller has it already
@@ -31,9 +43,9 @@ export function mounts(given) {
   if (known?.who !== who || known.time < Date.now() - LIFETIME) {
     const answer = Promise.resolve(given ?? read('sys/internal/ui/mounts', { quiet: true })).then(({ data }) =>
       Object.entries(data.secret ?? {})
-        .map(([path, { type, options, description, accessor }]) => ({
+        .map(([path, { options, description, accessor, ...entry }]) => ({
           path,
-          type: plainType(type),
+          ...mountType(entry),
           version: Number(options?.version ?? 1),
           description,
           accessor,

@@ -40,7 +40,7 @@ export function engineList(mounts, canEnable) {
       }),
     engines.length > 1 && filterBox(filter, t.filter),
     () => {
-      const found = engines.filter(({ path, type, description }) => fits(filter.value, [path, type, description]));
+      const found = engines.filter((one) => fits(filter.value, [one.path, one.plugin ?? one.type, one.description]));
       if (engines.length && !found.length) return empty({ icon: 'search', title: secrets.folder.noMatch });
       return [
         group(t.stored, found.filter(holdsSecrets)),
@@ -54,14 +54,15 @@ export function engineList(mounts, canEnable) {
 }
 
 /** @param {Mount} mount */
-export const engineType = (mount) => (isKeyValue(mount) ? t.keyValue(mount.version) : mount.type);
+export const engineType = (mount) => (isKeyValue(mount) ? t.keyValue(mount.version) : (mount.plugin ?? mount.type));
 
 /** @param {Mount} mount */
 export const engineDescription = ({ type, description }) => (type === 'cubbyhole' ? t.cubbyhole : description);
 
 /** @param {Mount} mount */
 function card(mount) {
-  const elsewhere = mount.type === 'transit' ? 'tools/transit' : 'credentials/';
+  const pages = { transit: 'tools/transit', plugin: `setup/engines/${mount.path}` };
+  const elsewhere = pages[/** @type {keyof typeof pages} */ (mount.type)] ?? 'credentials/';
   return h(
     'a',
     { class: 'card tiled', href: href(holdsSecrets(mount) ? `secrets/${mount.path}` : elsewhere) },

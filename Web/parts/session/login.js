@@ -38,7 +38,7 @@ export async function methods(namespace) {
         label: description || (mount === type ? (t.types[type] ?? type) : mount),
       };
     })
-    .filter(({ type }) => type in t.types && type !== 'token');
+    .filter(({ type }) => Object.hasOwn(t.types, type) && type !== 'token');
   const general = ['token', 'userpass', 'ldap', 'oidc']
     .filter((type) => !listed.some((method) => method.type === type && method.mount === type))
     .map((type) => ({ id: type, type, mount: type, label: t.types[type] }));

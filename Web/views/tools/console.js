@@ -25,8 +25,9 @@ const METHODS = ['GET', 'LIST', 'POST', 'PATCH', 'DELETE'];
 export const path = 'tools/console';
 export const title = () => t.title;
 
-export function render() {
-  const [method, typed] = [signal('GET'), signal('')];
+/** @param {{ place: import('../../lib/paths.js').Place }} shown */
+export function render({ place }) {
+  const [method, typed] = [signal('GET'), signal(cleanAPIPath(place.query.get('path') ?? ''))];
   const paths = signal(/** @type {Record<string, PathItem>} */ ({}));
   const problem = signal(/** @type {unknown} */ (null));
   // The document is large, and requests work without it.
@@ -69,6 +70,7 @@ function requestForm(method, typed) {
     path: h('input', { ...code, type: 'text', name: 'path', list: 'endpoints', autofocus: true }),
     body: h('textarea', { ...code, placeholder: '{}' }),
   };
+  controls.path.value = typed.peek();
   controls.method.addEventListener('change', () => (method.value = controls.method.value));
   controls.path.addEventListener('input', () => (typed.value = cleanAPIPath(controls.path.value)));
   const errorOf = (/** @type {string} */ name) => () => (mistake.value?.field === name ? mistake.value.problem : '');

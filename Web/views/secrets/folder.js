@@ -46,7 +46,7 @@ export async function load({ rest }) {
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
 export function render({ place: { rest }, data: { engines, canEnable, folder, canCreate } }) {
   if (!folder) {
-    if (!rest || engines.some(isKeyValue)) return engineList(engines, canEnable);
+    if (!rest || engines.some((mount) => isKeyValue(mount) || mount.plugin)) return engineList(engines, canEnable);
     const action = linkButton(t.allEngines, href('secrets/'));
     return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.noEngine, action }));
   }

@@ -1,5 +1,6 @@
 """The pages of a plugin's mount."""
 
+from harness.webdriver import ELEMENT
 from plugins import puppets
 
 
@@ -27,7 +28,7 @@ def test_enables_a_plugin_and_shows_how_to_use_it(site, person, servers):
     person.await_gone("is selected")
 
     person.press("Open the API console")
-    assert person.value("Path") == "team/"
+    assert person.run("return arguments[0].value", {ELEMENT: person.element("Path")}) == "team/"
     person.fill("Path", "team/process")
     person.press("Send")
     person.await_text("pid")

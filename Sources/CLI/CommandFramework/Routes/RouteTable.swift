@@ -101,6 +101,8 @@ extension RouteAccess {
         Fact(.sudo, "config/ui/headers/{header:any}"),
         Fact(.sudo, "config/reload/{subsystem}"),
         Fact(.sudo, "plugins/catalog/{type}/{name}"),
+        Fact(.sudo, "plugins/runtimes/catalog/{type}/{name}"),
+        Fact(.sudo, "plugins/pins/{type}/{name}"),
         Fact(.sudo, "raw/"),
         Fact(.sudo, "raw/{path...}"),
         Fact(.sudo, "internal/inspect/router/{tag}"),

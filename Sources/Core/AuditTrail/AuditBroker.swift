@@ -117,7 +117,9 @@ package final class AuditBroker: Sendable {
     let path = Self.normalised(path)
     try checkFree(path)
     let (deviceType, parsed) = try check(type: type, options: options)
-    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory)
+    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory) {
+      [log] in log.warn($0, [("path", path)])
+    }
     let device: any AuditDevice
     do throws(AuditDeviceError) {
       device = try deviceType.make(context)
@@ -159,7 +161,9 @@ package final class AuditBroker: Sendable {
     let path = Self.normalised(path)
     try checkFree(path)
     let (deviceType, parsed) = try check(type: type, options: options)
-    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory)
+    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory) {
+      [log] in log.warn($0, [("path", path)])
+    }
     let device: any AuditDevice
     var failure: AuditDeviceError?
     do throws(AuditDeviceError) {

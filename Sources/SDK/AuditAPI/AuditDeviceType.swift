@@ -11,14 +11,18 @@ package struct AuditDeviceContext: Sendable {
   package let isDeclared: Bool
   /// Nil if the device cannot store a state.
   package let memory: AuditDeviceState?
+  /// Writes to the server's log, for a failure that no request is waiting for.
+  package let warn: @Sendable (String) -> Void
 
   package init(
-    path: String, options: StringMap<String>, isDeclared: Bool = false, memory: AuditDeviceState? = nil
+    path: String, options: StringMap<String>, isDeclared: Bool = false, memory: AuditDeviceState? = nil,
+    warn: @escaping @Sendable (String) -> Void = { _ in }
   ) {
     self.path = path
     self.options = options
     self.isDeclared = isDeclared
     self.memory = memory
+    self.warn = warn
   }
 }
 

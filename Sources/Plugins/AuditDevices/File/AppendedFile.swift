@@ -10,12 +10,15 @@ final class AppendedFile: Sendable {
   private let closesDescriptor: Bool
   /// True if the last entry is incomplete. The next one then starts on a new line.
   private let isTorn = Locked(false)
-  private let writeback: Locked<(pendingBytes: Int, isRunning: Bool)> = Locked((0, false))
+  private let warn: @Sendable (String) -> Void
+  private let hasSyncFailed: Locked<Bool> = .init(false)
+  let syncs: BackgroundSync = .init()
   let isRegular: Bool
   /// True for a regular file on a local disk, not on a network or FUSE file system.
   let isOnLocalDisk: Bool
 
-  init(descriptor: Int32, closesDescriptor: Bool) {
+  init(descriptor: Int32, closesDescriptor: Bool, warn: @escaping @Sendable (String) -> Void = { _ in }) {
+    self.warn = warn
     self.descriptor = descriptor
     self.closesDescriptor = closesDescriptor
     isRegular = Self.isRegular(descriptor)
@@ -24,7 +27,9 @@ final class AppendedFile: Sendable {
 
   /// Opens the file, or creates it with its missing folders. The mode 0 does not change an existing file. A new file
   /// then gets 0600.
-  convenience init(path: String, mode: mode_t, isReadable: Bool = false) throws(AuditDeviceError) {
+  convenience init(
+    path: String, mode: mode_t, isReadable: Bool, warn: @escaping @Sendable (String) -> Void
+  ) throws(AuditDeviceError) {
     // O_NONBLOCK, because opening a named pipe without a reader would block.
     let access = isReadable ? O_RDWR : O_WRONLY
     let flags = access | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK
@@ -36,7 +41,7 @@ final class AppendedFile: Sendable {
     if newDescriptor < 0 { throw Self.cannotOpen(path, errno) }
     let current = fcntl(newDescriptor, F_GETFL)
     _ = fcntl(newDescriptor, F_SETFL, current & ~O_NONBLOCK)
-    self.init(descriptor: newDescriptor, closesDescriptor: true)
+    self.init(descriptor: newDescriptor, closesDescriptor: true, warn: warn)
     if mode != 0, Self.isRegular(newDescriptor), fchmod(newDescriptor, mode) != 0 { throw Self.cannotOpen(path, errno) }
   }
 
@@ -82,26 +87,17 @@ final class AppendedFile: Sendable {
       isTorn.withLock { $0 = false }
     }
     try writeAll(entries)
-    if isOnLocalDisk { startWriteback(after: entries.count) }
+    if isOnLocalDisk { syncs.didWrite(entries.count) { [self] in sync() } }
   }
 
-  private static let writebackBytes: Int = 2 << 20
-
-  /// Sends the entries to the disk in small portions. The kernel would collect hundreds of megabytes of a busy log, and
-  /// the syncs of the storage would then wait behind them. A thread does it, because a slow disk can block the call.
-  private func startWriteback(after count: Int) {
-    let isDue = writeback.withLock { writeback in
-      writeback.pendingBytes += count
-      guard writeback.pendingBytes >= Self.writebackBytes, !writeback.isRunning else { return false }
-      writeback = (0, true)
-      return true
+  /// Only the first of several failures in a row is logged, because a busy log syncs many times a second.
+  private func sync() {
+    let failure = fdatasync(descriptor) == 0 ? nil : SystemError.text(errno)
+    let hadFailed = hasSyncFailed.withLock { hasFailed in
+      defer { hasFailed = failure != nil }
+      return hasFailed
     }
-    guard isDue else { return }
-    let thread = BackgroundThread { [self] in
-      coffer_start_writeback(descriptor)
-      writeback.withLock { $0.isRunning = false }
-    }
-    if let thread { thread.detach() } else { writeback.withLock { $0.isRunning = false } }
+    if let failure, !hadFailed { warn("cannot sync the audit log, so a power cut could lose its entries: \(failure)") }
   }
 
   /// Appends all entries. After a failure, removes the written part if possible.

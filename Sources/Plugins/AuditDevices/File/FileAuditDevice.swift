@@ -12,7 +12,8 @@ package final class FileAuditDevice: AuditDevice {
 
   package static func type(files settings: AuditFileSettings, clock: WallClock = .system) -> AuditDeviceType {
     AuditDeviceType(name: "file") { context throws(AuditDeviceError) in
-      try FileAuditDevice(options: context.options, memory: context.memory, files: settings, clock: clock)
+      try FileAuditDevice(
+        options: context.options, memory: context.memory, files: settings, clock: clock, warn: context.warn)
     }
   }
 
@@ -27,6 +28,7 @@ package final class FileAuditDevice: AuditDevice {
   private let chain: EntryChain?
   private let settings: AuditFileSettings
   private let clock: WallClock
+  private let warn: @Sendable (String) -> Void
   /// Nil if the target is not a regular file.
   private let maintenance: LogMaintenance?
   /// Nil if there is none.
@@ -38,7 +40,8 @@ package final class FileAuditDevice: AuditDevice {
 
   package init(
     options: StringMap<String>, memory: AuditDeviceState? = nil, random: RandomSource = .system,
-    files settings: AuditFileSettings = AuditFileSettings(), clock: WallClock = .system
+    files settings: AuditFileSettings = AuditFileSettings(), clock: WallClock = .system,
+    warn: @escaping @Sendable (String) -> Void = { _ in }
   ) throws(AuditDeviceError) {
     let name = (options["file_path"] ?? options["path"] ?? "").trimmingWhitespace()
     if name.isEmpty { throw .configuration("\"file_path\" is required") }
@@ -51,10 +54,10 @@ package final class FileAuditDevice: AuditDevice {
       opened = nil
     case "stdout":
       target = .stdout
-      opened = AppendedFile(descriptor: 1, closesDescriptor: false)
+      opened = AppendedFile(descriptor: 1, closesDescriptor: false, warn: warn)
     default:
       target = .path(name, mode: mode)
-      opened = try AppendedFile(path: name, mode: mode, isReadable: chainKey != nil)
+      opened = try AppendedFile(path: name, mode: mode, isReadable: chainKey != nil, warn: warn)
     }
     if chainKey != nil, opened?.isRegular != true || name.lowercased() == "stdout" {
       throw .configuration("\"chain\" needs a regular file")
@@ -64,6 +67,7 @@ package final class FileAuditDevice: AuditDevice {
     isPrompt = opened?.isOnLocalDisk ?? true
     self.settings = settings
     self.clock = clock
+    self.warn = warn
     if case .path = target, opened?.isRegular == true {
       let retention = LogRetention(series: RotationSeries(log: name), settings: settings, isChained: chainKey != nil)
       maintenance = LogMaintenance(retention: retention, clock: clock)
@@ -148,17 +152,21 @@ package final class FileAuditDevice: AuditDevice {
 
   package func reopen() throws(AuditDeviceError) {
     guard case .path(let path, let mode) = target else { return }
-    let opened = try AppendedFile(path: path, mode: mode, isReadable: chain != nil)
+    let opened = try AppendedFile(path: path, mode: mode, isReadable: chain != nil, warn: warn)
     // A running write keeps the old file open until it ends.
-    file.withLock { $0 = $0 == nil ? nil : opened }
+    let old = file.withLock { file in
+      defer { if file != nil { file = opened } }
+      return file
+    }
+    old?.syncs.retire()
   }
 
   package func close() {
-    let wasOpen = file.withLock { file in
-      defer { file = nil }
-      return file != nil
-    }
-    if wasOpen { chain?.close() }
+    guard let last = file.withLock({ $0.take() }) else { return }
+    last.syncs.retire()
+    // The process may end next, and the thread with it.
+    last.syncs.waitUntilDone(atMost: .seconds(2))
+    chain?.close()
   }
 
   private static func mode(_ text: String) throws(AuditDeviceError) -> mode_t {

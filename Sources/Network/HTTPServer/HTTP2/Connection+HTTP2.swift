@@ -7,19 +7,20 @@ extension Connection {
     guard let session else { return .close }
     session.collectDeliveries()
     if reactor.isStopping { session.goAway() }
+    // A sender counts as slow only after a read has found nothing.
+    if session.mayReceiveBodies { isInputDrained = false }
     var received = 0
-    var last = false
     while true {
-      session.admitBodies(isDrained: last)
+      session.admitBodies(isDrained: isInputDrained)
       switch sendFrames(session, worker) {
       case .bytes: break
       case .blocked: return addCounts(session, .wait)
       case .ended, .failed: return addCounts(session, .close)
       }
       if session.isFinished { return addCounts(session, finishSession(worker)) }
-      if last { return addCounts(session, .wait) }
+      if isInputDrained { return addCounts(session, .wait) }
       if received >= Self.maxBytesPerPass { return addCounts(session, .yield) }
-      switch receive(worker, last: &last) {
+      switch receive(worker, last: &isInputDrained) {
       case .bytes(let count):
         _ = session.receive(UnsafeRawBufferPointer(start: worker.input.baseAddress, count: count))
         received += count

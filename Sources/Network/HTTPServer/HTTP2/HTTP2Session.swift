@@ -32,6 +32,8 @@ final class HTTP2Session: @unchecked Sendable {
   private var isGoingAway = false
   private var isBroken = false
   private var resets = ResetBudget()
+  /// False if all requests are complete, so that no stream needs to be asked.
+  private(set) var mayReceiveBodies: Bool = false
   private(set) var bufferedBytes = 0
   private var stallStart: UInt64 = 0
   private var sentSinceStall = 0
@@ -124,7 +126,9 @@ final class HTTP2Session: @unchecked Sendable {
   func takeReady(token: UInt64) -> [HTTP2Job] {
     if ready.isEmpty { return [] }
     defer { ready = [] }
-    return ready.map { HTTP2Job(token: token, session: self, stream: $0.stream, request: $0.request) }
+    return ready.map {
+      HTTP2Job(token: token, session: self, stream: $0.stream, request: $0.request, hasSiblings: running > 1)
+    }
   }
 
   /// The connection is closed.
@@ -191,7 +195,14 @@ final class HTTP2Session: @unchecked Sendable {
   // MARK: Responses
 
   /// Any thread can call it, and must wake the connection afterwards.
-  func deliver(_ delivery: Delivery) { mailbox.withLock { $0.append(delivery) } }
+  /// - Returns: false if that is not necessary, because the sender of an earlier, uncollected delivery does it.
+  @discardableResult
+  func deliver(_ delivery: Delivery) -> Bool {
+    mailbox.withLock { mailbox in
+      mailbox.append(delivery)
+      return mailbox.count == 1
+    }
+  }
 
   func collectDeliveries() {
     let deliveries = mailbox.withLock { mailbox in
@@ -371,8 +382,9 @@ final class HTTP2Session: @unchecked Sendable {
       fail(stream, .bodyTooLarge)
     } else if endsStream {
       finish(stream)
-    } else if stream.expectsContinue {
-      submitContinue(stream)
+    } else {
+      mayReceiveBodies = true
+      if stream.expectsContinue { submitContinue(stream) }
     }
   }
 
@@ -408,7 +420,10 @@ final class HTTP2Session: @unchecked Sendable {
   /// Opens the windows of the streams whose bodies may be read, and refuses the bodies that get no memory.
   /// - Parameter isDrained: whether the server has read everything that has arrived.
   func admitBodies(isDrained: Bool) {
+    guard mayReceiveBodies else { return }
+    mayReceiveBodies = false
     for stream in streams.values where stream.isReceiving && !stream.isRefused {
+      mayReceiveBodies = true
       let wasAdmitted = stream.intake.isAdmitted
       let step = stream.intake.step(
         received: stream.receivedBytes, of: stream.contentLength, isDrained: isDrained,

@@ -1,4 +1,3 @@
-internal import CNGHTTP2
 internal import Primitives
 
 /// A request and its response in an HTTP/2 session.
@@ -98,54 +97,5 @@ final class HTTP2Stream {
     if !hasHost, !authority.isEmpty { headers.append(name: "host".utf8, value: authority) }
     defer { headers = HTTPHeaders() }
     return headers
-  }
-}
-
-/// Header fields of a response in the format of nghttp2.
-struct HeaderBlock {
-  private var bytes: [UInt8] = []
-  private var ends: [(name: Int, value: Int)] = []
-
-  mutating func append(_ name: StaticString, decimal: Int) {
-    ResponseEncoder.append(name, to: &bytes)
-    let middle = bytes.count
-    bytes.append(contentsOf: String(decimal).utf8)
-    ends.append((middle, bytes.count))
-  }
-
-  mutating func append(_ name: StaticString, bytes value: [UInt8]) {
-    ResponseEncoder.append(name, to: &bytes)
-    let middle = bytes.count
-    bytes.append(contentsOf: value)
-    ends.append((middle, bytes.count))
-  }
-
-  /// HTTP/2 requires lower-case names, and values without surrounding spaces.
-  mutating func append(_ name: String, text value: String) {
-    for byte in name.utf8 where byte.isTokenCharacter { bytes.append(byte.asciiLowercased) }
-    let middle = bytes.count
-    var text = Array(value.utf8)
-    for at in text.indices { text[at] = ResponseEncoder.sanitized(text[at]) }
-    bytes.append(contentsOf: text.trimming(while: \.isBlank))
-    ends.append((middle, bytes.count))
-  }
-
-  /// The fields are only valid during the call.
-  mutating func withFields(_ body: (UnsafeBufferPointer<nghttp2_nv>) -> Void) {
-    let ends = ends
-    bytes.withUnsafeMutableBufferPointer { bytes in
-      guard let base = bytes.baseAddress else { return }
-      var start = 0
-      var fields: [nghttp2_nv] = []
-      fields.reserveCapacity(ends.count)
-      for end in ends {
-        fields.append(
-          nghttp2_nv(
-            name: base + start, value: base + end.name, namelen: end.name - start, valuelen: end.value - end.name,
-            flags: UInt8(NGHTTP2_NV_FLAG_NONE.rawValue)))
-        start = end.value
-      }
-      fields.withUnsafeBufferPointer(body)
-    }
   }
 }

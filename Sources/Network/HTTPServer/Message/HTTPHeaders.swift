@@ -51,8 +51,12 @@ package struct HTTPHeaders: Sendable {
   }
 
   mutating func append(name: some Collection<UInt8>, value: some Collection<UInt8>) {
+    if fields.isEmpty {
+      storage.reserveCapacity(256)
+      fields.reserveCapacity(8)
+    }
     let start = UInt32(clamping: storage.count)
-    for byte in name { storage.append(byte.asciiLowercased) }
+    storage.append(contentsOf: name.lazy.map(\.asciiLowercased))
     let middle = UInt32(clamping: storage.count)
     storage.append(contentsOf: value)
     let end = UInt32(clamping: storage.count)

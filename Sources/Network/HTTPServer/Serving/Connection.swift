@@ -59,6 +59,8 @@ final class Connection: @unchecked Sendable {
   var closesAfterOutput = false
   var lingersAfterOutput = false
   var inputEnded = false
+  /// With HTTP/2: the last read found no more input, and epoll has reported nothing since.
+  var isInputDrained: Bool = false
   /// The epoll events that report the end of the connection.
   private(set) var hangup: UInt32 = 0
   /// When the first byte of the current request arrived. For the first request, when the connection was opened.
@@ -114,7 +116,9 @@ final class Connection: @unchecked Sendable {
       return performHandshake(worker)
     case .handshake: return performHandshake(worker)
     case .http1: return serveHTTP1(worker)
-    case .http2: return serveHTTP2(worker)
+    case .http2:
+      if events & ~Reactor.wake != 0 { isInputDrained = false }
+      return serveHTTP2(worker)
     case .lingering: return linger(worker)
     case .streaming: return .wait
     case .messages: return serveMessages(worker)
@@ -197,6 +201,7 @@ final class Connection: @unchecked Sendable {
     guard let session = HTTP2Session(connection: self) else { return .close }
     self.session = session
     stage = .http2
+    transport.readAhead()
     return serveHTTP2(worker)
   }
 

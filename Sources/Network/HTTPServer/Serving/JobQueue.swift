@@ -1,8 +1,6 @@
-internal import CSystem
-internal import Glibc
 internal import Primitives
 
-/// Work for any worker that does not come from a socket. The descriptor becomes readable once for each job.
+/// Work for any worker that does not come from a socket. The descriptor is readable while there are jobs.
 final class JobQueue: Sendable {
   enum Job: Sendable {
     /// Serve this connection if no other worker does.
@@ -14,33 +12,38 @@ final class JobQueue: Sendable {
   private struct Jobs {
     var incoming: [Job] = []
     var outgoing: [Job] = []
+
+    var isEmpty: Bool { incoming.isEmpty && outgoing.isEmpty }
   }
 
   private let jobs = Locked(Jobs())
-  let descriptor: Int32
+  private let notifier: EventNotifier
 
   init?() {
-    descriptor = eventfd(0, Int32(EFD_SEMAPHORE | EFD_NONBLOCK | EFD_CLOEXEC))
-    if descriptor < 0 { return nil }
+    guard let notifier = EventNotifier() else { return nil }
+    self.notifier = notifier
   }
 
-  deinit { if descriptor >= 0 { close(descriptor) } }
+  var descriptor: Int32 { notifier.descriptor }
 
   func push(_ job: Job) {
-    jobs.withLock { $0.incoming.append(job) }
-    var one: UInt64 = 1
-    _ = write(descriptor, &one, 8)
+    let wasEmpty = jobs.withLock { jobs in
+      defer { jobs.incoming.append(job) }
+      return jobs.isEmpty
+    }
+    if wasEmpty { notifier.signal() }
   }
 
   func pop() -> Job? {
-    var count: UInt64 = 0
-    guard read(descriptor, &count, 8) == 8 else { return nil }
-    return jobs.withLock { jobs in
+    jobs.withLock { jobs in
       if jobs.outgoing.isEmpty {
         jobs.outgoing = jobs.incoming.reversed()
         jobs.incoming.removeAll(keepingCapacity: jobs.incoming.count < 1024)
       }
-      return jobs.outgoing.popLast()
+      let job = jobs.outgoing.popLast()
+      // Outside the lock, this could swallow the signal of the next job.
+      if jobs.isEmpty { notifier.reset() }
+      return job
     }
   }
 }
@@ -51,4 +54,6 @@ struct HTTP2Job: Sendable {
   let session: HTTP2Session
   let stream: Int32
   let request: HTTPRequest
+  /// Handlers ran for other requests of the connection, too, when this one arrived.
+  let hasSiblings: Bool
 }

@@ -137,8 +137,7 @@ extension Reactor {
           return
         }
         for job in ready { jobs.push(.respond(job)) }
-        deliverResponse(to: last, worker)
-        guard let again = registry.claim(token, events: Self.wake) else { return }
+        guard let again = run(last, worker) else { return }
         connection = again
         outcome = connection.process(events: 0, worker)
       case .events(let events):
@@ -157,11 +156,15 @@ extension Reactor {
   }
 
   func respond(_ job: HTTP2Job, _ worker: Worker) {
-    deliverResponse(to: job, worker)
-    if let connection = registry.claim(job.token, events: Self.wake) { serve(connection, events: 0, worker) }
+    if let connection = run(job, worker) { serve(connection, events: 0, worker) }
   }
 
-  private func deliverResponse(to job: HTTP2Job, _ worker: Worker) {
-    job.session.deliver(.response(job.stream, respond(to: job.request, for: .http2(job), worker)))
+  /// Calls the handler. Returns the connection, claimed, if this worker is to send the response.
+  private func run(_ job: HTTP2Job, _ worker: Worker) -> Connection? {
+    let response = respond(to: job.request, for: .http2(job), worker)
+    guard job.session.deliver(.response(job.stream, response)) else { return nil }
+    // Responses that are ready together then share one TLS record and one system call. No handler is waited for.
+    if job.hasSiblings { Fiber.yield() }
+    return registry.claim(job.token, events: Self.wake)
   }
 }

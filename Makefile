@@ -91,6 +91,7 @@ bench: build ## throughput beside nginx, latency and memory of a server. VAULT=B
 	@Benchmarks/Plugins/run .build/release/coffer $(if $(VAULT),"$(VAULT)")
 	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/Release/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \
+		Benchmarks/TLS/run .build/release/coffer $(if $(VAULT),"$(VAULT)") --static "$$static" && \
 		Benchmarks/run --against "$$static"
 	@/usr/bin/python3 -m pytest Tests/System -m bench -q -s --bin=.build/release/coffer
 

@@ -48,14 +48,41 @@ def prepare(leader: Node) -> dict[str, Load]:
     }
 
 
-def rate(leader: Node, load: Load, seconds: int) -> float:
+def wrk(leader: Node, load: Load, seconds: int) -> str:
     method, path, body = load
     script = leader.folder / "load.lua"
     content = json.dumps(json.dumps(body)) if body else "nil"
     script.write_text(SCRIPT.format(method=f'"{method}"', path=f'"/v1/{path}"', secrets=SECRETS, body=content))
     token = [] if path.endswith("/login") else ["-H", f"X-Vault-Token: {leader.token}"]
-    command = ["wrk", "-t1", f"-c{CLIENTS}", f"-d{seconds}s", "--timeout=30s", f"--script={script}", *token, leader.url]
+    options = ["-t1", f"-c{CLIENTS}", f"-d{seconds}s", "--timeout=30s", "--latency", f"--script={script}"]
+    command = ["wrk", *options, *token, leader.url]
     output = subprocess.check_output(command, text=True, timeout=seconds + 60)
     if re.search("Non-2xx|Socket errors", output):
         raise SystemExit(f"{leader.program}: requests for {path} have failed:\n{output}")
-    return float(re.findall(r"Requests/sec:\s+([\d.]+)", output)[0])
+    return output
+
+
+def rate(leader: Node, load: Load, seconds: int) -> float:
+    return float(re.findall(r"Requests/sec:\s+([\d.]+)", wrk(leader, load, seconds))[0])
+
+
+def slowest_percent(leader: Node, load: Load, seconds: int) -> float:
+    """The milliseconds that 99 % of the requests stay below."""
+    number, unit = re.findall(r"99%\s+([\d.]+)(us|ms|s)", wrk(leader, load, seconds))[0]
+    return float(number) * {"us": 1e-3, "ms": 1, "s": 1e3}[unit]
+
+
+def h2load(leader: Node, load: Load, *options: str) -> str:
+    """Sends a load without a body over HTTP/2."""
+    addresses = leader.folder / "addresses.txt"
+    addresses.write_text("".join(f"{leader.url}/v1/{load[1] % number}\n" for number in range(SECRETS)))
+    command = ["h2load", f"--input-file={addresses}", f"--header=X-Vault-Token: {leader.token}", *options]
+    output = subprocess.check_output(command, text=True, timeout=600)
+    if not re.search(r"Application protocol: h2.* 0 failed, 0 errored.* 0 3xx, 0 4xx, 0 5xx", output, re.S):
+        raise SystemExit(f"{leader.program}: requests over HTTP/2 have failed:\n{output}")
+    return output
+
+
+def http2_rate(leader: Node, load: Load, connections: int, streams: int, seconds: int) -> float:
+    output = h2load(leader, load, f"-c{connections}", f"-m{streams}", f"-D{seconds}")
+    return float(re.findall(r"finished in .*?, ([\d.]+) req/s", output)[0])

@@ -23,7 +23,8 @@ package struct PluginSecretRecord: Sendable, Equatable {
   /// - Parameter mountPath: the beginning of the lease's ID.
   package init(_ lease: LeaseRequest, mountPath: String) {
     let record = lease.internalData
-    guard let path = record["path"]?.stringValue, let own = record["internal"]?.objectValue, lease.kind == Self.leaseKind
+    guard let path = record["path"]?.stringValue, let own = record["internal"]?.objectValue,
+      lease.kind == Self.leaseKind
     else {
       // Such a lease has only the plugin's own data. Its ID is the path and a random name.
       let segments = lease.id.utf8.dropFirst(mountPath.utf8.count).split(separator: UInt8(ascii: "/")).dropLast()

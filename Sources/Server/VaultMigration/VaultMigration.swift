@@ -55,8 +55,10 @@ package struct VaultMigration: Sendable {
       + lacking.filter { !$0.namespace.isRoot || !plugins.has($0) }.map { mount in
         let remedy =
           mount.namespace.isRoot
-          ? "until you register a plugin with the name \(mount.entry.type)" : "because only the root namespace has plugins"
-        return "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the mount answers "
+          ? "until you register a plugin with the name \(mount.entry.type)"
+          : "because only the root namespace has plugins"
+        return
+          "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the mount answers "
           + "with an error \(remedy)"
       }
   }

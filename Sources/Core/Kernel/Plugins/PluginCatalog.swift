@@ -108,7 +108,8 @@ package final class PluginCatalog: Sendable {
   }
 
   func databases(for context: MountContext) -> (any ExternalDatabases)? {
-    host?.databases(context) { [self] name, version throws(EngineError) in try select(.database, name, version: version) }
+    host?.databases(context) { [self] name, version throws(EngineError) in try select(.database, name, version: version)
+    }
   }
 
   /// Lets plugins look up entities. Those are loaded after the mounts.

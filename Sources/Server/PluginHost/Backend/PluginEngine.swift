@@ -126,7 +126,9 @@ struct PluginEngine: Engine, ExternalEngine {
     secret(of: lease).response == nil ? "possibly the secret itself: " + UnconfirmedRevocations.warning : nil
   }
 
-  private func secret(of lease: LeaseRequest) -> PluginSecretRecord { PluginSecretRecord(lease, mountPath: context.path()) }
+  private func secret(of lease: LeaseRequest) -> PluginSecretRecord {
+    PluginSecretRecord(lease, mountPath: context.path())
+  }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
     let secret = secret(of: lease)

@@ -64,7 +64,8 @@ struct VaultPlugins: Sendable {
     let pinned = pins.first { $0.type == type && $0.name == name }?.version
     let wanted = pinned ?? (try? PluginVersion.canonical(stored)) ?? ""
     let candidates = entries.filter { $0.type == type && $0.name == name }
-    return (candidates.first { $0.versionText == wanted } ?? PluginEntry.preferred(among: candidates))?.versionText ?? ""
+    return (candidates.first { $0.versionText == wanted } ?? PluginEntry.preferred(among: candidates))?.versionText
+      ?? ""
   }
 
   func has(_ mount: VaultMount) -> Bool {

@@ -17,7 +17,8 @@ struct PluginVersionTests {
   func anEntryWithoutAVersionIsPreferredToTheHighest(versions: [String], preferred: String) throws {
     let entries = try versions.map {
       PluginEntry(
-        type: .secret, name: "p", version: try PluginVersion($0), command: "p", arguments: [], variables: [], sha256: [])
+        type: .secret, name: "p", version: try PluginVersion($0), command: "p", arguments: [], variables: [], sha256: []
+      )
     }
     #expect(PluginEntry.preferred(among: entries)?.versionText == preferred)
   }

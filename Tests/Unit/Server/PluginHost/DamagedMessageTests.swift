@@ -17,7 +17,8 @@ struct DamagedMessageTests {
   private static let result = ProtobufWriter { reply in
     reply.message(1) { response in
       response.message(1) { secret in
-        secret.leaseTerms(ttl: .hours(1), maxTTL: .hours(2), isRenewable: true, increment: .zero, issued: .init(seconds: 1))
+        secret.leaseTerms(
+          ttl: .hours(1), maxTTL: .hours(2), isRenewable: true, increment: .zero, issued: .init(seconds: 1))
         secret.text(2, #"{"a":1}"#)
       }
       response.message(2) { auth in
@@ -47,7 +48,8 @@ struct DamagedMessageTests {
       guard let result = try? BackendResult(damaged(Self.result, random)) else { continue }
       let lease = try? PluginSecretRecord(path: "x", internalData: [:], response: [:]).lease(after: result)
       for route in PluginRoute.allCases {
-        guard let reply = try? ClientReply(result: result, call: call, route: route, settings: settings).reply(with: lease)
+        guard
+          let reply = try? ClientReply(result: result, call: call, route: route, settings: settings).reply(with: lease)
         else { continue }
         if case .login = reply.content { #expect(route == .login) }
         #expect(reply.lease == nil || !route.isOpen)

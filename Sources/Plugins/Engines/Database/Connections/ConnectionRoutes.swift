@@ -86,7 +86,9 @@ extension DatabaseMount {
     let existing = try connection(name)
     var record = existing?.record ?? ConnectionRecord()
     try record.update(from: call)
-    if record.pluginName != existing?.record.pluginName, call.fields["plugin_version"] == nil { record.pluginVersion = "" }
+    if record.pluginName != existing?.record.pluginName, call.fields["plugin_version"] == nil {
+      record.pluginVersion = ""
+    }
     selectVersion(of: &record)
 
     let account: DatabaseAccount
@@ -94,7 +96,9 @@ extension DatabaseMount {
       let database = try open(record)
       defer { database.close() }
       account = database.ownAccount
-      if call.fields["username_template"] != nil { try (database as? any BuiltInDatabasePlugin)?.checkUsernameTemplate() }
+      if call.fields["username_template"] != nil {
+        try (database as? any BuiltInDatabasePlugin)?.checkUsernameTemplate()
+      }
       if let plugin = database as? ExternalPlugin {
         record.setPluginFields(try plugin.initialize(verify: record.isVerified))
       } else if record.isVerified {

@@ -6,7 +6,8 @@ internal import SecretMemory
 extension ConnectionRecord: Record {
   static let schema: RecordSchema<ConnectionRecord> = RecordSchema("a database connection") { connection in
     connection.field(\.pluginName, DatabaseMount.Fields.pluginName).required("empty plugin name").essential()
-    connection.field(\.pluginVersion, "plugin_version", 
+    connection.field(
+      \.pluginVersion, "plugin_version",
       "The version of a registered plugin. By default, the connection takes the highest and keeps it.")
     connection.field(
       \.isVerified, "verify_connection", "Whether to test the login before the connection is stored. True by default.")

@@ -25,7 +25,9 @@ extension DatabaseMount {
     }
     let statements =
       role.creationStatements.isEmpty ? type?.defaultCreationStatements ?? [] : role.creationStatements
-    if statements.isEmpty, type?.isExternal == false { throw EngineError.list(status: 500, ["empty creation statements"]) }
+    if statements.isEmpty, type?.isExternal == false {
+      throw EngineError.list(status: 500, ["empty creation statements"])
+    }
 
     let settings = context.settings()
     var limits = EffectiveTTL.Limits(defaultTTL: settings.uncappedDefaultTTL, maxTTL: settings.maxTTL)

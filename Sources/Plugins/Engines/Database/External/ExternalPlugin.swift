@@ -29,7 +29,8 @@ struct ExternalPlugin: DatabasePlugin {
     return type
   }
 
-  private init(_ name: String, version: String, _ databases: any ExternalDatabases, _ dependencies: PluginDependencies) {
+  private init(_ name: String, version: String, _ databases: any ExternalDatabases, _ dependencies: PluginDependencies)
+  {
     var configuration = dependencies.details
     for (field, secret) in dependencies.secrets {
       configuration[field] = .string(secret.withBytes { String(decoding: $0, as: UTF8.self) })

@@ -44,12 +44,23 @@ class Installation:
         self.login = self.method.log_in(policies=["a"], internal_data={"user": "ada"})
         self.database = PuppetDatabase(self.site, self).register().connect()
         self.user = self.database.new_user()
+        self.rotating = self.begin_rotations()
         self.versioned, self.pinned = self.site.puppet(self), self.site.puppet(self)
         for puppet in (self.versioned, self.pinned):
             for version in ("v1.0.0", "v2.0.0", "v3.0.0"):
                 puppet.register(version=version, args=[version])
             puppet.mount(config={"plugin_version": "v1.0.0"})
+        self.versioned.issue("abandoned")
         root_of(self).write(f"sys/plugins/pins/secret/{self.pinned.name}", version="v2.0.0")
+
+    def begin_rotations(self):
+        """The databases get their new passwords, but Vault does not learn that."""
+        static, own = (PuppetDatabase(self.site, self).register().connect() for _ in range(2))
+        static.write("static-roles/service", db_name="main", username="service", rotation_period="24h")
+        for database, path in ((static, "rotate-role/service"), (own, "rotate-root/main")):
+            database.orders["set password"] = {"fail": "no response"}
+            database.answer("POST", path)
+        return static, own
 
     def migrate(self, binary):
         """Returns the warnings, which come before the report."""
@@ -68,6 +79,8 @@ class TestMigration:
     def moved(self, site, vault, binary):
         moved = Installation(site, vault)
         moved.warnings = moved.migrate(binary)
+        for database in moved.rotating:
+            database.orders.clear()
         moved.start(binary)
         return moved
 
@@ -122,6 +135,16 @@ class TestMigration:
         revoke(root_of(moved), moved.user)
         assert moved.user["data"]["username"] not in moved.database.accounts
 
+    def test_the_rotation_of_a_static_role_is_finished(self, moved):
+        database = moved.rotating[0]
+        password = database.accounts["service"]
+        eventually(lambda: database.read("static-creds/service")["password"] == password, "the role has the password")
+
+    def test_a_root_rotation_is_finished(self, moved):
+        database = moved.rotating[1]
+        assert database.accounts["admin"] != "first password"
+        eventually(lambda: database.try_to_issue().status == 200, "the connection has the password")
+
 
 class TestMigrationByAnEarlierRelease:
     """Coffer 0.5.0 has dropped the catalog and the data of the leases' responses. The tests follow each other."""
@@ -156,3 +179,7 @@ class TestMigrationByAnEarlierRelease:
 
     def test_it_is_a_problem(self, moved):
         eventually(lambda: "revocation_unconfirmed" in moved.engine.problems(), "the mount has the problem")
+
+    def test_disabling_a_mount_without_its_plugin_warns_of_its_leases(self, moved):
+        answer = root_of(moved).answer("DELETE", moved.versioned.mount_path)
+        assert "were not revoked: 1 in all" in str(answer.headers)

@@ -28,7 +28,7 @@ struct VaultPlugins: Sendable {
   init(_ vault: OpenedVault, engines: [EngineType]) throws {
     try VaultFolder(vault, path: Self.folder).forEachObject { key, record in
       let name = record["name"]?.stringValue ?? key
-      guard let type = record["type"]?.int64Value.flatMap({ Self.types[$0] }) else {
+      guard let type = Self.type(record["type"]) else {
         return notes.append("the plugin \(name) was left out, because its type is not secret, auth or database")
       }
       let version = try? PluginVersion(record["version"]?.stringValue ?? "")
@@ -38,6 +38,11 @@ struct VaultPlugins: Sendable {
         add(record, type, name, version, isBuiltIn: PluginCatalog.isBuiltIn(type, name, among: engines))
       }
     }
+  }
+
+  /// Vault 2.0 stores the name of a type, and its earlier releases and OpenBao a number.
+  private static func type(_ stored: JSONValue?) -> PluginType? {
+    stored?.stringValue.flatMap(PluginType.init) ?? stored?.int64Value.flatMap { types[$0] }
   }
 
   private mutating func add(

@@ -90,7 +90,7 @@ extension StoredKind {
         """
         username password self_managed_password last_vault_rotation next_vault_rotation rotation_period
         rotation_schedule rotation_window schedule
-        """)),
+        """)), .fields("wal/", "type data created_at"),
   ]
 
   private static let aws: [StoredKind] =

@@ -13,6 +13,7 @@ extension Database {
   package static func migrate(
     _ folder: VaultFolder, into converted: ConvertedData, pluginVersion: (_ plugin: String, _ stored: String) -> String
   ) throws {
+    let unfinished = try UnfinishedRotations(folder)
     try folder.folder("config/").forEachObject { name, record in
       var connection = ConnectionRecord(vault: record)
       connection.pluginVersion = pluginVersion(connection.pluginName, connection.pluginVersion)
@@ -21,6 +22,9 @@ extension Database {
       }
       try converted.put(DatabaseMount.Folder.connections + name, connection.encoded)
       converted.count("database connections")
+      guard let password = unfinished.newPassword(of: connection, named: name) else { return }
+      try converted.put(DatabaseMount.Folder.rootRotations + name, password)
+      converted.note("the root rotation of the connection \(name) is unfinished, and the server will finish it")
     }
     try folder.folder("role/").forEachObject { name, record in
       try converted.put(DatabaseMount.Folder.roles + name, try RoleRecord(vault: record).encoded)
@@ -32,6 +36,9 @@ extension Database {
       }
       try converted.put(DatabaseMount.Folder.staticRoles + name, role.encoded)
       converted.count("static database roles")
+      guard let intent = unfinished.intent(of: role, named: name) else { return }
+      try converted.put(DatabaseMount.Folder.staticRotations + name, intent.encoded)
+      converted.note("the rotation of the static role \(name) is unfinished, and the server will finish it")
     }
   }
 

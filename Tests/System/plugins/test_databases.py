@@ -2,6 +2,7 @@
 
 import json
 import time
+from concurrent import futures
 
 import pytest
 
@@ -155,6 +156,18 @@ class TestRootRotation:
         database.answer("POST", "rotate-root/main")
         # Another rotation needs the right password, and first finishes the earlier one.
         eventually(lambda: database.answer("POST", "rotate-root/main").status < 300, "a rotation succeeds")
+        assert database.try_to_issue().status == 200
+
+    def test_writing_another_login_during_a_rotation_does_not_lose_the_new_password(self, database, background):
+        fields = {"username": "service", "password": "known"}
+        with database.hanging("set password"):
+            rotation = background(database.answer, "POST", "rotate-root/main")
+            database.await_call("set password")
+            write = background(database.answer, "POST", "config/main", fields)
+            database.await_call("connect", login=["service", "known"])
+            assert not futures.wait([write], timeout=0.5).done
+        assert rotation.result().status == 204
+        assert write.result().status >= 400
         assert database.try_to_issue().status == 200
 
     @pytest.mark.parametrize("tests_logins", [True, False], ids=["tests logins", "takes any password"])

@@ -41,11 +41,13 @@ extension DatabaseMount {
     let name = call.capture("name")
     let leases = try connections[name].exists() ? leasedUsers(of: name).count : 0
     let sessions = try watchedSessions[name].get()
-    try storage.transaction { transaction in
-      transaction.delete(Folder.connections + name)
-      transaction.delete(Folder.rootRotations + name)
-      transaction.delete(watchedSessions[name].key)
-      report(ofConnection: name).delete(in: &transaction)
+    try betweenRootRotations(of: name) {
+      try storage.transaction { transaction in
+        transaction.delete(Folder.connections + name)
+        transaction.delete(Folder.rootRotations + name)
+        transaction.delete(watchedSessions[name].key)
+        report(ofConnection: name).delete(in: &transaction)
+      }
     }
     rotations.conflicts.invalidate()
     databases.close(name)
@@ -119,10 +121,14 @@ extension DatabaseMount {
     // Of two concurrent writes, one fails: it was computed from a record that the other one has replaced.
     let key = Folder.connections + name
     batch.preconditions = [existing.map { .unchanged(key: key, since: $0.stored.index) } ?? .absent(key: key)]
-    try rotations.claiming {
-      try checkIsFree(account, forConnection: name)
-      _ = try storage.commit(batch)
+    func commit() throws {
+      try rotations.claiming {
+        try checkIsFree(account, forConnection: name)
+        _ = try storage.commit(batch)
+      }
     }
+    let changesLogin = call.fields["password"] != nil || record.rootUsername != existing?.record.rootUsername
+    if existing != nil, changesLogin { try betweenRootRotations(of: name, commit) } else { try commit() }
     if call.fields["password"] != nil {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }

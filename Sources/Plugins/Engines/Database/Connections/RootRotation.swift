@@ -33,6 +33,16 @@ extension DatabaseMount {
     }
   }
 
+  /// Runs a change that ends a connection's unfinished rotation. An attempt that still ran afterwards would set a
+  /// password that is no longer stored.
+  func betweenRootRotations(of name: String, _ change: () throws -> Void) throws {
+    guard rotating.wait(atMost: .seconds(30), until: { $0.insert(name).inserted ? true : nil }) != nil else {
+      throw EngineError.list(status: 503, ["this connection's password is being rotated: try again"])
+    }
+    defer { rotating.update { _ = $0.remove(name) } }
+    try change()
+  }
+
   private func rotateRoot(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard rotating.withLock({ $0.insert(name).inserted }) else {

@@ -4,6 +4,8 @@ internal import Primitives
 
 /// The block that declares one object of a server.
 struct ExportedBlock {
+  private static let endsOfSecretNames: [String] = ["credentials", "key", "passphrase", "password", "secret", "token"]
+
   private let object: ConfigurationObject
   private let indent: String
   private var fields: [(name: String, value: String)] = []
@@ -17,7 +19,8 @@ struct ExportedBlock {
       let canonical = object.canonical(field)
       let value: String
       // The server hides passwords in URLs.
-      if field.isSecret || BlockReader.containsPassword(url: canonical.stringValue ?? "") {
+      let hasPassword = BlockReader.containsPassword(url: canonical.stringValue ?? "")
+      if field.isSecret || hasPassword || canonical.stringValue != nil && mayBeSecret(field) {
         let reference: SecretReference = .environment(Self.prefix(home + object.namespace) + variable(for: field))
         references.append(reference)
         value = HCLText.reference(reference)
@@ -51,6 +54,12 @@ struct ExportedBlock {
     let isSame =
       objects.map(\.path) == [object.path] && objects.flatMap { $0.references.map(\.reference) } == references
     return isSame ? nil : "its block would declare something else"
+  }
+
+  /// A database plugin has fields of its own, and the server does not know which of them to hide.
+  private func mayBeSecret(_ field: Field) -> Bool {
+    guard object.kind.name == "database_connection", object.kind.field(field.name) == nil else { return false }
+    return Self.endsOfSecretNames.contains(where: field.name.lowercased().hasSuffix)
   }
 
   private func isWritten(_ field: Field) -> Bool {

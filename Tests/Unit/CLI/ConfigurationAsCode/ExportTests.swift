@@ -27,6 +27,16 @@ import Testing
     return Comparison().changes(declared.objects, state(objects))
   }
 
+  @Test func aPluginsFieldThatLooksSecretBecomesAReference() throws {
+    var connection = object(try #require(ObjectKinds.all.first { $0.name == "database_connection" }), "a")
+    connection.fields["api_token"] = "hidden value"
+    connection.fields["password_authentication"] = "scram-sha-256"
+    let text = ExportedBlock(connection).text()
+    #expect(!text.contains("hidden value"))
+    #expect(text.contains("_API_TOKEN}"))
+    #expect(text.contains("scram-sha-256"))
+  }
+
   private func object(_ kind: ObjectKind, _ text: String) -> ConfigurationObject {
     var fields = JSONObject()
     for field in kind.fields {

@@ -193,8 +193,8 @@ extension ProblemKind {
     case .rotationUnverified:
       ProblemDefinition(
         .warning, [.keepsHeartbeat], summary: "a new password is unproven",
-        remedy: "let the account log in from the server's address, and rotate again", runbook: "a-rotation-that-fails",
-        end: "the password is no longer unproven")
+        remedy: "let the account log in from the server's address, and rotate again; with a plugin, accept the warning",
+        runbook: "a-rotation-that-fails", end: "the password is no longer unproven")
     case .rotationLeftover:
       ProblemDefinition(
         .warning, summary: "a key that is not in use may still be valid", remedy: "revoke it at its vendor",
@@ -283,7 +283,7 @@ extension ProblemKind {
     case .pluginFailing:
       ProblemDefinition(
         .failure, [.pages], group: "engines", summary: "a plugin does not work",
-        remedy: "put the registered program into plugin_directory on every node, or register one that works",
+        remedy: "remove the cause that `coffer doctor` names, such as a program that plugin_directory lacks",
         runbook: "a-plugin-that-does-not-work", end: "the plugin works again")
     case .revocationUnconfirmed:
       ProblemDefinition(

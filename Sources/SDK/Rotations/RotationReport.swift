@@ -107,7 +107,7 @@ extension Rotation.Outcome {
   /// The warnings for the API response to a rotation: one if the new password is unverified, and otherwise none.
   package var warnings: [String] {
     guard case .unverified(let reason) = self else { return [] }
-    return ["The new password is unproven: it was accepted, but the server cannot log in with it: \(reason)"]
+    return ["The new password is unproven: it was accepted, but the server has not logged in with it: \(reason)"]
   }
 
   package var failure: String? {

@@ -167,6 +167,11 @@ class TestVersions:
         puppet.orders["setup"] = {"version": "v3.1.4"}
         assert root.read(f"{puppet.register().catalog_path}?version=v3.1.4")["version"] == "v3.1.4"
 
+    def test_a_file_that_has_changed_under_another_entry_gets_a_warning(self, site, puppet):
+        puppet.register(version="v1.0.0", command="replaced", sha256=site.install("replaced"))
+        answer = puppet.try_to_register(version="v2.0.0", command="replaced", sha256=site.install("replaced", b"2"))
+        assert "set plugin_version=v2.0.0" in f"{answer.json} {answer.headers}"
+
     def test_a_version_that_contradicts_the_program_is_refused(self, puppet):
         puppet.orders["setup"] = {"version": "v3.1.4"}
         assert "v3.1.4" in error_of(puppet.try_to_register(version="v2.0.0"))

@@ -173,6 +173,9 @@ class TestCrashes:
     def test_the_request_gets_503(self, crashed):
         assert crashed.response.status == 503
 
+    def test_the_log_names_the_request(self, node, crashed):
+        assert "may have left a credential behind" in node.log_tail(10000)
+
     def test_the_plugin_comes_back_with_its_data(self, crashed):
         crashed.await_service()
         assert crashed.read("entries/a") == {"value": "kept"}

@@ -56,8 +56,12 @@ extension LeaseStore {
   }
 
   /// Revokes and deletes all leases and tokens below a path, even if engines cannot revoke the secrets.
-  func revokeForce(_ path: String, in namespace: NamespaceID, now: Timestamp) throws {
-    for id in try markAllRevoked(path, in: namespace, now: now) { _ = try finish(id, force: true, now: now) }
+  /// - Returns: the number of leases.
+  @discardableResult
+  func revokeForce(_ path: String, in namespace: NamespaceID, now: Timestamp) throws -> Int {
+    let ids = try markAllRevoked(path, in: namespace, now: now)
+    for id in ids { _ = try finish(id, force: true, now: now) }
+    return ids.count
   }
 
   /// Revokes the lease of a response that was not sent. Never throws: after an error, the lease is revoked later.

@@ -55,7 +55,8 @@ package struct NamespaceLeases: Sendable {
     try leases.revokePrefix(path, in: namespace, sync: sync, now: now)
   }
 
-  package func revokeForce(_ path: String, now: Timestamp) throws {
+  @discardableResult
+  package func revokeForce(_ path: String, now: Timestamp) throws -> Int {
     try leases.revokeForce(path, in: namespace, now: now)
   }
 

@@ -280,7 +280,7 @@ extension SystemEngine {
       try call.subtree.refuseIfInChild(path)
       return .none
     }
-    var openSessions: [EngineProblem] = []
+    var warnings: [String] = []
     try namespace.mounts.remove(mount) {
       let path = mount.entry.requestPath
       let now = state.clock.now()
@@ -288,15 +288,16 @@ extension SystemEngine {
       if mount.hasEngine {
         try call.leases.revokePrefix(path, now: now)
         // The mount's problems go with it, so the response is the last place for this one.
-        openSessions = (try? mount.engine.problems())?.filter { $0.kind == .sessions } ?? []
-      } else {
-        try call.leases.revokeForce(path, now: now)
+        warnings = ((try? mount.engine.problems()) ?? []).filter { $0.kind == .sessions }.map {
+          "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error
+        }
+      } else if case let count = try call.leases.revokeForce(path, now: now), count > 0, mountClass == .secret {
+        warnings = [
+          "The mount had no engine, so its leases were deleted, and their secrets were not revoked: \(count) in all."
+        ]
       }
     }
     session.node.log.info("disabled", [("path", mount.entry.requestPath), ("type", mount.entry.type)])
-    let warnings = openSessions.map {
-      "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error
-    }
     return Reply(.none, warnings: warnings, status: 204)
   }
 

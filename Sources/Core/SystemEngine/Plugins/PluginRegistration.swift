@@ -53,6 +53,7 @@ enum PluginRegistration {
         "plugin version mismatch: \(entry.name) reported version (\(reported)) did not match requested version "
           + "(\(entry.versionText))")
     }
+    warnings += displaced(by: entry, among: table.plugins?.entries ?? [])
     for mount in try table.register(entry) {
       do {
         try mount.engine.external?.start()
@@ -62,6 +63,15 @@ enum PluginRegistration {
     session.node.log.info(
       "registered a plugin", [("type", entry.type.rawValue), ("name", entry.name), ("version", entry.versionText)])
     return .warnings([], ignored: warnings)
+  }
+
+  /// A file that was replaced in place can report a new version, and then gets a second entry, which no mount uses.
+  private static func displaced(by new: PluginEntry, among entries: [PluginEntry]) -> [String] {
+    let others = entries.filter { $0.type == new.type && $0.name == new.name && $0.version != new.version }
+    return others.filter { $0.command == new.command && $0.sha256 != new.sha256 }.map {
+      "the entry \($0.version.map { "\($0)" } ?? "without a version") names the same file with another checksum, so "
+        + "it cannot start again: set plugin_version=\(new.versionText) on its mounts or connections, and reload them"
+    }
   }
 
   private static func entry(in call: Call) throws(EngineError) -> PluginEntry {

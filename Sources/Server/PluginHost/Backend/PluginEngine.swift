@@ -38,7 +38,7 @@ struct PluginEngine: Engine, ExternalEngine {
 
   func handle(_ call: Call, on route: PluginRoute) throws -> Reply {
     let result = try translatingErrors(for: call) {
-      try BackendResult(send("/pb.Backend/HandleRequest", call, on: route))
+      try BackendResult(send("/pb.Backend/HandleRequest", call, on: route, subject: call.path))
     }
     let secret = PluginSecretRecord(path: call.path, internalData: [:], response: [:])
     let lease = try translatingErrors { try secret.lease(after: result) }
@@ -73,9 +73,11 @@ struct PluginEngine: Engine, ExternalEngine {
     return (resolved?["role"] ?? call.fields["role"])?.stringValue ?? ""
   }
 
-  private func send(_ method: String, _ call: Call, operation: String? = nil, on route: PluginRoute) throws -> [UInt8] {
+  private func send(
+    _ method: String, _ call: Call, operation: String? = nil, on route: PluginRoute, subject: String? = nil
+  ) throws -> [UInt8] {
     let request = try BackendRequest(call, operation: operation, isOpen: route.isOpen)
-    return try supervisor.call(method) {
+    return try supervisor.call(method, subject: subject) {
       // The request was authorised by the paths of the previous start.
       guard self.route(for: call.path) == route else { throw EngineError.busy("the plugin has changed; try again") }
       return request.message(in: context)

@@ -23,7 +23,7 @@ final class PluginDatabase: ExternalDatabase {
     displayName: String, role: String, password: SecretBytes, expiration: Timestamp, statements: [String],
     rollbackStatements: [String]
   ) throws(ExternalDatabaseError) -> String {
-    let reply = try call("NewUser", hiding: password) { request in
+    let reply = try call("NewUser", subject: "creds/" + role, hiding: password) { request in
       request.message(1) { subject in
         subject.text(1, displayName)
         subject.text(2, role)
@@ -68,13 +68,14 @@ final class PluginDatabase: ExternalDatabase {
 
   @discardableResult
   private func call(
-    _ method: String, hiding password: SecretBytes? = nil, _ build: (inout ProtobufWriter) -> Void
+    _ method: String, subject: String? = nil, hiding password: SecretBytes? = nil,
+    _ build: (inout ProtobufWriter) -> Void
   ) throws(ExternalDatabaseError) -> [UInt8] {
     // From its first use on, the plugin comes back after a failure without a request, which ends its problem.
     supervisor.keepRunning()
     var isSent = false
     do {
-      return try supervisor.call("/dbplugin.v5.Database/" + method) {
+      return try supervisor.call("/dbplugin.v5.Database/" + method, subject: subject) {
         isSent = true
         return ProtobufWriter(build)
       }

@@ -58,7 +58,9 @@ final class PluginConnection: Sendable {
     }
     watcher.launched(program)
     do throws(PluginFailure) {
-      let line = try Self.step("it did not start") { try program.firstLine(until: end) }
+      let line = try Self.step("it did not start as a plugin of the type \(entry.type.rawValue)") {
+        try program.firstLine(until: end)
+      }
       let handshake = try Handshake(line, folder: folder.path)
       // The file can have been overwritten in place between its hashing and its execution.
       try Self.prepare { try program.verifyUnchanged() }

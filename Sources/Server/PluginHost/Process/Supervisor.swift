@@ -100,10 +100,13 @@ final class Supervisor: Sendable {
   // MARK: Calls
 
   /// Calls the plugin once, and starts it first if necessary. The calling thread blocks.
-  /// - Parameter request: runs when the plugin is ready.
+  /// - Parameters:
+  ///   - subject: names a call that can create a credential, for the log.
+  ///   - request: runs when the plugin is ready.
   /// - Throws: a `PluginFailure` if there is no response, and a `GRPCStatus` if that is the response.
   func call(
-    _ method: String, atMost limit: TimeSpan = callLimit, _ request: () throws -> ProtobufWriter
+    _ method: String, subject: String? = nil, atMost limit: TimeSpan = callLimit,
+    _ request: () throws -> ProtobufWriter
   ) throws -> [UInt8] {
     let connection = try beginCall()
     let responses = state.withLock { $0.machine.responses }
@@ -112,6 +115,11 @@ final class Supervisor: Sendable {
       if state.withLock({ $0.machine.endCall(now: Self.now, hasResponse: hasResponse) }) { change { _ in } }
     }
     let request = try request()
+    defer {
+      if let subject, !hasResponse {
+        log("a request got no response from its plugin, and may have left a credential behind", ["request": subject])
+      }
+    }
     do throws(GRPCError) {
       let reply = try connection.call(method, request, atMost: limit)
       hasResponse = true

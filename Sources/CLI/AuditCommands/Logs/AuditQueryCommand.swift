@@ -177,12 +177,7 @@ struct AuditQueryCommand: Command {
 
   private func time(_ call: Invocation, _ flag: Flag<String>) throws(CommandFailure) -> Timestamp? {
     guard let text = call.given(flag)?.trimmingWhitespace() else { return nil }
-    // Timestamp reads 30 February as 2 March, so the date is formatted again and compared.
-    if let time = Timestamp(rfc3339: text), let midnight = Timestamp(rfc3339: text.prefix(10) + "T00:00:00Z"),
-      midnight.rfc3339.hasPrefix(String(text.prefix(10)))
-    {
-      return time
-    }
+    if let time = Timestamp(rfc3339: text) { return time }
     // Numbers this large are Unix timestamps, not durations.
     if let seconds = Int64(text), seconds >= 1_000_000_000 { return Timestamp(seconds: seconds) }
     if let span = TimeSpan(api: text), span >= .zero { return call.environment.clock.now() - span }

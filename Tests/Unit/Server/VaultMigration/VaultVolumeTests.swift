@@ -1,4 +1,5 @@
 import Files
+import FolderFixture
 import Glibc
 import Primitives
 import Testing
@@ -7,6 +8,8 @@ import VaultData
 @testable import VaultMigration
 
 @Suite struct VaultVolumeTests {
+  private let temporary: TemporaryFolder = .init()
+
   /// - Parameter members: names, each with the host of its address after a `@`. One with a `?` has no vote.
   private static func role(
     _ members: [String], _ names: String..., host: String = "other", firstPod: String? = nil, hostname: String = ""
@@ -68,44 +71,40 @@ import VaultData
 
   /// The folder of `storage "file"` with an initialised Vault. The values are never decrypted here.
   private func makeFolder() -> String {
-    let folder = "/tmp/vault-volume-\(getpid())-\(RandomSource.system.below(1 << 30))"
-    for name in ["", "/core", "/core/cluster", "/sys", "/log"] { mkdir(folder + name, 0o700) }
-    for name in ["core/_keyring", "core/_seal-config", "sys/_a", "log/1"] { write("x", to: folder + "/" + name) }
-    write("first", to: folder + "/core/cluster/_feature-flags")
+    let folder = temporary.path
+    for name in ["/core", "/core/cluster", "/sys", "/log"] { mkdir(folder + name, 0o700) }
+    for name in ["core/_keyring", "core/_seal-config", "sys/_a", "log/1"] { write("x", to: name) }
+    write("first", to: "core/cluster/_feature-flags")
     return folder
   }
 
-  private func write(_ text: String, to path: String) {
-    guard let file = fopen(path, "w") else { return }
-    defer { fclose(file) }
-    fputs("{\"Value\":\"\(Base64.encode(text.utf8))\"}", file)
+  private func write(_ text: String, to name: String) {
+    temporary.write(name, "{\"Value\":\"\(Base64.encode(text.utf8))\"}")
   }
 
   @Test func noticesThatVaultHasRunAgain() throws {
     let folder = makeFolder()
-    defer { Files.Folder.removeTree(folder) }
     let before = try #require(try VaultVolume(folder: folder))
     #expect(before.format == .file)
     #expect(before.convertedPosition == nil)
     try before.markConverted()
     #expect(before.convertedPosition == before.position)
-    write("second", to: folder + "/core/cluster/_feature-flags")
+    write("second", to: "core/cluster/_feature-flags")
     let after = try #require(try VaultVolume(folder: folder))
     #expect(after.position.isNewer(than: try #require(after.convertedPosition)))
   }
 
   @Test func noticesEachChangeOfOpenBao() throws {
     let folder = makeFolder()
-    defer { Files.Folder.removeTree(folder) }
     let earlier = try #require(try VaultVolume(folder: folder))
-    write("x", to: folder + "/core/_root-key")
+    write("x", to: "core/_root-key")
     let before = try #require(try VaultVolume(folder: folder))
     #expect(earlier.program == .vault && before.program == .openBao)
     // Releases up to 0.3.0 have stored such a position for OpenBao, too.
     #expect(!before.isNewer(than: earlier.position))
     try before.markConverted()
     #expect(try VaultVolume(folder: folder)?.isNewer(than: before.position) == false)
-    write("y", to: folder + "/sys/_a")
+    write("y", to: "sys/_a")
     #expect(try VaultVolume(folder: folder)?.isNewer(than: before.position) == true)
     // This is how an interrupted deletion leaves the files.
     unlink(folder + "/core/_seal-config")
@@ -114,7 +113,6 @@ import VaultData
 
   @Test func deletesOnlyTheOldData() throws {
     let folder = makeFolder()
-    defer { Files.Folder.removeTree(folder) }
     let volume = try #require(try VaultVolume(folder: folder))
     try volume.markConverted()
     #expect(volume.exists)
@@ -126,7 +124,6 @@ import VaultData
 
   @Test func ignoresAVaultThatWasNeverInitialised() throws {
     let folder = makeFolder()
-    defer { Files.Folder.removeTree(folder) }
     unlink(folder + "/core/_seal-config")
     #expect(try VaultVolume(folder: folder) == nil)
   }

@@ -22,7 +22,9 @@ struct DynamicSecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = Self.request(spec, try resource.login())
-    try delivery.adopt(with: lease.id.isEmpty ? request.login : nil)
+    // The other operator may have stopped before it rendered a new template.
+    let keys = delivery.needsAdoption ? (try? resource.transformation().templateKeys) ?? [] : []
+    try delivery.adopt(with: lease.id.isEmpty ? request.login : nil) { data in keys.allSatisfy { data[$0] != nil } }
     let reason = try delivery.reason { () throws(Interruption) in
       try lease.id.isEmpty ? checkValue(request) : keepLease(request)
     }

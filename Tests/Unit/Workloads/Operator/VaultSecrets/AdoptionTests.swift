@@ -23,10 +23,12 @@ import VaultSecrets
   }
 
   /// Creates a synced resource with its Secret. Its digest is made with a key that this operator does not have.
-  private func leave(_ type: ResourceType, spec: JSONObject, status: JSONObject, data: [(String, String)]) throws {
+  private func leave(
+    _ type: ResourceType, spec: JSONObject, status: JSONObject, data: [(String, String)], templates: JSONObject = [:]
+  ) throws {
     var spec = spec
     spec["vaultAuthRef"] = "shop"
-    spec["destination"] = ["name": "web", "create": true]
+    spec["destination"] = ["name": "web", "create": true, "transformation": ["templates": .object(templates)]]
     spec["rolloutRestartTargets"] = [["kind": "Deployment", "name": "web"]]
     let owner = try team.create(type, "web", spec)
     var status = status
@@ -143,6 +145,17 @@ import VaultSecrets
     try team.cluster.patch(
       .vaultDynamicSecret, Self.name, ["status": ["vaultClientMeta": client]], subresource: "status")
     expectNoWriteAndNoRestart()
+  }
+
+  @Test func aSecretThatLacksTheKeyOfATemplateGetsIt() throws {
+    try leave(
+      .vaultDynamicSecret, spec: ["mount": "tools", "path": "random"],
+      status: ["lastRenewalTime": .int(now), "secretLease": Self.noLease],
+      data: [("_raw", #"{"value":"first"}"#), ("value", "first")],
+      templates: ["url": ["text": "a/{{ .Secrets.value }}"]])
+    team.simulation.run(.seconds(5))
+    #expect(team.field("web", "url") == "a/first")
+    #expect(team.field("web", "value") == "first")
   }
 
   @Test func anAdoptedCertificateIsRepaired() throws {

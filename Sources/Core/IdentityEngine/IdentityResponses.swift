@@ -83,7 +83,8 @@ struct IdentityResponses {
     return [
       "alias": .object(alias), "creation_time": .string(group.created.rfc3339),
       "id": .string(group.id), "last_update_time": .string(group.updated.rfc3339),
-      "member_entity_ids": list(group.memberEntityIDs, .memberEntities), "member_group_ids": list(group.memberGroupIDs),
+      "member_entity_ids": list(group.memberEntityIDs.sorted(), .memberEntities),
+      "member_group_ids": list(group.memberGroupIDs),
       "metadata": group.metadata.shown, "modify_index": .int(group.modifyIndex), "name": .string(group.name),
       "namespace_id": namespaceID, "parent_group_ids": list(store.parentIDs(of: group.id)),
       "policies": list(group.policies, .policies), "type": .string(group.kind.rawValue),

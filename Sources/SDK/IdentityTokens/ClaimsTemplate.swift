@@ -2,14 +2,15 @@ package import IdentityTemplates
 package import JSONText
 package import Primitives
 
-/// A template for claims: a JSON object that can contain `{{selector}}` in place of a value, outside of quotes.
+/// A template for claims: a JSON object that can contain `{{selector}}` in place of a value. A string that is
+/// exactly one placeholder means the same, because programs that encode JSON cannot omit its quotes.
 ///
 /// The template is parsed before any value is inserted. Values become nodes of the parsed tree and are escaped when it
 /// is written, so they cannot change the structure, whatever characters they contain.
 package struct ClaimsTemplate: Sendable, Equatable {
   package enum Malformed: Error, Sendable, Equatable {
     case unbalanced
-    /// A placeholder inside quotes.
+    /// A placeholder that is only a part of a string.
     case quoted
     case unknownSelector(String)
     case tooLarge
@@ -19,7 +20,7 @@ package struct ClaimsTemplate: Sendable, Equatable {
     package var reason: String {
       switch self {
       case .unbalanced: "unbalanced templating characters"
-      case .quoted: "a template parameter must be outside of quotes"
+      case .quoted: "a template parameter cannot be a part of a longer string"
       case .unknownSelector(let selector): "template value not found: \"\(selector)\""
       case .tooLarge: "the template is too large"
       case .notAnObject: "the template must be a JSON object"
@@ -44,6 +45,8 @@ package struct ClaimsTemplate: Sendable, Equatable {
   private static let maxSelectors = 256
 
   private let members: [Member]
+  /// Whether a placeholder is written as a string.
+  package private(set) var hasQuotedPlaceholder: Bool = false
 
   /// An empty text is a template without claims.
   package init(_ text: String) throws(Malformed) {
@@ -52,7 +55,8 @@ package struct ClaimsTemplate: Sendable, Equatable {
       members = []
       return
     }
-    let (json, selectors) = try Self.extract(Array(text.utf8))
+    let (json, selectors, hasQuoted) = try Self.extract(Array(text.utf8))
+    hasQuotedPlaceholder = hasQuoted
     let value: JSONValue
     do { value = try JSONParser.parse(json) } catch { throw .json(error) }
     guard case .object(let members) = Self.node(value, selectors) else { throw .notAnObject }
@@ -73,36 +77,49 @@ package struct ClaimsTemplate: Sendable, Equatable {
   /// cannot be a name in an object, so a placeholder can only be a value.
   private static let marker = Array("8141592653589793238462643383279502884197".utf8)
 
-  private static func extract(_ text: [UInt8]) throws(Malformed) -> (json: [UInt8], selectors: [ClaimSelector]) {
+  private static func extract(
+    _ text: [UInt8]
+  ) throws(Malformed) -> (json: [UInt8], selectors: [ClaimSelector], hasQuoted: Bool) {
     if text.firstRange(of: marker) != nil { throw .tooLarge }
     var json: [UInt8] = []
     var selectors: [ClaimSelector] = []
     var isInString = false
+    var stringStart = 0
+    var hasQuoted = false
     var at = 0
     while at < text.count {
       let byte = text[at]
       let isOpening = byte == UInt8(ascii: "{") && at + 1 < text.count && text[at + 1] == UInt8(ascii: "{")
       if isOpening {
-        if isInString { throw .quoted }
+        if isInString && at != stringStart { throw .quoted }
         guard let end = text[(at + 2)...].firstRange(of: Array("}}".utf8)) else { throw .unbalanced }
+        if isInString && text[end.upperBound...].first != UInt8(ascii: "\"") { throw .quoted }
         let name = String(decoding: text[(at + 2)..<end.lowerBound], as: UTF8.self)
         guard let selector = ClaimSelector(name) else { throw .unknownSelector(name) }
         guard selectors.count < maxSelectors else { throw .tooLarge }
+        at = end.upperBound
+        if isInString {
+          // Both quotes are dropped.
+          json.removeLast()
+          at += 1
+          isInString = false
+          hasQuoted = true
+        }
         json += [UInt8(ascii: " ")] + marker + Array("\(selectors.count) ".utf8)
         selectors.append(selector)
-        at = end.upperBound
         continue
       }
       json.append(byte)
       at += 1
       if byte == UInt8(ascii: "\"") {
         isInString.toggle()
+        stringStart = at
       } else if isInString && byte == UInt8(ascii: "\\") && at < text.count {
         json.append(text[at])
         at += 1
       }
     }
-    return (json, selectors)
+    return (json, selectors, hasQuoted)
   }
 
   private static func node(_ value: JSONValue, _ selectors: [ClaimSelector]) -> Node {

@@ -27,11 +27,19 @@ extension IdentityEngine {
         var role = OIDCRole(key: record["key"]?.stringValue ?? "", clientID: record["client_id"]?.stringValue ?? "")
         role.template = record["template"]?.stringValue ?? ""
         role.ttl = record["token_ttl"]?.vaultSpan ?? role.ttl
+        noteQuotes(in: role.template, of: "role for identity tokens \"\(name)\"", converted)
         changes.put(name, role)
         converted.count("roles for identity tokens")
       }
       try migrateProvider(folder.folder("oidc_provider/"), &changes, converted)
     }
+  }
+
+  private static func noteQuotes(in template: String, of owner: String, _ converted: ConvertedData) {
+    guard (try? ClaimsTemplate(template))?.hasQuotedPlaceholder == true else { return }
+    converted.note(
+      "the template of the \(owner) has a placeholder in quotes: tokens now get its value as a claim, which Vault "
+        + "omitted for most users")
   }
 
   private static func migrateProvider(
@@ -54,6 +62,7 @@ extension IdentityEngine {
       var scope = OIDCScope()
       scope.template = record["template"]?.stringValue ?? ""
       scope.description = record["description"]?.stringValue ?? ""
+      noteQuotes(in: scope.template, of: "OIDC scope \"\(name)\"", converted)
       changes.put(name, scope)
       converted.count("OIDC scopes")
     }

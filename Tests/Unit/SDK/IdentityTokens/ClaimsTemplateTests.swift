@@ -39,6 +39,13 @@ struct ClaimsTemplateTests {
     #expect(JSONText(["v": claims["v"] ?? .null] as JSONObject).string == "{\"v\":[\(value)]}")
   }
 
+  @Test func aStringThatIsOnePlaceholderMeansThePlaceholder() throws {
+    let text = #"{"groups":"{{identity.entity.groups.names}}","in":["{{identity.entity.name}}","b"]}"#
+    #expect(JSONText(try Self.claims(text)).string == #"{"groups":["web","engr"],"in":["ada","b"]}"#)
+    #expect(try ClaimsTemplate(text).hasQuotedPlaceholder)
+    #expect(try !ClaimsTemplate(#"{"a":"b","c":{{time.now}}}"#).hasQuotedPlaceholder)
+  }
+
   @Test func constantsAndStructureAreKept() throws {
     let text = #"{"n": 1.50, "s": "a } b \" {", "deep": {"list": [true, null, {{time.now}}]}, "e": {}}"#
     let claims = try Self.claims(text)
@@ -51,7 +58,9 @@ struct ClaimsTemplateTests {
 
   @Test(arguments: [
     ("{", ClaimsTemplate.Malformed?.none), ("[1]", .notAnObject), ("{{identity.entity.metadata}}", .notAnObject),
-    ("1", .notAnObject), (#"{"a": {{identity.entity.id}"#, .unbalanced), (#"{"a": "{{identity.entity.id}}"}"#, .quoted),
+    ("1", .notAnObject), (#"{"a": {{identity.entity.id}"#, .unbalanced),
+    (#"{"a": "x{{identity.entity.id}}"}"#, .quoted), (#"{"a": "{{identity.entity.id}} "}"#, .quoted),
+    (#"{"a": "\"{{time.now}}"}"#, .quoted), (#"{"{{identity.entity.id}}": 1}"#, nil),
     (#"{"a": {{nothing}}}"#, .unknownSelector("nothing")), (#"{"a": {{identity.entity.metadata.}}}"#, nil),
     (#"{"a": {{time.now.plus.x}}}"#, nil), (#"{"a": {{time.now.plus.}}}"#, nil), (#"{"a":{{}}}"#, nil),
     (#"{ {{identity.entity.name}}: 1 }"#, nil), (#"{"a": 1, "a": 2}"#, nil),

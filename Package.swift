@@ -441,9 +441,9 @@ let cli = Folder(
     Module(
       "ConfigurationCommands",
       imports: [
-        "Client", "CommandFramework", "Commands", "ConfigurationAsCode", "Cryptography", "FieldCopies", "HTTPClientAPI",
-        "KubernetesClient", "KVRotation", "ProbeEndpoints", "Rotations", "ServerLogging", "ServerMetrics",
-        "WorkloadAccess", "YAML",
+        "AccessPolicy", "Client", "CommandFramework", "Commands", "ConfigurationAsCode", "Cryptography", "FieldCopies",
+        "HTTPClientAPI", "KubernetesClient", "KVRotation", "ProbeEndpoints", "Rotations", "ServerLogging",
+        "ServerMetrics", "WorkloadAccess", "YAML",
       ],
       tests: []),
     Module(

@@ -24,7 +24,7 @@ struct ConfigPlanCommand: Command {
     let client = try call.client()
     let options = ChangeFlags.comparison(call)
     let comparison = try ServerComparison(ConfigurationFolder.read(call, for: options), client, options, for: call)
-    for warning in comparison.namespaces.flatMap(\.ineffectiveDenials) { call.warn("Warning: " + warning) }
+    for warning in comparison.rulesWithoutData { call.warn("Warning: " + warning) }
     try comparison.printPlan(call.output(), access: AccessPlan(comparison.namespaces, warn: call.warn))
     if call[strict] { try comparison.checkRefusals() }
     if let omission = comparison.omission { throw .remote(omission) }

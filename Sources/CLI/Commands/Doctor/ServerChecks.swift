@@ -161,7 +161,7 @@ struct ServerChecks {
       let policy = PlainText.oneLine(rule["policy"].cell)
       let message = PlainText.oneLine(
         "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
-      if rule["kind"] == "ineffective_deny" {
+      if rule["kind"] == "ineffective_deny" || rule["kind"] == "ineffective_grant" {
         return DoctorFinding(
           .warning, "policies", message, advice: "correct the rule's path: " + advised.text("policy read", policy))
       }

@@ -23,7 +23,8 @@ enum ExplanationText {
       "  \($0["name"].cell): \($0["approvals"].cell) from \(texts($0["group_names"]).joined(separator: ", "))"
     }
     lines += section("Approvals", factors)
-    lines += section("Likely cause", (explanation["hint"]?.stringValue).map { ["  " + $0] } ?? [])
+    let title = explanation["allowed"] == true ? "Warning" : "Likely cause"
+    lines += section(title, (explanation["hint"]?.stringValue).map { ["  " + $0] } ?? [])
     lines += section("Policies", policies(explanation["policies"]?.arrayValue ?? []))
     lines += section("Rules that match the path", rules(explanation["rules"]?.arrayValue ?? []))
     let skipped = (explanation["skipped_rules"]?.arrayValue ?? []).map { "  " + reference($0) }

@@ -52,8 +52,8 @@ struct PolicyWriteCommand: Command {
   let synopsis = "Upload a policy from a file"
   let usage = "NAME FILE"
   let details = """
-    Creates or replaces a policy. The file "-" is standard input. Warns of a deny for KV
-    version 2 that lacks data/, and so protects nothing.
+    Creates or replaces a policy. The file "-" is standard input. Warns of a rule for KV
+    version 2 that lacks data/, and so grants or protects nothing.
 
         $ coffer policy write team team.hcl
         $ echo 'path "secret/data/team/*" { capabilities = ["read"] }' | coffer policy write team -
@@ -65,14 +65,15 @@ struct PolicyWriteCommand: Command {
     let typed = call.argument(0)
     let name = PolicyName.normalized(typed)
     let rules = try call.policyText(inFile: call.argument(1))
-    let client = try call.client()
+    let policy = try? Policy(name: name, text: rules)
+    // A script notices a grant without effect, but not a deny.
+    let client = call.askingForHints(try call.client(), always: policy?.outlines.contains(where: \.denies) == true)
     let secret = try call.attempt("Error uploading policy") { () throws(APIError) in
       try client.put("sys/policies/acl/\(name)", ["policy": .string(rules)])
     }
-    for path in (try? Policy(name: name, text: rules))?.literalStarPaths ?? [] {
+    for path in policy?.literalStarPaths ?? [] {
       call.warn("path \"\(path)\": * is a wildcard only at the end. Use + for one path segment.")
     }
-    for warning in IneffectiveDenials.warnings(for: rules, client) { call.warn("Warning: " + warning) }
     if name != typed { call.warn("Policy name was converted from \"\(typed)\" to \"\(name)\"") }
     if let secret { try call.output().warnings(of: secret) }
     call.print("Success! Uploaded policy: \(name)")

@@ -74,28 +74,6 @@ struct PolicyExplainCommand: Command {
     if !output.isTable { return output.structured(.object(data)) }
     if let secret { output.warnings(of: secret) }
     for line in ExplanationText.lines(data) { output.line(line) }
-    if data["hint"] != nil { return }
-    // The hint needs another request and is only useful for people.
-    if data["allowed"] != true, call.environment.isErrorTerminal, let hint = Self.hint(client, path: call.path(1)) {
-      call.warn("\n" + hint)
-    }
-  }
-
-  /// Paths of `kv get` lack the `data/` that the API path of a versioned engine has after the mount. A rule for such a
-  /// path has no effect.
-  private static func hint(_ client: APIClient, path: String) -> String? {
-    var client = client
-    client.configuration.retries.limit = 0
-    var request = APIRequest("GET", "sys/internal/ui/mounts/\(path)")
-    request.isPreflight = true
-    guard let data = (try? client.secret(request))?.data, data["options"]?["version"]?.plainText == "2",
-      let mount = data["path"]?.stringValue, path.hasPrefix(mount)
-    else { return nil }
-    let key = String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self)
-    let areas = ["config", "data", "metadata", "delete", "undelete", "destroy", "subkeys"]
-    if key.isEmpty || areas.contains(where: { key == $0 || key.hasPrefix($0 + "/") }) { return nil }
-    return "The engine at \(mount) is versioned: check \(mount)data/\(key), or \(mount)metadata/\(key) for lists. "
-      + "Policies need these paths, too."
   }
 
   private func explainDenial(_ call: Invocation, _ output: Output) throws(CommandFailure) {

@@ -507,6 +507,10 @@ final class Exchange {
         if !values.isEmpty { headers[name] = values }
       }
     }
+    if operation == .update || operation == .create, !traits.contains(.external) {
+      let values = request.headers.values("x-coffer-hints")
+      if !values.isEmpty { headers["x-coffer-hints"] = values }
+    }
     for name in mountSnapshot?.entry.configuration.passthroughRequestHeaders ?? [] {
       let name = name.lowercased()
       var values = request.headers.values(name)

@@ -83,8 +83,7 @@ extension SystemEngine {
     }
     try call.namespace.policies.put(policy)
     warnings += try policy.warnings + call.session.replacedFactors(around: policy)
-    guard !warnings.isEmpty else { return .none }
-    return Reply(.data(.null), warnings: warnings)
+    return Reply.warnings(warnings).warningInHeaders(call.hints(about: policy))
   }
 
   /// For editors. An invalid policy gets a normal response here, not an error.

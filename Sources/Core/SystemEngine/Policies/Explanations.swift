@@ -136,8 +136,8 @@ extension SystemEngine {
   private static func withHint(
     _ explanation: JSONObject, path: String, _ set: PolicySet, _ call: Call
   ) throws -> JSONObject {
-    guard explanation["allowed"] == false,
-      let hint = try VersionedPathHint(path, in: call.namespace)?.text(forRefusalBy: set, call)
+    let isAllowed = explanation["allowed"] == true
+    guard let hint = try VersionedPathHint(path, in: call.namespace)?.text(for: set, isAllowed: isAllowed, call)
     else { return explanation }
     var data = explanation
     data["hint"] = .string(hint)

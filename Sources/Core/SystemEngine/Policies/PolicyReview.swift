@@ -31,10 +31,12 @@ extension SystemEngine {
       }
     }
     let ineffective = try policies.flatMap { policy in
-      try RuleCheck.missingData(in: policy.outlines.filter(\.denies), call).map { finding -> JSONValue in
-        [
-          "policy": .string(policy.name), "line": .int(finding.rule.line), "path": .string(finding.path),
-          "kind": "ineffective_deny", "text": .string("This deny protects nothing, because it " + finding.text),
+      try call.rulesWithoutData(in: policy).map { found -> JSONValue in
+        let denies = found.rule.denies
+        return [
+          "policy": .string(policy.name), "line": .int(found.rule.line), "path": .string(found.rule.path),
+          "kind": denies ? "ineffective_deny" : "ineffective_grant",
+          "text": .string("This \(denies ? "deny" : "rule") \(found.consequence)"),
         ]
       }
     }

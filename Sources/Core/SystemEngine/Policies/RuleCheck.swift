@@ -146,7 +146,9 @@ struct RuleCheck {
     }
     if reached.isEmpty { return finding(.noMount, rule, "matches nothing: nothing is mounted there.") }
     if offered.isEmpty {
-      guard let hint = VersionedPathHint(rule.path, in: namespace, prefix: prefix) else {
+      guard let home, RuleWithoutData(rule, mount: home.entry.requestPath) != nil,
+        let hint = VersionedPathHint(rule.path, in: namespace, prefix: prefix)
+      else {
         return finding(.noRoute, rule, "matches nothing: the engine has no such path.")
       }
       return finding(.missingData, rule, "matches nothing. " + hint.advice, suggestion: hint.dataPath)

@@ -31,31 +31,37 @@ struct VersionedPathHint {
   }
 
   /// Nil if neither the request nor a rule has this error, or if the caller may not see the mount.
-  func text(forRefusalBy set: PolicySet, _ call: Call) throws -> String? {
-    guard try SystemEngine.visibility(of: mount, call.session.token, call) != .hidden else { return nil }
+  /// - Parameter isAllowed: the verdict of the policies. The hint names a rule that was meant to reverse it.
+  func text(for set: PolicySet, isAllowed: Bool, _ call: Call) throws -> String? {
+    guard try call.maySee(mount) else { return nil }
     guard try Operation.allCases.contains(where: { try mount.supports($0, at: rest) }) else {
-      return "The path of the request lacks \"data/\". " + advice
+      return "The path of the request lacks \"data/\"\(isAllowed ? ", so it reaches no secret" : ""). " + advice
     }
     return set.levels.lazy.compactMap { level -> String? in
-      set.target.after(prefix: level.namespace).flatMap { text(forRulesOf: level.policies, prefix: String($0)) }
+      set.target.after(prefix: level.namespace).flatMap {
+        text(forRulesOf: level.policies, prefix: String($0), isAllowed: isAllowed)
+      }
     }.first
   }
 
   /// - Parameter prefix: the way from the namespace of the policies to that of the mount.
-  private func text(forRulesOf policies: [Policy], prefix: String) -> String? {
+  private func text(forRulesOf policies: [Policy], prefix: String, isAllowed: Bool) -> String? {
     let point: String = prefix + mount.entry.requestPath
     guard let area = ["data/", "metadata/"].first(where: { rest.hasPrefix($0) }),
       let key = rest.after(prefix: area)
     else { return nil }
     for policy in policies {
-      for rule in policy.outlines where !rule.capabilities.contains("deny") {
-        guard let written = rule.path.after(prefix: point),
-          rule.canMatch(point + key, value: { _ in nil }),
-          !rule.sampleShape.overlaps(PathShape(point + area) + .anyText)
-        else { continue }
-        return "The rule \"\(rule.path)\" in line \(rule.line) of the policy \"\(policy.name)\" lacks \"\(area)\". "
-          + "\(point) is a KV engine of version 2, so this request needs \"\(point)\(area)\(written)\"."
-      }
+      // A grant's twin with `data/` does not allow a list.
+      let rules =
+        area == "data/"
+        ? policy.rulesWithoutData { $0.canMatch(point + key, value: { _ in nil }) ? point : nil }
+        : policy.outlines.compactMap { RuleWithoutData($0, mount: point) }
+      guard
+        let found = rules.first(where: { $0.rule.denies == isAllowed && $0.rule.canMatch(point + key) { _ in nil } })
+      else { continue }
+      return "The rule \"\(found.rule.path)\" in line \(found.rule.line) of the policy \"\(policy.name)\" lacks "
+        + "\"\(area)\"\(isAllowed ? ", so it protects nothing" : ""). \(point) is a KV engine of version 2, so "
+        + "\(isAllowed ? "the deny" : "this request") needs \"\(found.path(in: area))\"."
     }
     return nil
   }

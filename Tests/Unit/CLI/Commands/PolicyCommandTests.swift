@@ -214,16 +214,6 @@ import Testing
     #expect(fixture.run("policy", "explain", "read") == 1)
   }
 
-  @Test func suggestsThePathOfVersionedSecrets() {
-    fixture.isTerminal = true
-    fixture.on("POST /v1/sys/policies/explain-self", 200, explanation).onPreflight("secret/team/db")
-    #expect(fixture.run("policy", "explain", "read", "secret/team/db") == 0)
-    #expect(fixture.errors.contains("secret/data/team/db"))
-    fixture.on("POST /v1/sys/policies/explain-self", 200, explanation).onPreflight("secret/data/team/db")
-    #expect(fixture.run("policy", "explain", "read", "secret/data/team/db") == 0)
-    #expect(fixture.errors.isEmpty)
-  }
-
   @Test func explainsDeniedRequestsByID() {
     fixture.on(
       "GET /v1/sys/policies/explain/abc", 200,

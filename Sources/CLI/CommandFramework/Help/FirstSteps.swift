@@ -36,7 +36,23 @@ enum FirstSteps {
        To add it, run "coffer policy read shop > shop.hcl", edit that file, and run
        "coffer policy write shop shop.hcl". Existing tokens get the change at once.
 
-    For a server that keeps its data, see "coffer help server". "coffer doctor" checks any server.
+    6. Give a colleague a login with the same policy. For single sign-on, see "coffer auth help oidc".
+
+        $ coffer auth enable userpass
+        $ coffer write auth/userpass/users/mona password=example token_policies=shop
+
+       She logs in with "coffer login -method=userpass username=mona".
+
+    7. Import the secrets that you have. This also reads JSON, YAML, SOPS, Bitwarden and 1Password.
+
+        $ echo 'API_KEY=example' > example.env
+        $ coffer migrate file secret/shop/env example.env
+
+    8. For a server that keeps its data, see "coffer help server". Save a backup of such a server with
+       "coffer operator raft snapshot save backup.snap", and test that file with
+       "coffer operator raft snapshot open backup.snap".
+
+    "coffer doctor" checks any server. If it takes no regular snapshots, you get the command for that.
     """.replacing("coffer ", with: programName + " ")
   }
 }

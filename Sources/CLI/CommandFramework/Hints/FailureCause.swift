@@ -10,6 +10,9 @@ package enum FailureCause: Sendable {
   case missingSecret(mount: String, key: String, isVersioned: Bool)
   /// A KV engine has nothing below this key.
   case missingFolder(mount: String, key: String, isVersioned: Bool)
+  /// A KV engine has only the metadata of this version. The address has the form that people write.
+  case deletedVersion(address: String, version: Int64)
+  case destroyedVersion(address: String, version: Int64)
   case unknownFlag(String)
   case wrongArguments
 }

@@ -19,6 +19,11 @@ struct HintTable {
     case .missingFolder(let mount, let key, let isVersioned):
       if key.isEmpty { return nil }
       return (isVersioned ? withoutArea(mount: mount, key: key) : nil) ?? parent(mount: mount, key: key)
+    case .deletedVersion(let address, let version):
+      return step(
+        "Version \(version) is deleted. To restore it:", ["kv", "undelete", "-versions=\(version)"], [address])
+    case .destroyedVersion(let address, let version):
+      return step("Version \(version) is destroyed. See the other versions:", ["kv", "metadata", "get"], [address])
     case .unknownFlag(let name):
       let nearest = NearestWord.to(name, among: call.command.allFlags.map(\.name)).map { "Did you mean -\($0)? " }
       return Hint(text: (nearest ?? "") + "See the flags:", words: ["help"] + call.command.words)

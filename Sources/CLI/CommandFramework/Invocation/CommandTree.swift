@@ -52,15 +52,6 @@ package struct CommandTree {
     }
   }
 
-  /// The words of the command that somebody probably meant: one of this group, or one with that name further below.
-  func nearest(to typed: String, after words: [String]) -> [String]? {
-    let named = below(words).filter { $0.words.last == typed }.map(\.words)
-    if let exact = named.first(where: { $0.first == "kv" }) ?? named.min(by: { $0.count < $1.count }) {
-      return exact
-    }
-    return NearestWord.to(typed, among: next(words).map(\.word) + (words.isEmpty ? ["help"] : [])).map { words + [$0] }
-  }
-
   /// Commands of Vault that this program does not have.
   private static func unavailable(_ name: String) -> UnavailableCommand? {
     switch name {

@@ -111,11 +111,11 @@ struct CommandProgram {
       return print(text)
     }
     if let unknown = line.nextWord {
-      let nearest = tree.nearest(to: unknown, after: line.words)
+      let nearest = CommandGuess(Array(line.rest.drop { $0 != unknown }), after: line.words, in: tree)
       if nearest == nil, !line.words.isEmpty { environment.writeError(text + "\n") }
       environment.writeError("Unknown command: \((line.words + [unknown]).joined(separator: " "))", color: .red)
       if let nearest {
-        show(Hint(text: "The nearest command is:", words: (line.hasHelpWord ? ["help"] : []) + nearest))
+        show(nearest.hint(forHelp: line.hasHelpWord))
       } else if line.words.isEmpty {
         show(Hint(text: "See all commands:", words: ["help"]))
       }

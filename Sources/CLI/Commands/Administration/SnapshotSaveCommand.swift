@@ -43,5 +43,12 @@ struct RaftSnapshotSaveCommand: Command {
     if let failure { throw .local("Error writing the snapshot: \(failure)") }
     if let fault = verifier.finish() { throw .remote("Error taking the snapshot: \(fault.rawValue)") }
     do throws(FileError) { try file?.finish() } catch { throw .local("Error writing the snapshot: \(error)") }
+    // A script may have joined standard error to the snapshot.
+    let isStream = path.hasPrefix("/dev/") || path.hasPrefix("/proc/")
+    if isStream, !call.environment.isErrorTerminal { return }
+    let size = "\(received) bytes" + (received >> 20 == 0 ? "" : " (\(received >> 20) MiB)")
+    call.suggest(
+      "Saved \(size). To test that your keys open the snapshot:",
+      ["operator", "raft", "snapshot", "open"] + AdvisedCommand.argument(isStream ? "FILE" : path))
   }
 }

@@ -218,7 +218,9 @@ struct ServerChecks {
     return [
       DoctorFinding(
         .warning, "snapshots", "the server takes no regular snapshots",
-        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: "with a folder that the server may write, on another disk than its data: "
+          + "coffer write sys/storage/raft/snapshot-auto/config/nightly interval=24h retain=14 storage_type=local "
+          + "path_prefix=/var/lib/coffer-snapshots")
     ]
   }
 
@@ -242,7 +244,7 @@ struct ServerChecks {
     guard let last else {
       return DoctorFinding(
         .warning, "snapshots", "there is no good one yet",
-        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: advised.text("read", "sys/storage/raft/snapshot-auto/status/" + (schedules.first ?? "")))
     }
     return DoctorFinding(
       .ok, "snapshots", "the last good one is \((now - last).seconds / 3600) hours old")

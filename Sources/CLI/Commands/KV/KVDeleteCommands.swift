@@ -34,7 +34,8 @@ struct KVDeleteCommand: Command {
     // The engine would delete the only value, for good.
     if selectsVersions, !target.isVersioned { throw .local("-versions is not supported on KV Version 1") }
     let secret = try call.attempt("Error deleting \(path)") { () throws(APIError) in
-      selectsVersions ? try client.put(target.api("delete"), ["versions": numbers]) : try client.delete(path)
+      selectsVersions
+        ? try call.askingForHints(client).put(target.api("delete"), ["versions": numbers]) : try client.delete(path)
     }
     try output.deleted(secret, path)
   }
@@ -45,7 +46,7 @@ struct KVUndeleteCommand: Command {
   let synopsis = "Restore deleted versions of a secret"
   let usage = "KEY"
   let details = """
-    Restores deleted versions, unless they were destroyed.
+    Restores deleted versions, unless they were destroyed. Warns of versions that it cannot restore.
 
         $ coffer kv undelete -versions=3 secret/app
     """
@@ -98,7 +99,7 @@ private enum KVVersions {
     }
     let path = target.api(area)
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try client.put(path, ["versions": numbers])
+      try call.askingForHints(client).put(path, ["versions": numbers])
     }
     try output.written(secret, path)
   }

@@ -41,6 +41,9 @@ struct KVGetCommand: Command {
       try client.read(path, query: query)
     }
     guard let secret else { throw target.missing(at: path) }
+    let absence = target.absence(in: secret)
+    if let absence, output?.field.isEmpty != true { throw .remote("No data found at \(path)").caused(by: absence) }
+    defer { if let absence { call.suggestStep(after: absence) } }
     guard let output else {
       return try export(target.isVersioned ? secret.data?["data"]?.objectValue : secret.data, path, call)
     }

@@ -104,6 +104,15 @@ package struct KVPath {
   func missing(at path: String) -> CommandFailure {
     .remote("No value found at \(path)").caused(by: .missingSecret(mount: mount, key: key, isVersioned: isVersioned))
   }
+
+  /// Why the response to a read has only the metadata of a version. Nil if it has the data.
+  func absence(in secret: Secret) -> FailureCause? {
+    guard isVersioned, secret.data?["data"]?.objectValue == nil, let metadata = secret.data?["metadata"],
+      let version = metadata["version"]?.int64Value
+    else { return nil }
+    return metadata["destroyed"] == true
+      ? .destroyedVersion(address: address, version: version) : .deletedVersion(address: address, version: version)
+  }
 }
 
 /// Flags that the KV commands share.

@@ -9,7 +9,7 @@ struct KVPutCommand: Command {
   let usage = "KEY [K=V ...]"
   let details = """
     Replaces the data of a secret. A versioned engine keeps the previous versions. Data has the same
-    form as for "write".
+    form as for "write". A warning names the fields that the write drops. "kv patch" keeps them.
 
         $ coffer kv put secret/app user=app password=@password.txt
         $ coffer kv put -cas=1 -mount=secret app user=app2
@@ -42,7 +42,7 @@ struct KVPutCommand: Command {
       try requireAbsence(of: path, call, client)
     }
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try client.put(path, body)
+      try call.askingForHints(client).put(path, body)
     }
     if target.isVersioned {
       try output.versionWritten(secret, path: path)

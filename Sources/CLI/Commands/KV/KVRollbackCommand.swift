@@ -40,7 +40,8 @@ struct KVRollbackCommand: Command {
     // With `delete_version_after`, readable versions have a deletion time, too.
     guard let data = old.data?["data"]?.objectValue else {
       let fate = old.data?["metadata"]?["destroyed"] == true ? "destroyed" : "deleted"
-      throw .remote("Cannot roll back to a version that has been \(fate)")
+      let failure = CommandFailure.remote("Cannot roll back to a version that has been \(fate)")
+      throw target.absence(in: old).map(failure.caused) ?? failure
     }
     let body: JSONObject = ["data": .object(data), "options": ["cas": cas]]
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in

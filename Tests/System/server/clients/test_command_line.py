@@ -208,8 +208,12 @@ def test_the_tour_works(servers, terminal, tmp_path):
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path), "VAULT_ADDR": server.url}
     # The first two steps start the server and set its address.
     script = "\n".join(["set -e", *steps[2:]])
-    done = subprocess.run(["bash", "-c", script], env=environment, capture_output=True, text=True, timeout=HANG_LIMIT)
+    script += "\nVAULT_TOKEN=$(coffer login -token-only -method=userpass username=mona password=example)"
+    script += " coffer kv get -field=API_KEY secret/shop/env"
+    settings = {"env": environment, "cwd": tmp_path, "capture_output": True, "text": True, "timeout": HANG_LIMIT}
+    done = subprocess.run(["bash", "-c", script], **settings)
     assert "exampleDenied: update secret/data/shop/db" in done.stdout, done.stdout + done.stderr
+    assert done.stdout.endswith("\nexample") and done.returncode == 0, done.stdout + done.stderr
 
 
 def test_a_size_error_names_field_limit_and_setting(terminal):

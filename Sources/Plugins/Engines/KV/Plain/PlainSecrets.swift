@@ -71,6 +71,7 @@ struct PlainSecrets: Engine {
     if key.utf8.last == UInt8(ascii: "/") { throw KVError.trailingSlash }
     if call.fields.isEmpty { throw EngineError.invalid("missing data fields") }
     if JSONValue.object(call.fields).containsOversizedNumber { throw KVError.numberOutOfRange }
+    let hints = hints(aboutWriteOf: key, call)
     var batch = WriteBatch()
     batch.put(Self.folder + key, PlainRecord.encode(call.fields))
     try commit(batch)
@@ -78,7 +79,18 @@ struct PlainSecrets: Engine {
     if call.fields["data"]?.objectValue != nil, call.fields["options"]?["cas"] != nil {
       warnings.append("KV version 1 has no check-and-set: options.cas was stored as a part of the secret")
     }
-    return Reply(.none, warnings: warnings, status: 204).reporting(ChangeEvent("kv-v1/write", path: key))
+    return Reply(.none, warnings: warnings, status: 204).warningInHeaders(hints)
+      .reporting(ChangeEvent("kv-v1/write", path: key))
+  }
+
+  private func hints(aboutWriteOf key: String, _ call: Call) -> [String] {
+    guard WriteHints.areWanted(by: call, readingOneOf: [""]), let stored = try? values.get(key),
+      let record = try? PlainRecord(stored.bytes),
+      let names = WriteHints.droppedFields(of: record.json, in: call.fields)
+    else { return [] }
+    return [
+      "the write has removed these fields: \(names). KV version 1 keeps no earlier values, and has no \"kv patch\"."
+    ]
   }
 
   private func delete(_ call: Call) throws -> Reply {

@@ -49,12 +49,27 @@ extension VersionedSecrets {
     let cas = try Self.checkAndSet(call)
     let json = JSONText(sorting: value).bytes
     let warnings = cas == nil ? KV.ignoredCASOption(context.settings()) : []
+    let dropped = droppedFields(of: key, in: value, call)
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
       var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
       try Self.check(cas, against: metadata, mount: mount)
-      return try addVersion(json, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
+      let replaced = metadata.current
+      let reply = try addVersion(json, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
+      guard let dropped, dropped.version == replaced else { return reply }
+      return reply.warningInHeaders([
+        "the new version lacks these fields: \(dropped.names). To change only some fields, use \"kv patch\"."
+          + (metadata[replaced] == nil ? "" : " \"kv rollback -version=\(replaced)\" undoes this write.")
+      ])
     }
+  }
+
+  /// The fields of the current version that `value` lacks. Nil if there are none, or if the caller gets no hints.
+  private func droppedFields(of key: String, in value: JSONValue, _ call: Call) -> (version: Int64, names: String)? {
+    guard WriteHints.areWanted(by: call, readingOneOf: ["data/", "subkeys/"]),
+      let current = try? find(key, version: 0, now: call.now), let json = current.json
+    else { return nil }
+    return WriteHints.droppedFields(of: json, in: value.objectValue ?? [:]).map { (current.summary.number, $0) }
   }
 
   func patchData(_ call: Call) throws -> Reply {

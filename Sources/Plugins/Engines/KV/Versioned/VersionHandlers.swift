@@ -33,7 +33,9 @@ extension VersionedSecrets {
       return isChanged
     }
     guard let warning, let event = reply.event else { return reply }
-    return .warning(warning).reporting(event)
+    var warned = Reply.warning(warning).reporting(event)
+    warned.headers = reply.headers
+    return warned
   }
 
   /// Changes a key's metadata with `body`. Stores the result if `body` returns true.
@@ -47,12 +49,14 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     let numbers = try call[Fields.versions] ?? []
     if numbers.isEmpty { throw EngineError.invalid(missing) }
+    let wantsHints = WriteHints.areWanted(by: call, readingOneOf: ["data/", "metadata/", "subkeys/"])
     return try storage.transaction { transaction in
-      guard var metadata = try metadata(key, &transaction), try body(&metadata, numbers, &transaction, key) else {
-        return .none
-      }
+      let stored = try metadata(key, &transaction)
+      let hints = wantsHints ? WriteHints.unchangedVersions(numbers, of: stored, restores: operation == "undelete") : []
+      let reply = Reply.none.warningInHeaders(hints)
+      guard var metadata = stored, try body(&metadata, numbers, &transaction, key) else { return reply }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return .none.reporting(Self.event(operation, operation, key, metadata, named: (field, numbers)))
+      return reply.reporting(Self.event(operation, operation, key, metadata, named: (field, numbers)))
     }
   }
 }

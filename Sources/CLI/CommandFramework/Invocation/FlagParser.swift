@@ -33,6 +33,8 @@ struct FlagParser {
     var arguments: [String] = []
     /// Words after the first argument that look like flags, but name none and are data.
     var ignored: [String] = []
+    /// The names of the flags that have an empty value, including those that are not in `texts` for that reason.
+    var empty: StringSet = []
     var asksForHelp = false
   }
 
@@ -91,6 +93,7 @@ struct FlagParser {
       } else {
         throw .local("flag needs an argument: -\(name)")
       }
+      if text.isEmpty { result.empty.insert(flag.name) }
       if text.isEmpty && flag.ignoresEmptyValue { continue }
       let texts = result.texts[flag.name, default: []] + [text]
       guard flag.accepts(texts) else {

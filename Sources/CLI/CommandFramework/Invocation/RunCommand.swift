@@ -80,6 +80,10 @@ struct CommandProgram {
     }
     do { try command.arity.check(parsed.arguments.count) } catch { throw error.caused(by: .wrongArguments) }
     try (command as? any RequiresSelection)?.checkSelection(parsed)
+    // An unset variable in one of these makes a command print the secrets that the flag was to hold back.
+    for name in [ClientFlags.wrapTTL.name, OutputFlags.field.name] where showsHints && parsed.empty.contains(name) {
+      environment.writeError("WARNING! -\(name) is empty, so it has no effect.", color: .yellow)
+    }
     try EnvironmentVariables.check(environment, for: command.allFlags.filter { parsed.texts[$0.name] == nil })
   }
 

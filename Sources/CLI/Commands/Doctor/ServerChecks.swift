@@ -23,6 +23,10 @@ struct ServerChecks {
     var ownToken: JSONObject?
     do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
       if let outage = outage(error) { return findings + warnings + [outage] }
+      if error.code == .invalidToken, !client.configuration.token.isEmpty {
+        let text = "it has expired or is not valid, so most checks were left out"
+        return findings + warnings + [DoctorFinding(.warning, "token", text, advice: "coffer login")]
+      }
     }
     guard let token = ownToken else {
       return findings + warnings + [

@@ -57,7 +57,7 @@ extension Exchange {
       throw EngineError(status: 503, messages: ["the client has not waited for the secret, so it is revoked"])
     }
     if mount.isLeaving {
-      try? NamespaceLeases(state.leases, in: namespace.id).revokeForce(made.lease.id, now: now)
+      _ = try? NamespaceLeases(state.leases, in: namespace.id).revokeForce(made.lease.id, now: now)
       throw unmounted
     }
     count(made.lease, of: mount.entry)

@@ -13,7 +13,13 @@ enum WriteHints {
 
   /// - Parameter areas: the folders of the engine that reveal the same as the hint. The caller must have `read` in one.
   static func areWanted(by call: Call, readingOneOf areas: [String]) -> Bool {
-    call.headers["x-coffer-hints"] != nil && areas.contains { (try? VersionedSecrets.may(.read, $0, call)) == true }
+    call.headers["x-coffer-hints"] != nil && areas.contains { (try? mayRead($0, call)) == true }
+  }
+
+  /// A read that needs an approval does not count.
+  private static func mayRead(_ area: String, _ call: Call) throws -> Bool {
+    try VersionedSecrets.may(.read, area, call)
+      && !call.origin.hasFactors(.read, call.mountPoint + area + call.capture("path"))
   }
 
   /// The quoted names of the fields that a stored value has, and its successor lacks. Nil if there are none.

@@ -101,7 +101,7 @@ package struct RecentEntries {
     guard matches(entry) else { return }
     let purpose = search.purpose(entry)
     let kind = RequestKind(of: entry, route: purpose)
-    let outcome = RequestOutcome(of: entry, isLogin: purpose == .login)
+    let outcome = RequestOutcome(of: entry, isLogin: purpose?.isLogin == true)
     guard search.show.includes(entry, kind, outcome) else { return }
     summaries.append([
       "time": entry.time.map { .string($0.rfc3339) } ?? .null, "request_id": .string(entry.requestID),
@@ -111,6 +111,7 @@ package struct RecentEntries {
       "denied": .bool(entry.isDenied), "person": .string(entry.person), "failed": .bool(!entry.error.isEmpty),
       "kind": .string(kind.rawValue), "outcome": .string(outcome.rawValue),
       "object_name": .string(search.nameOfObject(entry.path)),
+      "begins_login": .bool(purpose == .beginningOfLogin), "changes": entry.json["response"]?["changes"] ?? .null,
       // The version that a write of a KV secret has created.
       "version": entry.json["response"]?["data"]?["version"]?.int64Value.map { .int($0) } ?? .null,
     ])

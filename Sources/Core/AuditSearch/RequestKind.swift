@@ -29,7 +29,7 @@ package enum RequestKind: String {
     let isLoginCheck = path.hasPrefix("auth/") && entry.pathInMount == "config/check"
     if entry.operation == "delete" {
       self = .change
-    } else if route == .login || (entry.writes && isAmong(Self.sessionUpkeep)) {
+    } else if route?.isLogin == true || (entry.writes && isAmong(Self.sessionUpkeep)) {
       self = .session
     } else {
       // An encryption creates its key if that is missing.
@@ -41,5 +41,7 @@ package enum RequestKind: String {
 
 /// The routes of engines whose writes change no stored settings or secrets.
 package enum RoutePurpose {
-  case login, computation
+  case login, beginningOfLogin, computation
+
+  var isLogin: Bool { self != .computation }
 }

@@ -33,6 +33,8 @@ package final class AuditResponse {
   package var isSecret = false
   /// True for a write whose object does not exist. It has no error, and would look like a success.
   package var isNotFound: Bool = false
+  /// What a write has changed. It is not hashed.
+  package var changes: JSONText?
   /// The token that the response contains.
   package var auth: AuditAuth?
   package var leaseID = ""

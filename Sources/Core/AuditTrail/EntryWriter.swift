@@ -163,6 +163,10 @@ struct EntryWriter: ~Copyable {
       self.auth(auth)
       isLimited = wasLimited
     }
+    if let changes = response.changes {
+      json.name("changes")
+      json.text(changes)
+    }
     if let data = response.data, !data.isNull, data != .emptyObject {
       let rules = RedactedJSON.Rules(
         hash: device.options.isRaw ? nil : device.hash, hashesNumbers: response.isSecret,

@@ -89,17 +89,21 @@ extension IdentityEngine {
       if let disabled { entity.isDisabled = disabled }
       entity.updated = call.now
       changes.entities.append(entity)
-      guard isNew else { return Reply(.data(.null)) }
-      return .data(["aliases": .null, "id": .string(entity.id), "name": .string(entity.name)])
+      let created: JSONObject = ["aliases": .null, "id": .string(entity.id), "name": .string(entity.name)]
+      return IdentityChanges(old: existing, new: entity, store).added(to: isNew ? .data(created) : Reply(.data(.null)))
     }
   }
 
   private static func delete(_ call: Call, _ entity: Entity?) throws -> Reply {
     guard let entity else { return .none }
     let store = try call.identity.store
-    try store.change { changes in remove(entity.id, store, call.now, &changes) }
+    let reply: Reply = try store.change { changes in
+      guard let entity = store.entity(id: entity.id) else { return .none }
+      remove(entity.id, store, call.now, &changes)
+      return IdentityChanges(old: entity, new: nil, store).added(to: .none)
+    }
     try call.mfa.forget(entityIDs: [entity.id])
-    return .none
+    return reply
   }
 
   private static func deleteMany(_ call: Call) throws -> Reply {
@@ -130,14 +134,16 @@ extension IdentityEngine {
   private static let detailed: Field<Bool> = .bool(
     "detailed",
     """
-    Adds `person`, the name to show, `disabled`, `direct_group_ids` and `last_login`. A login is recorded only once \
-    a week, so the last one can be up to seven days later.
+    Adds `person`, the name to show, `disabled`, `direct_group_ids`, `used_by` and `last_login`. `used_by` is \
+    `programs`, `people` or `unknown`. A login is recorded only once a week, so the last one can be up to seven days \
+    later.
     """)
 
   private static func listByID(_ call: Call) throws -> Reply {
     let isDetailed = try call[detailed] == true
     let responses = try call.responses
     let entities = responses.store.entities
+    var audiences = try EntityAudiences(call)
     return .keys(
       entities.map(\.id),
       info: JSONObject(
@@ -148,6 +154,7 @@ extension IdentityEngine {
             info["person"] = .string(responses.store.personName(of: entity.id))
             info["disabled"] = .bool(entity.isDisabled)
             info["direct_group_ids"] = .strings(responses.store.directGroupIDs(of: entity.id))
+            info["used_by"] = .string(audiences.audience(of: entity).rawValue)
             info["last_login"] = entity.lastLogin.map { .string($0.rfc3339) } ?? .null
           }
           return (entity.id, .object(info))

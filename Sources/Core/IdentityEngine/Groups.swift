@@ -114,8 +114,8 @@ extension IdentityEngine {
         member.modifyIndex &+= 1
         changes.groups.append(member)
       }
-      guard isNew else { return .none }
-      return .data(["id": .string(group.id), "name": .string(group.name)])
+      return IdentityChanges(old: existing, new: group, store)
+        .added(to: isNew ? .data(["id": .string(group.id), "name": .string(group.name)]) : .none)
     }
     try call.noteNewMembers()
     return reply
@@ -146,8 +146,8 @@ extension IdentityEngine {
   private static func deleteGroup(_ call: Call, _ group: Group?) throws -> Reply {
     guard let group else { return .none }
     let store = try call.identity.store
-    try store.change { changes in
-      guard store.group(id: group.id) != nil else { return }
+    return try store.change { changes in
+      guard let group = store.group(id: group.id) else { return .none }
       changes.removedGroups.append(group.id)
       for parentID in store.parentIDs(of: group.id) {
         guard var parent = store.group(id: parentID) else { continue }
@@ -156,8 +156,8 @@ extension IdentityEngine {
         parent.updated = call.now
         changes.groups.append(parent)
       }
+      return IdentityChanges(old: group, new: nil, store).added(to: .none)
     }
-    return .none
   }
 
   private static func listGroups(_ call: Call) throws -> Reply {

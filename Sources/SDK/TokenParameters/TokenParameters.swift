@@ -35,6 +35,12 @@ package struct TokenParameters: Sendable, Equatable {
     boundCIDRs.isEmpty || boundCIDRs.contains { $0.contains(remoteAddress) }
   }
 
+  /// - Throws: 403 unless the client of this login has an address that `admits` accepts.
+  package func checkAddress(of call: Call) throws(EngineError) {
+    if admits(call.remoteAddress) { return }
+    throw .denied.privatelyBecause("the client's address is not in token_bound_cidrs")
+  }
+
   /// Sets the token parameters of a login.
   package func fill(_ grant: inout LoginGrant) {
     grant.policies = policies

@@ -65,6 +65,8 @@ extension RouteAccess {
         Fact(.sudo, "policies/who-can"),
         Fact(.sudo, "policies/preview"),
         Fact(.sudo, "policies/map"),
+        Fact(.sudo, "policies/roles/"),
+        Fact(.sudo, "policies/roles/{role...}"),
         Fact(.sudo, "audit/"),
         Fact(.sudo, "audit/{path...}"),
         Fact(.sudo, "audit-chain/{path...}"),

@@ -19,7 +19,8 @@ struct PolicyExplainCommand: Command {
         $ coffer policy explain -policy=team -policy=default list secret/metadata/team
 
     With -request, the command explains a denied request. Its ID is in the X-Vault-Request-Id header
-    of the response. The server remembers about the last thousand denied requests.
+    of the response. The server remembers about the last thousand denied requests. It also explains
+    the last 256 refused logins of any status; "coffer list -detailed sys/policies/explain" has their IDs.
 
         $ coffer policy explain -request=0ac3ca3b-6e8f-0d5f-2f0c-2cc2f3b6ad1e
 
@@ -98,6 +99,15 @@ struct PolicyExplainCommand: Command {
       + "Policies need these paths, too."
   }
 
+  private static func rows(ofLogin login: JSONValue) -> [(String, String)] {
+    var rows = [("status", login["status"]?.plainText ?? ""), ("role", login["role"]?.stringValue ?? "")]
+    if let subject = login["subject"]?.stringValue, !subject.isEmpty {
+      let name = login["subject_kind"] == "ServiceAccount" ? "service_account" : "subject"
+      rows.append((name, login["subject_verified"] == true ? subject : subject + " (not verified)"))
+    }
+    return rows
+  }
+
   private func explainDenial(_ call: Invocation, _ output: Output) throws(CommandFailure) {
     if !call.arguments.isEmpty {
       throw .local("Too many arguments (expected 0 with -request, got \(call.arguments.count))")
@@ -112,7 +122,8 @@ struct PolicyExplainCommand: Command {
     let names = [
       "time", "person", "display_name", "accessor", "entity_id", "remote_address", "operation", "path", "reason",
     ]
-    output.line(Table.keyValue(names.map { ($0, data[$0]?.stringValue ?? "") }))
+    let rows = names.map { ($0, data[$0]?.stringValue ?? "") }
+    output.line(Table.keyValue(data["login"].map { rows.filter { !$0.1.isEmpty } + Self.rows(ofLogin: $0) } ?? rows))
     if data["policies_changed"] == true {
       output.line("\nPolicies have changed since then. The following explanation uses the current policies.")
     }

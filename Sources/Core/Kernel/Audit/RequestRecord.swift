@@ -66,6 +66,7 @@ final class RequestRecord {
     guard let receipt else { return }
     let response = AuditResponse(mount: mount)
     response.isNotFound = outcome.status == 404 && exchange.writes
+    response.changes = exchange.auditedChanges
     var error = ""
     switch outcome.body {
     case .failure(let failure):
@@ -73,7 +74,7 @@ final class RequestRecord {
       // Such texts can contain client input. The response data contains them as hashes, so omit them here.
       error = refusal ?? (Failures.isInvalidRequest(failure) ? Failures.invalidRequest : message)
       response.data = JSONText(["error": .string(message)] as JSONObject)
-    case .none: return try broker.response(receipt, response.isNotFound ? response : nil)
+    case .none: return try broker.response(receipt, response.isNotFound || response.changes != nil ? response : nil)
     case .envelope(let envelope):
       response.data = envelope.data.flatMap { $0.isNull ? nil : $0 }
       response.isSecret = exchange.traits.contains(.freeFields)

@@ -2,7 +2,8 @@ package import AccessPolicy
 package import EngineAPI
 package import Primitives
 
-/// A request that got the status 403, with the reason for operators. It contains names, but no values of the request.
+/// A request that got the status 403, or a login that was refused with any status, with the reason for operators. It
+/// contains names, but no values of the request.
 package struct Denial: Sendable {
   package enum Cause: Sendable, Equatable {
     case noToken
@@ -19,6 +20,7 @@ package struct Denial: Sendable {
     case operation
     /// The policies allowed the request, but the engine denied it.
     case engine
+    case login(LoginRefusal)
   }
 
   package let id: String
@@ -42,9 +44,11 @@ package struct Denial: Sendable {
   /// That of the request if it had no valid token.
   var tokenNamespaceID: NamespaceID = .root
 
+  package var login: LoginRefusal? { if case .login(let refusal) = cause { refusal } else { nil } }
+
   package var isCallerIdentified: Bool {
     switch cause {
-    case .noToken, .unknownToken: false
+    case .noToken, .unknownToken, .login: false
     default: true
     }
   }
@@ -61,6 +65,7 @@ extension Denial.Cause {
     case .policies(let refusal): refusal.description
     case .operation: "no policy can allow this operation"
     case .engine: "the policies allowed the request, and the engine refused it"
+    case .login(let refusal): refusal.reason
     }
   }
 }

@@ -24,7 +24,10 @@ package struct VisibleDenial {
   }
 
   package var havePoliciesChanged: Bool {
-    get throws { try denial.policyGeneration != call.namespace.policyGeneration(from: denial.tokenNamespaceID) }
+    get throws {
+      try denial.login == nil
+        && denial.policyGeneration != call.namespace.policyGeneration(from: denial.tokenNamespaceID)
+    }
   }
 
   /// The recorded policies with their present rules.

@@ -54,7 +54,9 @@ package final class LoginGuard: Sendable {
     if rule.isDisabled { return try login() }
     func user() throws -> LoginUser { LoginUser(mountAccessor: mount.accessor, name: Self.shortened(try name())) }
     func refuseLocked(_ user: LoginUser) throws {
-      if lockout.withLock({ $0.isLocked(user, by: rule, now: now) }) { throw EngineError.denied }
+      if lockout.withLock({ $0.isLocked(user, by: rule, now: now) }) {
+        throw EngineError.denied.privatelyBecause("locked out after too many failed logins")
+      }
     }
 
     if hasFailures { try refuseLocked(try user()) }

@@ -2,7 +2,7 @@ package import EngineAPI
 internal import Identity
 package import JSONText
 package import LoginMFA
-package import Primitives
+internal import Primitives
 internal import StorageAPI
 
 /// Checks the second factor of logins and keeps the logins that wait for it. Pending logins and failed attempts are
@@ -44,7 +44,7 @@ package final class SecondFactors: Sendable {
     if !headers.isEmpty {
       do { try check(credentials, enforcements, entityID: login.entityID, now: now) } catch let error as EngineError {
         // The password was sent in the same request. Do not reveal which of the two was wrong.
-        throw error.status == 403 ? EngineError.denied : error
+        throw error.status == 403 ? EngineError.denied.privatelyBecause(error.description) : error
       }
       return nil
     }
@@ -59,16 +59,18 @@ package final class SecondFactors: Sendable {
   /// pending login expires.
   ///
   /// - Throws: 400 if there is no such pending login, 403 if the second factor is wrong.
-  package func validate(_ requestID: String, payload: JSONObject, now: Timestamp) throws -> any PendingLogin {
+  package func validate(_ requestID: String, payload: JSONObject, _ call: Call) throws -> any PendingLogin {
+    let now = call.now
     let credentials = try Self.reading { () throws(MFACredentialError) in try MFACredentials(payload: payload) }
     guard let waiting = pending.withLock({ $0.take(requestID, now: now) }) else {
       throw EngineError.invalid("invalid request ID")
     }
     let login = waiting.login
+    try call.session.loginAttempt?.noteAcceptance(of: login)
     // The mount or entity may have been deleted or disabled since the first step of the login.
     guard mounts.mount(accessor: login.mountAccessor) != nil, let entity = identity.entity(id: login.entityID),
       !entity.isDisabled
-    else { throw EngineError.denied }
+    else { throw EngineError.denied.privatelyBecause("the auth method or the entity is disabled or was deleted") }
     do {
       try check(credentials, enforcements(for: login), entityID: login.entityID, now: now)
     } catch {

@@ -35,6 +35,7 @@ package final class ActiveState: Sendable {
   package let leaseCounts: LeaseCounts
   package let inFlight = InFlightRequests()
   package let denials = DenialLog()
+  package let latestLogins: LatestLogins
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
@@ -68,6 +69,7 @@ package final class ActiveState: Sendable {
     let settled = WallClock { time.settled }
     random = context.composition.random
     since = calendar.now()
+    latestLogins = LatestLogins(since: since)
     watchers = ConfigurationWatchers(store: barrier, since: since, random: random)
     frozenSecrets = FrozenSecrets(since: since)
     cluster = try ClusterIdentity.load(from: barrier)

@@ -18,7 +18,8 @@ package enum Failures {
   /// If the audit log cannot record a request or response, the request is not done or the response not sent.
   static let auditResponse = WireResponse.errors(500, ["internal error"])
 
-  static func engineError(_ error: any Error, log: Logger) -> EngineError {
+  /// - Parameter log: nil if the error is logged elsewhere.
+  static func engineError(_ error: any Error, log: Logger? = nil) -> EngineError {
     switch error {
     case let error as EngineError: return error
     case let error as StoreError:
@@ -26,24 +27,24 @@ package enum Failures {
       case .conflict:
         return EngineError.list(status: 500, ["other requests changed the same data at the same time; try again"])
       case .full:
-        log.error("cannot write: the storage is full")
+        log?.error("cannot write: the storage is full")
         return EngineError.list(status: 507, ["the storage is full; nothing was written"])
       case .tooLarge: return .invalid("the key or value is too large for the storage")
       case .unavailable(let text): return EngineError(status: 503, messages: [text])
       case .outcomeUnknown(let text):
-        log.error("it is unknown whether a change was stored", [("reason", text)])
+        log?.error("it is unknown whether a change was stored", [("reason", text)])
         return EngineError(
           status: 503,
           messages: ["it is unknown whether this change was stored: read the data before you repeat the request"])
       case .damaged(let text):
-        log.error("stored data is damaged", [("details", text)])
+        log?.error("stored data is damaged", [("details", text)])
         return internalError
       }
     case let error as SealError:
-      log.error("the seal failed", [("error", "\(error)")])
+      log?.error("the seal failed", [("error", "\(error)")])
       return EngineError(status: 503, messages: ["the seal failed: \(error)"])
     default:
-      log.error("a request failed", [("error", "\(type(of: error))")])
+      log?.error("a request failed", [("error", "\(type(of: error))")])
       return internalError
     }
   }

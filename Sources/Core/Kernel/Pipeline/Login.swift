@@ -11,6 +11,7 @@ struct Login: PendingLogin {
   let path: String
   /// The role of the login; empty if there is none.
   let role: String
+  let subject: LoginNotes.Subject?
   /// Empty if the auth method returned no alias name.
   var entityID = ""
   /// True if this login created the entity.
@@ -27,15 +28,16 @@ extension Exchange {
     let snapshot = mount.snapshot
     var login = Login(
       grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
-      role: grant.role ?? namedRole,
+      role: grant.role ?? namedRole, subject: loginAttempt?.state.withLock { $0.notes.subject },
       wrapTTL: wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
+    loginAttempt?.noteAcceptance(of: login)
     guard !grant.aliasName.isEmpty else { return login }
     let found = try namespace.identity.login(
       mountAccessor: snapshot.entry.accessor, isLocal: snapshot.entry.local, name: grant.aliasName,
       isExact: grant.isAliasExact,
       metadata: grant.aliasMetadata, customMetadata: grant.customAliasMetadata, groupAliases: grant.groupAliases,
       now: request.received)
-    if found.entity.isDisabled { throw EngineError.denied }
+    if found.entity.isDisabled { throw EngineError.denied.privatelyBecause("the entity of the login is disabled") }
     login.entityID = found.entity.id
     login.hasNewEntity = found.isNew
     return login

@@ -62,7 +62,12 @@ extension Exchange {
       do {
         try record.request(refusal: refusal)
         try record.response(Outcome(failure: refusal))
-      } catch { return Failures.auditResponse }
+      } catch { return failAudit() }
+    }
+    if loginAttempt != nil {
+      // Reading a large body would cost what the limit is meant to save.
+      if fields.isEmpty, !isLarge { fields = (try? readFields()) ?? [:] }
+      recordRefusedLogin(refusal.privatelyBecause("rate limit quota exceeded"))
     }
     var response = Failures.response(to: refusal, log: node.log)
     response.headers += limit.headers

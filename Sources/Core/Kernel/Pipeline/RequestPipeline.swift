@@ -82,6 +82,10 @@ final class Exchange {
   private(set) var ignoresToken = false
   /// The reason for which the token or its policies were refused.
   private(set) var denial: Denial.Cause?
+  /// Nil unless the request is a step of a login.
+  private(set) var loginAttempt: LoginAttempt?
+  /// What the engine has told the audit log about a write.
+  private(set) var auditedChanges: JSONText?
 
   var token: TokenEntry? { cachedToken?.entry }
 
@@ -103,6 +107,7 @@ final class Exchange {
       try admit()
       try confirmLeadership()
       try resolved.get()
+      if traits.concernsLogin, operation != .help { loginAttempt = LoginAttempt() }
       if let limit = checkRateLimits() {
         if let refusal = limit.refusal { return refuse(limit, refusal) }
         limitHeaders = limit.headers
@@ -113,11 +118,15 @@ final class Exchange {
       } else if !isRaw {
         fields = try readFields()
       }
-    } catch { return Failures.response(to: error, log: node.log) }
+    } catch {
+      // A parser's message can quote the body.
+      recordRefusedLogin(Failures.isInvalidRequest(error) ? EngineError.invalid("the request is malformed") : error)
+      return Failures.response(to: error, log: node.log)
+    }
     var response = runAudited()
     if !limitHeaders.isEmpty { response.headers += limitHeaders }
     if response.status == 403 {
-      recordDenial()
+      if loginAttempt == nil { recordDenial() }
       response.headers.append((Self.requestIDHeader, request.id))
     }
     if isLastUse, let token { state.tokens.revokeLater(token) }
@@ -150,7 +159,7 @@ final class Exchange {
     } catch { refusal = error }
 
     let record = isRecorded ? RequestRecord(self, broker: state.audit.broker) : nil
-    do { try record?.request(refusal: refusal) } catch { return Failures.auditResponse }
+    do { try record?.request(refusal: refusal) } catch { return failAudit() }
     var outcome: Outcome
     if let refusal {
       outcome = Outcome(failure: refusal)
@@ -163,11 +172,17 @@ final class Exchange {
     do { try record?.response(outcome) } catch {
       // The client does not receive the secret, so revoke it.
       if outcome.hasNewLease { state.leases.discard(outcome.leaseID, now: request.received) }
-      return Failures.auditResponse
+      return failAudit()
     }
+    if loginAttempt != nil { recordLogin(outcome) }
     measure()
     countCreations(outcome)
     return outcome.response(log: node.log)
+  }
+
+  func failAudit() -> WireResponse {
+    recordRefusedLogin(Failures.internalError.privatelyBecause("no audit device could record the request"))
+    return Failures.auditResponse
   }
 
   func measure() {
@@ -487,7 +502,7 @@ final class Exchange {
       wrapTTL: request.wrapTTL, identity: identityOfCaller, nameFilter: nameFilter,
       origin: Session(
         node: node, state: state, namespace: namespace, inbound: request, token: caller, acl: approvedACL,
-        approved: approved))
+        approved: approved, loginAttempt: loginAttempt))
   }
 
   /// Evaluated only when an engine calls it, because few do.
@@ -559,6 +574,7 @@ final class Exchange {
   private func performAndPublish() throws -> Outcome {
     let reply: Reply
     do { reply = try perform() } catch let need as ApprovalNeeded { return try hold(need) }
+    auditedChanges = reply.auditedChanges
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {
       return try finish(consume reply)
     }

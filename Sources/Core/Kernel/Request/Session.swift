@@ -20,11 +20,13 @@ package final class Session: CallOrigin {
   let approved: ApprovedRequest?
   /// For a question about policies, which has no token, and for an approved request.
   private let acl: CompiledACL?
+  let loginAttempt: LoginAttempt?
 
   init(
     node: Node, state: ActiveState?, namespace: Namespace?, inbound: InboundRequest, token: CachedToken?,
-    acl: CompiledACL? = nil, approved: ApprovedRequest? = nil
+    acl: CompiledACL? = nil, approved: ApprovedRequest? = nil, loginAttempt: LoginAttempt? = nil
   ) {
+    self.loginAttempt = loginAttempt
     self.approved = approved
     self.acl = acl
     self.node = node
@@ -55,6 +57,8 @@ package final class Session: CallOrigin {
     guard let operation = AccessOperation(operation) else { return false }
     return try callersACL()?.hasFactors(operation, path) == true
   }
+
+  package func noteLogin(_ change: (inout LoginNotes) -> Void) { loginAttempt?.state.withLock { change(&$0.notes) } }
 
   /// Nil without a token.
   func callersACL() throws -> CompiledACL? {

@@ -1,6 +1,6 @@
 package import EngineAPI
-internal import JSONText
-internal import Primitives
+package import JSONText
+package import Primitives
 internal import StorageAPI
 package import Tokens
 
@@ -35,6 +35,41 @@ extension NamespaceLeases {
       else { return nil }
       return (lease.id, Self.details(lease, holder: token, now: call.now))
     }
+  }
+
+  /// The leases of a service token, for operators.
+  /// - Returns: whether these are all, apart from the limit. The filter and the namespace leave out the others.
+  package func details(ownedBy token: TokenEntry, limit: Int, filter: (any NameFilter)?, now: Timestamp) throws
+    -> (rows: [JSONObject], isComplete: Bool)
+  {
+    let folder = LeasePaths.owner(try leases.tokens.ownerID(accessor: token.accessor))
+    var rows: [JSONObject] = []
+    var isComplete = true
+    for name in try leases.store.list(folder, after: nil, limit: limit) {
+      guard let id = try leases.store.get(folder + name),
+        let lease = try leases.read(String(decoding: id.bytes, as: UTF8.self))?.lease
+      else { continue }
+      guard contains(lease.id), try Self.shows(lease.id, filter) else {
+        isComplete = false
+        continue
+      }
+      var row = Self.details(lease, holder: token, now: now)
+      row["id"] = .string(lease.id)
+      rows.append(row)
+    }
+    return (rows, isComplete)
+  }
+
+  /// Like a walk through the folders, in which a hidden folder hides all below it.
+  private static func shows(_ id: String, _ filter: (any NameFilter)?) throws -> Bool {
+    guard var filter else { return true }
+    var folder = ""
+    for segment in id.split(separator: "/").dropLast() {
+      folder += segment + "/"
+      guard let inner = try filter.entering(folder) else { return false }
+      filter = inner
+    }
+    return try filter.shows(id)
   }
 
   private var view: StorageView { StorageView(leases.store, prefix: "") }

@@ -49,6 +49,10 @@ extension SystemEngine {
         lookups and encryption) or `session` (logins, logouts and renewals). `object_name` names the entity or \
         group whose ID is in the path. The caller sees everybody's requests, whatever its other policies say. Paths \
         are complete: `kv/app` finds only requests in the root namespace.
+
+        `begins_login` marks the start of a single sign-on. `changes` says what a write has changed in a group or \
+        entity. `explained` is true while `sys/policies/explain/ID` has the request, and `login` then says why a \
+        login was refused.
         """,
       [.update: { try findEntries($1) }])
   ]
@@ -76,7 +80,15 @@ extension SystemEngine {
     else {
       throw EngineError.invalid("the rotated file has been deleted, or another node is active: start the search again")
     }
-    data["entries"] = .array(found.summaries.map { .object($0) })
+    let denials = state.denials.byRequestID
+    data["entries"] = .array(
+      found.summaries.map { summary in
+        let denial = denials[summary["request_id"]?.stringValue ?? ""]
+        var entry = summary
+        entry["explained"] = .bool(denial != nil)
+        entry["login"] = denial?.login.map { .object($0.json) } ?? JSONValue.null
+        return .object(entry)
+      })
     data["since"] = found.since.map { .string($0.rfc3339) } ?? .null
     data["skipped_lines"] = .int(found.skipped)
     data["unreadable_files"] = .strings(found.unreadableFiles)
@@ -103,7 +115,7 @@ extension SystemEngine {
       guard let route = try? node.route(of: entry.path, header: .root),
         entry.mountType.isEmpty || entry.mountType == route.engine
       else { return nil }
-      if route.traits.isSuperset(of: .login) || route.traits.contains(.finishesLogin) { return .login }
+      if route.traits.concernsLogin { return route.traits.contains(.beginsLogin) ? .beginningOfLogin : .login }
       return route.traits.isSuperset(of: .pureUpdates) ? .computation : nil
     }
     return search

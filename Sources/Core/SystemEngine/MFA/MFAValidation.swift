@@ -41,6 +41,6 @@ extension SystemEngine {
     let id = try call[Fields.requestID] ?? ""
     guard !id.isEmpty else { throw EngineError.invalid("missing request ID") }
     let payload = try call[Fields.payload] ?? [:]
-    return Reply(.resumed(try call.namespace.secondFactors.validate(id, payload: payload, now: call.now)))
+    return Reply(.resumed(try call.namespace.secondFactors.validate(id, payload: payload, call)))
   }
 }

@@ -16,7 +16,7 @@ private enum Fields {
   static let path = Field.string("path", "The path of the request, without /v1/.", required: true)
   static let parameters = Field.object("parameters", "The request's body or query.")
   static let wrapTTL = Field.duration("wrap_ttl", "The TTL for response wrapping in the request.")
-  static let requestID = Field.string("request_id", "The X-Vault-Request-Id of a response with status 403.")
+  static let requestID = Field.string("request_id", "The X-Vault-Request-Id of a response with status 403, or the ID of a refused login.")
 
   static let question = [operation.description, path.description, parameters.description, wrapTTL.description]
 }
@@ -39,6 +39,10 @@ extension SystemEngine {
         Until it is sealed, the server keeps in memory the last 1,024 denied requests of known tokens, and 256 \
         others, without their values. If a policy has changed since, the explanation uses the current one, and \
         says so.
+
+        It also keeps the last 256 refused logins, whatever their status was. Their `login` has the `status`, the \
+        `reason`, the `role` if it exists, and the `subject` that the credential claims, such as a ServiceAccount. \
+        Unless `subject_verified` is true, anybody can have written that name.
         """, [.read: { try denial($1) }]),
     Route(
       "policies/explain-self", fields: Fields.question,
@@ -195,15 +199,16 @@ extension SystemEngine {
         "person": .string(found.person), "path": .string(denial.path), "display_name": .string(denial.displayName),
         "remote_address": .string(denial.remoteAddress), "reason": .string(denial.cause.description),
       ]
-      return (denial.id, .object(try withNamespaces(fields, of: found)))
+      return (denial.id, .object(try withDetails(fields, of: found)))
     }
     return .keys(denials.map(\.denial.id), info: JSONObject(info))
   }
 
-  private static func withNamespaces(_ fields: JSONObject, of found: VisibleDenial) throws -> JSONObject {
-    let target = try found.call.namespace.path
-    if target.isRoot && found.tokenNamespace.id.isRoot { return fields }
+  private static func withDetails(_ fields: JSONObject, of found: VisibleDenial) throws -> JSONObject {
     var data = fields
+    if let login = found.denial.login { data["login"] = .object(login.json) }
+    let target = try found.call.namespace.path
+    if target.isRoot && found.tokenNamespace.id.isRoot { return data }
     data["namespace"] = target.shown
     if found.denial.isCallerIdentified { data["token_namespace"] = found.tokenNamespace.path.shown }
     return data
@@ -222,7 +227,7 @@ extension SystemEngine {
       "accessor": .string(denial.accessor), "entity_id": .string(denial.entityID), "person": .string(found.person),
       "policies": .strings(denial.policies), "reason": .string(denial.cause.description),
     ]
-    data = try withNamespaces(data, of: found)
+    data = try withDetails(data, of: found)
     let hasChanged = try found.havePoliciesChanged
     data["policies_changed"] = .bool(hasChanged)
     data["explanation"] = .null

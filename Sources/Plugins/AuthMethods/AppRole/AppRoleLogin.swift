@@ -7,15 +7,19 @@ internal import TokenParameters
 extension AppRoleMethod {
   private static let roleNameKey = "role_name"
   private static let invalidCredentials = EngineError.failedLogin("invalid role or secret ID")
+    .privatelyBecause("the secret ID is wrong, has expired or is used up")
 
   /// The role with the RoleID of a login. Fails if there is none, so that a guessed RoleID never counts as a user's
   /// failed login.
   func loginRole(_ call: Call) throws -> Role {
     let roleID = try call[AppRoleFields.roleID] ?? ""
-    if roleID.isEmpty { throw EngineError.invalid("failed to determine alias name from login request") }
+    if roleID.isEmpty {
+      throw EngineError.invalid("failed to determine alias name from login request").privatelyBecause("missing role_id")
+    }
     guard let stored = try storage.get(Self.roleIDKey(try digest(roleID))),
       let role = try roles[String(decoding: stored.bytes, as: UTF8.self)].get(), role.roleID == roleID
-    else { throw Self.invalidCredentials }
+    else { throw Self.invalidCredentials.privatelyBecause("no role has the role ID of the login") }
+    call.origin.noteLogin { $0.role = role.name }
     return role
   }
 
@@ -80,8 +84,9 @@ extension AppRoleMethod {
 
   private static func unauthorized(_ call: Call, by owner: String) -> EngineError {
     // Clients match this complete message, including its odd end.
-    .invalid(
-      "source address \"\(call.remoteAddress)\" unauthorized by CIDR restrictions on the \(owner): %!w(<nil>)")
+    EngineError.invalid(
+      "source address \"\(call.remoteAddress)\" unauthorized by CIDR restrictions on the \(owner): %!w(<nil>)"
+    ).privatelyBecause("the client's address is not among those that the \(owner) allows")
   }
 
   /// Renews a token only if its role still exists. The token keeps its policies: a change of the role's policies only

@@ -31,11 +31,12 @@ extension AzureMethod {
     let text = try call.required(Fields.token, "jwt is required")
     let name = try call.required(Fields.role, "role is required")
     guard let role = try roles[name.lowercased()].get() else {
-      throw EngineError.invalid("invalid role name \"\(name)\"")
+      throw EngineError.unknownRole("invalid role name \"\(name)\"")
     }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    try role.token.checkAddress(of: call)
     guard let tenant = try tenant() else { throw EngineError.invalid("azure auth method not configured") }
     let identity = try verified(text, tenant, now: call.now)
+    call.origin.noteLogin { $0.subject = .init(.subject, identity.subject, isVerified: true) }
     if let bound = role.violation(by: identity) {
       throw EngineError.denied("the identity does not fulfil \(bound.rawValue) of the role")
     }

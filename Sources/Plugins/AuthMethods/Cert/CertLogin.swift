@@ -18,11 +18,14 @@ extension CertMethod {
     let match: RoleMatch
     do {
       match = try self.match(call, try Self.requestedRole(call), checksOCSP: true)
-    } catch let error as EngineError where configuration.showsMetadataOnFailures {
-      throw Self.withMetadata(error, call)
+    } catch let error as EngineError {
+      if let name = try? Self.requestedRole(call), !name.isEmpty, (try? role(name)) != nil {
+        call.origin.noteLogin { $0.role = name }
+      }
+      throw configuration.showsMetadataOnFailures ? Self.withMetadata(error, call) : error
     }
     let certificate = match.certificate
-    guard match.role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    try match.role.token.checkAddress(of: call)
     guard !certificate.subject.commonName.isEmpty else { throw EngineError.invalid("missing name in alias") }
 
     var grant = LoginGrant(

@@ -50,6 +50,7 @@ extension CertMethod {
   func match(_ call: Call, _ requested: String, checksOCSP: Bool = false) throws -> RoleMatch {
     let client = try ClientChain(call)
     let certificate = client.certificate
+    call.origin.noteLogin { $0.subject = .init(.certificate, certificate.subject.commonName) }
     var pinned: [(name: String, role: CertRole)] = []
     var others: [(name: String, role: CertRole)] = []
     for name in requested.isEmpty ? try roles.names() : [requested] {
@@ -61,7 +62,9 @@ extension CertMethod {
     var search = RoleSearch(client: client, crls: crls, now: call.now)
     defer { noteAuthorities(of: search.verifiedAuthorities, for: crls) }
     for (name, role) in pinned + others {
-      guard let chain = search.chain(to: role), role.constraints.match(certificate) else { continue }
+      guard let chain = search.chain(to: role) else { continue }
+      call.origin.noteLogin { $0.subject?.isVerified = true }
+      guard role.constraints.match(certificate) else { continue }
       if checksOCSP, role.ocsp.isEnabled {
         let problem = ocspProblem(chain, client, role, call.now, try configuration().ocspCacheCapacity)
         noteResponders(certificate.ocspServers, ofRole: name, hasFailed: problem != nil)
@@ -70,6 +73,7 @@ extension CertMethod {
           continue
         }
       }
+      call.origin.noteLogin { $0.role = name }
       return RoleMatch(name: name, role: role, certificate: certificate)
     }
     throw search.failure(pinned: pinned.compactMap(\.role.pinned), otherwise: Self.noMatch)

@@ -18,7 +18,7 @@ extension GitHubMethod {
           guard let configuration = try engine.storedConfiguration.get() else {
             throw EngineError.invalid("configuration has not been set")
           }
-          guard configuration.token.admits(call.remoteAddress) else { throw EngineError.denied }
+          try configuration.token.checkAddress(of: call)
           return Reply(.login(try engine.grant(token, configuration)))
         }
       ])

@@ -10,6 +10,13 @@ extension UserpassMethod {
   private static let dummyHash = PasswordHash("$2b$10$" + String(repeating: "M", count: 53))
   private static let usernameKey = "username"
 
+  /// The name under which failed logins are counted. A login that is locked out gets no further than this.
+  func lockoutName(_ call: Call) throws -> String {
+    let name = Self.username(call)
+    if try users[name].exists() { call.origin.noteLogin { $0.role = name } }
+    return name
+  }
+
   func login(_ call: Call) throws -> Reply {
     let name = Self.username(call)
     let password = try call[PasswordInput.password] ?? ""
@@ -23,8 +30,12 @@ extension UserpassMethod {
     do throws(PasswordHashError) {
       isCorrect = try hash.matches(SecretBytes(copying: Array(password.utf8)))
     } catch { throw PasswordInput.engineError(error) }
-    guard isCorrect, let user else { throw EngineError.failedLogin("invalid username or password") }
-    guard user.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    if user != nil { call.origin.noteLogin { $0.role = name } }
+    guard isCorrect, let user else {
+      throw EngineError.failedLogin("invalid username or password")
+        .privatelyBecause(user == nil ? "no user has this name" : "the password is wrong")
+    }
+    try user.token.checkAddress(of: call)
 
     var grant = LoginGrant(aliasName: name, displayName: name, policies: [])
     grant.metadata = ["username": name]

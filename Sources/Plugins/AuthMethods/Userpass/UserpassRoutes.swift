@@ -12,14 +12,14 @@ extension UserpassMethod {
       fields: [usernameField.description, PasswordInput.password.description],
       summary: "Log in with a password",
       help: "A wrong password and an unknown user get the same error. Too many failed logins lock the user out.",
-      loginName: { _, call in username(call) },
+      loginName: { engine, call in try engine.lockoutName(call) },
       [.update: { engine, call in try engine.login(call) }]),
     // For names that no user can have, such as email addresses. Without this route, the response would be the error for
     // a missing token.
     Route(
       "login/{username...}", names: .exact, traits: [.login, .hidden],
       summary: "Log in with a name that no user can have",
-      [.update: { _, _ in throw EngineError.unsupportedPath }]),
+      [.update: { _, _ in throw EngineError.unsupportedPath.privatelyBecause("no user can have this name") }]),
     Route("users/", summary: "List the users").listing(\.users, paged: true),
     Route(
       "users/{username}", fields: [usernameField.description] + PasswordInput.fields,

@@ -16,6 +16,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
 
   /// The cause, where clients match `messages` word for word. It never has the body of another server's response.
   package private(set) var reason: String?
+  /// Why a login was refused, where the client must learn less. Only operators see it.
+  package private(set) var privateReason: String?
   /// Replaces the usual JSON object with the errors, for protocols that have an error format of their own.
   package var body: Body?
   /// Whether the request was in order as far as the engine can tell, and failed at its connection to another system.
@@ -25,6 +27,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package enum Code: Sendable, Equatable {
     /// A login with wrong credentials, for example a wrong password. It counts towards the user's lockout.
     case failedLogin
+    /// A login has not ended yet, and its client asks again. It is not a refusal.
+    case pendingLogin
     /// The request to renew a token lacks something, such as a client certificate. The message appears without "failed
     /// to renew entry: " before it.
     case invalidRenewalRequest
@@ -55,7 +59,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     self.code = code
   }
 
-  /// `field` and `reason` only explain the messages, so they do not make errors differ.
+  /// `field` and the reasons only explain the messages, so they do not make errors differ.
   package static func == (left: EngineError, right: EngineError) -> Bool {
     guard left.status == right.status, left.messages == right.messages, left.data == right.data else { return false }
     return left.code == right.code && left.retryAfterSeconds == right.retryAfterSeconds && left.body == right.body
@@ -71,6 +75,12 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package func because(_ reason: String) -> EngineError {
     var error = self
     error.reason = reason
+    return error
+  }
+
+  package func privatelyBecause(_ reason: String) -> EngineError {
+    var error = self
+    error.privateReason = reason
     return error
   }
 
@@ -93,6 +103,10 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   /// 400 for a login with wrong credentials.
   package static func failedLogin(_ message: String) -> EngineError {
     EngineError(status: 400, messages: [message], code: .failedLogin)
+  }
+  /// 400 for a login that names a role which does not exist. Its name may be a secret in the wrong field.
+  package static func unknownRole(_ message: String) -> EngineError {
+    invalid(message).privatelyBecause("the role that the login asks for does not exist")
   }
   /// 404 with an empty list of errors.
   package static let notFound = EngineError(status: 404, messages: [])

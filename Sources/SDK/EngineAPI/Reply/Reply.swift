@@ -49,6 +49,8 @@ package struct Reply: Sendable {
   package var wrappedAccessor: String = ""
   /// The change that the request has committed.
   package var event: ChangeEvent?
+  /// What a write has changed, for the audit log only. It is not hashed, so it must contain no secret.
+  package var auditedChanges: JSONText?
   /// Set by `filtered()`.
   package internal(set) var isFiltered: Bool = false
 

@@ -24,6 +24,9 @@ package protocol CallOrigin: Sendable {
   func endMemberships(
     mountAccessor: String, name: String, except groups: [String],
     ifLastLogin isAlike: (_ aliasMetadata: StringMap<String>) throws -> Bool) throws
+
+  /// Does nothing unless the request is a login.
+  func noteLogin(_ change: (inout LoginNotes) -> Void)
 }
 
 extension CallOrigin {
@@ -32,6 +35,7 @@ extension CallOrigin {
   package func grants(_ operation: Operation, _ path: String) throws -> Bool { true }
   package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
+  package func noteLogin(_ change: (inout LoginNotes) -> Void) {}
 
   package func endMemberships(
     mountAccessor: String, name: String, except groups: [String],

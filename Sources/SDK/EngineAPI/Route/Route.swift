@@ -27,6 +27,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let noPolicy = RouteTraits(rawValue: 1 << 9)
   /// Works without a token, but acts for the token if there is one. That token is checked as on other routes.
   package static let optionalToken: RouteTraits = [.unauthenticated, RouteTraits(rawValue: 1 << 12)]
+  /// Begins a login that another request completes, as in a single sign-on.
+  package static let beginsLogin: RouteTraits = RouteTraits(rawValue: 1 << 47)
   /// Completes a login that waited for its second factor.
   package static let finishesLogin = RouteTraits(rawValue: 1 << 23)
   /// Deletes for good what has expired, so it is refused while the clock has jumped ahead.
@@ -98,6 +100,9 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.
   package static let pureUpdates: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 16)]
+
+  /// Whether the route is a login, or one of its steps.
+  package var concernsLogin: Bool { isSuperset(of: .login) || contains(.beginsLogin) || contains(.finishesLogin) }
 }
 
 /// One endpoint with its path, fields, operations and help. Routing, the OpenAPI document, path help and documentation

@@ -1,5 +1,6 @@
 internal import Identity
 internal import JSONText
+internal import Kernel
 internal import Primitives
 internal import Tokens
 

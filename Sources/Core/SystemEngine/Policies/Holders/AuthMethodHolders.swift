@@ -6,39 +6,7 @@ internal import Tokens
 
 /// The roles, users and mappings of one auth method, read through its own routes.
 struct AuthMethodHolders {
-  /// How a type of auth method finds the policies of a login.
-  enum Layout {
-    case userpass, appRole, kubernetes, ldap, github, token
-    /// Roles for which another system vouches. The alias has the last one in its metadata.
-    case roles(folder: String, metadataKey: String)
-
-    init?(type: String) {
-      switch type {
-      case "userpass": self = .userpass
-      case "approle": self = .appRole
-      case "kubernetes": self = .kubernetes
-      case "ldap": self = .ldap
-      case "github": self = .github
-      case "token": self = .token
-      case "cert": self = .roles(folder: "certs/", metadataKey: "cert_name")
-      case "jwt", "oidc", "aws", "azure", "gcp": self = .roles(folder: "role/", metadataKey: "role")
-      default: return nil
-      }
-    }
-
-    fileprivate var folders: [(path: String, kind: PolicyHolder.Kind)] {
-      switch self {
-      case .userpass: [("users/", .user)]
-      case .appRole, .kubernetes: [("role/", .role)]
-      case .ldap: [("users/", .user), ("groups/", .groupMapping)]
-      case .github: [("map/users/", .user), ("map/teams/", .groupMapping)]
-      case .token: [("roles/", .tokenRole)]
-      case .roles(let folder, _): [(folder, .role)]
-      }
-    }
-  }
-
-  let layout: Layout
+  let layout: AuthMethodLayout
   private let mount: Mount
   private(set) var all: [PolicyHolder] = []
   /// Those that apply to every login.
@@ -53,12 +21,12 @@ struct AuthMethodHolders {
   /// Nil for an unknown type, and for a plugin.
   /// - Parameter policyNames: those that the patterns of token roles are compared with.
   init?(_ mount: Mount, policyNames: [String], until deadline: Deadline, _ call: Call) {
-    guard mount.hasEngine, mount.engine.external == nil, let layout = Layout(type: mount.type.name) else { return nil }
+    guard let layout = AuthMethodLayout(mount) else { return nil }
     self.layout = layout
     self.mount = mount
     if layout.folders.contains(where: { $0.kind == .groupMapping }), let fields = ask(.read, "config", call) {
       isCaseSensitive = fields["case_sensitive_names"] == true
-      common = [holder(.authMethod, mount.entry.path, at: "config", fields, policyNames)]
+      common = [Self.holder(.authMethod, mount.entry.path, at: "config", of: mount, fields, policyNames)]
       all = common
     }
     for (folder, kind) in layout.folders {
@@ -69,7 +37,7 @@ struct AuthMethodHolders {
         }
         var roleID = fields["role_id"]
         if case .appRole = layout { roleID = ask(.read, folder + name + "/role-id", call)?["role_id"] }
-        add(holder(kind, name, at: folder + name, fields, policyNames), roleID: roleID?.stringValue)
+        add(Self.holder(kind, name, at: folder + name, of: mount, fields, policyNames), roleID: roleID?.stringValue)
       }
     }
   }
@@ -101,8 +69,9 @@ struct AuthMethodHolders {
     }
   }
 
-  private func holder(
-    _ kind: PolicyHolder.Kind, _ name: String, at path: String, _ fields: JSONObject, _ policyNames: [String]
+  static func holder(
+    _ kind: PolicyHolder.Kind, _ name: String, at path: String, of mount: Mount, _ fields: JSONObject,
+    _ policyNames: [String] = []
   ) -> PolicyHolder {
     let policies: [String]
     if kind == .tokenRole {
@@ -114,7 +83,8 @@ struct AuthMethodHolders {
     }
     return PolicyHolder(
       kind, name: name, path: mount.entry.requestPath + path, mount: mount, policies: policies,
-      details: JSONObject(members: fields.members.filter(Self.tellsWhoLogsIn)))
+      details: JSONObject(members: fields.members.filter(Self.tellsWhoLogsIn)),
+      audience: kind == .role ? Audience(methodType: mount.type.name) { fields } : nil)
   }
 
   private static func tellsWhoLogsIn(_ field: JSONObject.Member) -> Bool {
@@ -122,6 +92,18 @@ struct AuthMethodHolders {
     if value.stringValue?.isEmpty ?? value.arrayValue?.isEmpty ?? value.objectValue?.isEmpty ?? true { return false }
     return (field.name.hasPrefix("bound_") && field.name != "bound_claims_type")
       || ["alias_name_source", "allowed_common_names", "allowed_entity_aliases", "groups"].contains(field.name)
+  }
+}
+
+extension AuthMethodLayout {
+  fileprivate var folders: [(path: String, kind: PolicyHolder.Kind)] {
+    switch self {
+    case .userpass: [("users/", .user)]
+    case .ldap: [("users/", .user), ("groups/", .groupMapping)]
+    case .github: [("map/users/", .user), ("map/teams/", .groupMapping)]
+    case .token: [("roles/", .tokenRole)]
+    case .appRole, .kubernetes, .roles: roleFolder.map { [($0, .role)] } ?? []
+    }
   }
 }
 

@@ -28,6 +28,7 @@ final class HolderReport {
   private let denials: CompiledACL?
   private let namespace: NamespacePath
   private let identity: IdentityStore
+  private var audiences: EntityAudiences
   var gaps: [String] = []
   private var omitsAbove: Bool = false
 
@@ -44,6 +45,7 @@ final class HolderReport {
     }
     denials = acl?.hasDenials == true ? acl : nil
     identity = try call.namespace.identity
+    audiences = try EntityAudiences(call)
   }
 
   func rows(_ holders: [PolicyHolder], judge: Judge) throws -> [JSONValue] {
@@ -176,6 +178,8 @@ final class HolderReport {
       "mount_type": .string(holder.mount?.entry.type ?? ""), "details": .object(holder.details),
     ]
     if holder.kind == .entity { fields["person"] = .string(identity.personName(of: holder.id)) }
+    let audience = holder.kind == .entity ? holder.entity.map { audiences.audience(of: $0) } : holder.audience
+    if let audience { fields["used_by"] = .string(audience.rawValue) }
     return fields
   }
 }

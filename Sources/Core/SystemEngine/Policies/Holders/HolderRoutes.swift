@@ -41,7 +41,7 @@ extension SystemEngine {
       help: """
         Holders are entities, groups, token roles, unused emergency accesses, live tokens, and the roles, users \
         and mappings of auth methods. Roles appear with their bounds, such as ServiceAccounts. If the caller has a \
-        `deny` for a holder, its row has no name.
+        `deny` for a holder, its row has no name. Roles and entities have `used_by`, as in `sys/policies/roles`.
 
         The report evaluates all policies of a holder together, as a request would, so a `deny` in one can cancel \
         a `read` in another. An entity has the rights of all its logins and live tokens, or none if it is \
@@ -64,7 +64,7 @@ extension SystemEngine {
         as sources, it names only one for each further entity and set of policies. A namespace runs one report \
         about all its holders at a time. Another one waits up to a minute, and then gets status 503.
         """, [.read: { try whoCan($1) }]),
-    AccessPreview.route, AccessMap.route,
+    AccessPreview.route, AccessMap.route, RoleReport.listRoute, RoleReport.route,
   ]
 
   private static func effectivePolicies(_ call: Call) throws -> Reply {

@@ -30,6 +30,8 @@ final class PolicyHolder {
   let entity: Entity?
   /// Only its own. For a token role, those from which a request can choose.
   let policies: [String]
+  /// For the roles of auth methods.
+  let audience: Audience?
   private let givenDetails: JSONObject
   private(set) var token: TokenEntry?
   /// That of the token. Stored, because asking the entry copies it.
@@ -41,8 +43,9 @@ final class PolicyHolder {
 
   init(
     _ kind: Kind, name: String, id: String = "", path: String, mount: Mount? = nil, entity: Entity? = nil,
-    policies: [String], details: JSONObject = [:]
+    policies: [String], details: JSONObject = [:], audience: Audience? = nil
   ) {
+    self.audience = audience
     self.kind = kind
     self.name = name
     self.id = id

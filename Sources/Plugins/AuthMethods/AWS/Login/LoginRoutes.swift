@@ -79,9 +79,10 @@ extension AWSMethod {
   /// The role of a login.
   func loginRole(_ name: String, _ kind: AWSRole.Kind, _ call: Call) throws -> AWSRole {
     guard let role = try roles[name.lowercased()].get() else {
-      throw EngineError.invalid("entry for role \(name) not found")
+      throw EngineError.unknownRole("entry for role \(name) not found")
     }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    call.origin.noteLogin { $0.role = name.lowercased() }
+    try role.token.checkAddress(of: call)
     guard role.kind == kind else {
       throw EngineError.invalid("auth method \(kind.rawValue) not allowed for role \(name)")
     }

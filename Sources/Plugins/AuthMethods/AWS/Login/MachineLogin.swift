@@ -15,6 +15,7 @@ extension AWSMethod {
   ///   - document: with a verified signature.
   ///   - nonce: nil if the client did not send any.
   func logInMachine(_ document: IdentityDocument, role roleName: String, nonce: String?, _ call: Call) throws -> Reply {
+    call.origin.noteLogin { $0.subject = .init(.subject, document.machine, isVerified: true) }
     let name = roleName.isEmpty ? document.image : roleName
     let role = try loginRole(name, .ec2, call)
     if let nonce, nonce.utf8.count > AccessEntry.maximumNonceBytes {

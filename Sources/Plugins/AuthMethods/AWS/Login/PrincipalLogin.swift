@@ -26,6 +26,7 @@ extension AWSMethod {
     let request = try SignedIdentityRequest(
       method: signed[0], url: signed[1], body: signed[2], headers: signed[3], configuration, endpoint: endpoint)
     let principal = try caller(request.outbound(to: endpoint), configuration.retries)
+    call.origin.noteLogin { $0.subject = .init(.principal, principal.callerARN, isVerified: true) }
     if name.isEmpty { name = principal.name }
     let role = try loginRole(name, .iam, call)
     let wholeARN = try check(principal, role, named: name)

@@ -24,10 +24,13 @@ extension GCPMethod {
 
   private func logIn(_ call: Call) throws -> Reply {
     let name = try call.required(Fields.role, "role is required")
-    guard let role = try roles[name.lowercased()].get() else { throw EngineError.invalid("role \"\(name)\" not found") }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    guard let role = try roles[name.lowercased()].get() else {
+      throw EngineError.unknownRole("role \"\(name)\" not found")
+    }
+    try role.token.checkAddress(of: call)
     let text = try call.required(Fields.token, "jwt argument is required")
     var identity = try identity(in: text, role, named: name, now: call.now)
+    call.origin.noteLogin { $0.subject = .init(.subject, identity.name, isVerified: true) }
     try check(&identity, role, named: name)
     return Reply(.login(try grant(identity, role, named: name)))
   }

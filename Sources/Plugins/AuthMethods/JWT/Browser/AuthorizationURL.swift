@@ -16,7 +16,7 @@ private enum Fields {
 extension JWTMethod {
   static let authorizationRoutes: [Route<JWTMethod>] = [
     Route(
-      "oidc/auth_url", traits: .unauthenticated, outbound: [.update],
+      "oidc/auth_url", traits: [.unauthenticated, .beginsLogin], outbound: [.update],
       fields: [
         Fields.role.description.asIdentifier, Fields.redirectURI.description.asIdentifier,
         Fields.clientNonce.description,

@@ -83,6 +83,10 @@ extension JWTMethod {
 
   /// The login of a user whom the provider has identified.
   func userGrant(_ claims: Claims, _ role: JWTRole, _ call: Call) throws -> LoginGrant {
+    call.origin.noteLogin { notes in
+      notes.role = role.name
+      notes.subject = claims.object["sub"]?.stringValue.map { .init(.subject, $0, isVerified: true) }
+    }
     if !role.boundSubject.isEmpty, claims.object["sub"]?.stringValue != role.boundSubject {
       throw EngineError.invalid("sub claim does not match bound subject")
     }
@@ -99,9 +103,10 @@ extension JWTMethod {
   /// The role of a login that has begun earlier. It may have changed since then.
   func role(of login: BrowserLogin, _ call: Call) throws -> JWTRole {
     guard let role = try roles[login.role].get() else {
-      throw EngineError.invalid("role \"\(login.role)\" could not be found")
+      throw EngineError.unknownRole("role \"\(login.role)\" could not be found")
     }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    call.origin.noteLogin { $0.role = role.name }
+    try role.token.checkAddress(of: call)
     return role
   }
 
@@ -124,7 +129,7 @@ extension JWTMethod {
       code: try call[CallbackFields.code] ?? "", idToken: try call[CallbackFields.idToken] ?? "",
       receipt: "no_code_" + context.random.base62(32))
     guard response.idToken.utf8.count <= Self.maxTokenBytes, response.code.utf8.count <= Self.maxTokenBytes else {
-      return CallbackPage.failure("The provider's response is too long.")
+      return CallbackPage.failure("The provider's response is too long.", call)
     }
     if case .direct? = logins.withLock({ $0.login(state, now: call.now)?.mode }) {
       return try identifyUser(state, response, configuration, call)
@@ -139,8 +144,8 @@ extension JWTMethod {
       }
       return true
     }
-    guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state. " + Self.unknownStateAdvice) }
-    if let error { return CallbackPage.failure(error) }
+    guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state. " + Self.unknownStateAdvice, call) }
+    if let error { return CallbackPage.failure(error, call) }
     let mount = call.mountPoint.split(separator: "/").dropFirst().joined(separator: "/")
     return CallbackPage.handOver(
       state: state, code: response.receipt, mount: mount, pagePrefix: namespace.pagePrefix, random: context.random)

@@ -23,8 +23,9 @@ enum CallbackPage {
       scripts: "script-src 'nonce-\(nonce)'; ")
   }
 
-  static func failure(_ reason: String, status: Int = 400) -> Reply {
-    page("The login failed", "<p>\(escaped(reason))</p>", status: status)
+  static func failure(_ reason: String, _ call: Call) -> Reply {
+    call.origin.noteLogin { $0.failure = .invalid(reason) }
+    return page("The login failed", "<p>\(escaped(reason))</p>", status: 400)
   }
 
   static func confirmed(_ role: String) -> Reply {

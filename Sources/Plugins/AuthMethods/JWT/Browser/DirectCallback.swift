@@ -9,7 +9,7 @@ extension JWTMethod {
   ) throws -> Reply {
     // The first request uses the provider's code up. Others, such as a reload of the page, start nothing.
     guard var (login, confirmation) = beginIdentification(state, now: call.now) else {
-      return CallbackPage.failure("This link was used already. Start the login again.")
+      return CallbackPage.failure("This link was used already. Start the login again.", call)
     }
     defer {
       login.mode = .direct(confirmation)
@@ -19,6 +19,7 @@ extension JWTMethod {
       guard let role = try roles[login.role].get() else {
         throw EngineError.invalid("role \"\(login.role)\" could not be found")
       }
+      call.origin.noteLogin { $0.role = role.name }
       if response.code.isEmpty, response.idToken.isEmpty {
         throw Self.failed(try providerError(call) ?? "No code or id_token received.")
       }
@@ -32,7 +33,7 @@ extension JWTMethod {
     } catch let error as EngineError {
       let message = error.description + (error.reason.map { " (\($0))" } ?? "")
       confirmation.fail(message)
-      return CallbackPage.failure(message)
+      return CallbackPage.failure(message, call)
     }
   }
 
@@ -62,10 +63,10 @@ extension JWTMethod {
       return (verdict, login, confirmation)
     }
     switch outcome {
-    case nil, (.foreign, _, _)?: return CallbackPage.failure("This login has expired. Start it again.")
+    case nil, (.foreign, _, _)?: return CallbackPage.failure("This login has expired. Start it again.", call)
     case (.confirmed, let login, _)?: return CallbackPage.confirmed(login.role)
     case (.wrong(let left), let login, let confirmation)?:
-      if left == 0 { return CallbackPage.failure("The code was wrong too often. Start the login again.") }
+      if left == 0 { return CallbackPage.failure("The code was wrong too often. Start the login again.", call) }
       return CallbackPage.confirmation(
         state: state, formSecret: secret, role: login.role, requester: confirmation.requester,
         problem: "This code is wrong. \(left) \(left == 1 ? "attempt is" : "attempts are") left.")

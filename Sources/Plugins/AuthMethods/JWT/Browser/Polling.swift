@@ -24,8 +24,8 @@ extension JWTMethod {
       [.update: { engine, call in try engine.poll(call) }])
   ]
 
-  private static let pending = EngineError.invalid("authorization_pending")
-  private static let tooEarly = EngineError.invalid("slow_down")
+  private static let pending = EngineError(status: 400, messages: ["authorization_pending"], code: .pendingLogin)
+  private static let tooEarly = EngineError(status: 400, messages: ["slow_down"], code: .pendingLogin)
 
   private func poll(_ call: Call) throws -> Reply {
     let state = try call[Fields.state] ?? ""
@@ -39,7 +39,7 @@ extension JWTMethod {
       logins.update(state, login)
       return (login, isEarly)
     }
-    guard let found else { throw EngineError.denied }
+    guard let found else { throw EngineError.denied.privatelyBecause("the login has expired, or another client began it") }
     if found.isEarly { throw Self.tooEarly }
     let role = try role(of: found.login, call)
     switch found.login.mode {

@@ -40,17 +40,22 @@ extension JWTMethod {
   func loginRole(_ call: Call, _ field: Field<String>) throws -> JWTRole {
     let name = try roleName(call, field)
     if name.isEmpty { throw EngineError.invalid("missing role") }
-    guard let role = try roles[name].get() else { throw EngineError.invalid("role \"\(name)\" could not be found") }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    guard let role = try roles[name].get() else { throw EngineError.unknownRole("role \"\(name)\" could not be found") }
+    call.origin.noteLogin { $0.role = name }
+    try role.token.checkAddress(of: call)
     return role
   }
 
   private func logIn(_ call: Call) throws -> Reply {
     guard let configuration = try configuration() else { throw EngineError.invalid("could not load configuration") }
+    // Operators learn the subject also if an earlier check than that of the token refuses the login.
+    let given = try call[Fields.token] ?? ""
+    let token = given.utf8.count <= Self.maxTokenBytes ? SignedToken(given) : nil
+    if let name = token?.claims["sub"]?.stringValue { call.origin.noteLogin { $0.subject = .init(.subject, name) } }
     let role = try loginRole(call, Fields.role)
     if role.kind == .oidc { throw EngineError.invalid("role with oidc role_type is not allowed") }
     let text = try call.required(Fields.token, "missing token")
-    var claims = try verifiedClaims(text, configuration, role, now: call.now)
+    var claims = try verifiedClaims(text, token, configuration, role, call)
     if let dialect = configuration.settings.dialect, let provider = configuration.provider {
       claims = try dialect.normalize(
         claims, groupsClaim: role.groupsClaim, settings: configuration.settings.providerSettings,
@@ -59,14 +64,16 @@ extension JWTMethod {
     return Reply(.login(try grant(claims, role, call)))
   }
 
+  /// - Parameter token: nil if the text is not one.
   private func verifiedClaims(
-    _ text: String, _ configuration: ActiveConfiguration, _ role: JWTRole, now: Timestamp
+    _ text: String, _ token: SignedToken?, _ configuration: ActiveConfiguration, _ role: JWTRole, _ call: Call
   ) throws -> Claims {
+    let now = call.now
     func invalid(_ reason: String) -> EngineError { .invalid("error validating token: " + reason) }
     guard text.utf8.count <= Self.maxTokenBytes else {
       throw invalid("the token is longer than \(Self.maxTokenBytes) bytes")
     }
-    guard let token = SignedToken(text) else {
+    guard let token else {
       throw invalid(
         "error verifying token signature: the token is not a signed JSON Web Token" + EncryptedToken.advice(text))
     }
@@ -80,6 +87,7 @@ extension JWTMethod {
     } catch let error as EngineError where error.status == 400 {
       throw invalid("error verifying token signature: " + error.description)
     }
+    call.origin.noteLogin { $0.subject?.isVerified = true }
     let registered: RegisteredClaims
     do throws(EngineError) {
       registered = try RegisteredClaims(token.claims)

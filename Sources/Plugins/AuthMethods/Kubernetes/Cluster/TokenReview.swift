@@ -54,12 +54,12 @@ extension APIServer {
     return review.objection(to: token.account, audiences: audiences)
   }
 
-  /// - Throws: 403 if the API server does not confirm the token. Only the server's log contains the reason.
+  /// - Throws: 403 if the API server does not confirm the token. The client does not learn the reason.
   func review(_ token: ServiceAccountToken, audiences: [String]) throws(EngineError) {
     guard let objection = try objection(to: token, audiences: audiences) else { return }
     log(
       "the Kubernetes API server does not confirm a token",
       ["account": token.account.username, "reason": String(decoding: objection.utf8.prefix(500), as: UTF8.self)])
-    throw .denied
+    throw .denied.privatelyBecause("the Kubernetes API server does not confirm the token: " + objection)
   }
 }

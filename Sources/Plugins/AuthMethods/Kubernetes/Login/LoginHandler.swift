@@ -25,24 +25,29 @@ extension KubernetesMethod {
   private func login(_ call: Call) throws -> Reply {
     let roleName = try call.required(Self.roleField)
     let text = try call.required(Self.token)
-    guard let role = try roles[roleName.lowercased()].get() else {
-      throw EngineError.invalid("invalid role name \"\(roleName)\"")
+    // Operators learn the account also if an earlier check than that of the token refuses the login.
+    let parsed = Result { try ServiceAccountToken(text) }
+    if case .success(let token) = parsed {
+      call.origin.noteLogin { $0.subject = .init(.serviceAccount, token.account.namespace + "/" + token.account.name) }
     }
-    guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    guard let role = try roles[roleName.lowercased()].get() else {
+      throw EngineError.unknownRole("invalid role name \"\(roleName)\"")
+    }
+    try role.token.checkAddress(of: call)
     guard let configuration = try configuration() else {
       throw EngineError(status: 500, messages: ["could not load backend configuration"])
     }
-    let token = try ServiceAccountToken(text)
+    let token = try parsed.get()
     func server() -> APIServer { apiServer(configuration.value, caller: SecretBytes(copying: Array(text.utf8))) }
     do throws(EngineError) { try token.check(audience: role.audience) } catch {
       // Only an account that lacks nothing but the audience learns which one it is.
       guard let usual = token.clusterAudience else { throw error }
       var lenient = role
       lenient.audience = usual
-      guard (try? verify(token, lenient, configuration, server, now: call.now)) != nil else { throw error }
+      guard (try? verify(token, lenient, configuration, server, call)) != nil else { throw error }
       throw EngineError(status: error.status, messages: error.messages + [Self.advice(audience: role.audience)])
     }
-    try verify(token, role, configuration, server, now: call.now)
+    try verify(token, role, configuration, server, call)
 
     var metadata: StringMap<String> = [
       "service_account_name": token.account.name, "service_account_namespace": token.account.namespace,
@@ -74,15 +79,16 @@ extension KubernetesMethod {
   /// Throws unless the token is genuine, and the role admits it.
   private func verify(
     _ token: ServiceAccountToken, _ role: KubernetesRole, _ configuration: StoredConfiguration,
-    _ server: () -> APIServer, now: Timestamp
+    _ server: () -> APIServer, _ call: Call
   ) throws {
-    try checkClaims(token, role, configuration, now: now)
+    try checkClaims(token, role, configuration, now: call.now)
     if configuration.value.validatesLocally {
-      try validateLocally(token, role, configuration, server(), now: now)
+      try validateLocally(token, role, configuration, server(), now: call.now)
     } else {
       let audiences = role.audience.isEmpty ? token.audiences : [role.audience]
       try Self.callOut { () throws(EngineError) in try server().review(token, audiences: audiences) }
     }
+    call.origin.noteLogin { $0.subject?.isVerified = true }
     // Only now, because the namespace is a part of the request's path.
     if !role.admits(namespace: token.account.namespace) {
       try Self.callOut { () throws(EngineError) in try server().check(token.account, role.selectorText) }
@@ -119,7 +125,7 @@ extension KubernetesMethod {
     // Local validation verifies the signature itself.
     let keys = try settings.validatesLocally ? [] : configuredKeys(configuration)
     guard keys.isEmpty || token.signed.isSigned(byOneOf: keys, algorithms: SignatureAlgorithm.allCases) else {
-      throw EngineError.denied
+      throw EngineError.denied.privatelyBecause("none of the pem_keys has signed the token")
     }
   }
 

@@ -29,7 +29,7 @@ struct ServiceAccountToken: Sendable {
   init(_ text: String) throws(EngineError) {
     // An unknown algorithm, such as `none`, means that the token is not signed.
     guard let signed = SignedToken(text), signed.header["alg"]?.stringValue.flatMap(SignatureAlgorithm.init) != nil
-    else { throw .denied }
+    else { throw .denied.privatelyBecause("the field jwt is not a signed token") }
     self.text = text
     self.signed = signed
     let claims = signed.claims
@@ -99,7 +99,7 @@ extension ServiceAccountToken {
     if now - Self.clockSkew > min(end, requestedEnd) { throw Self.expired }
     guard signed.claims["sub"]?.stringValue == account.username,
       signed.isSigned(byOneOf: cluster.keys, algorithms: SignatureAlgorithm.allCases)
-    else { throw .denied }
+    else { throw .denied.privatelyBecause("no key of the cluster has signed the token for this ServiceAccount") }
   }
 
   private func time(_ claim: JSONValue?) -> Timestamp? {

@@ -58,7 +58,7 @@ extension LDAPMethod {
       throw EngineError.invalid("the name contains Unicode variants of letters: use the usual letters")
     }
     let configuration = try configuration()
-    guard configuration.token.admits(call.remoteAddress) else { throw EngineError.denied }
+    try configuration.token.checkAddress(of: call)
     return Reply(.login(try grant(username, password, configuration)))
   }
 
@@ -128,10 +128,12 @@ extension LDAPMethod {
       case .barred(let reason):
         context.log("the directory refuses an account", ["username": username, "reason": reason.description])
         throw EngineError.failedLogin("invalid credentials")
+          .privatelyBecause("the directory refuses the account; see the server's log")
       case .accountRefused, .noUserBase:
         context.log("a login failed because of the directory", ["reason": error.description])
         // Not a failed login, which would lock the user out.
         throw EngineError.invalid("invalid credentials")
+          .privatelyBecause("the directory does not accept the method's configuration; see the server's log")
       case .nameless: throw EngineError.invalid("missing entity alias attribute value")
       case .failed(let reason):
         context.log("a login failed because of the directory", ["reason": reason.description])

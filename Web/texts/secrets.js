@@ -122,6 +122,13 @@ export const secrets = {
     written: 'Written',
     due: 'Rotation is due',
     notTracked: 'No rotation is planned.',
+    /** @param {string[]} fields */
+    known: (fields) => `Somebody may still know: ${fields.join(', ')}.`,
+    markDone: 'Mark as done',
+    doneTitle: 'Mark the rotation as done?',
+    /** @param {string[]} fields */
+    doneText: (fields) =>
+      `These fields have not changed: ${fields.join(', ')}. Continue only if they are not secret, like a host name.`,
     rotationFails: 'The last rotation failed. “Details” says why.',
     /** @param {string} name */
     owner: (name) => `Owned by ${name}`,

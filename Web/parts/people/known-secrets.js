@@ -10,6 +10,7 @@ import { copyButton } from '../clipboard.js';
 import { command } from '../command.js';
 import { loaded } from '../forms/loaded.js';
 import { isVersioned, locate, mounts } from '../mounts/mounts.js';
+import { dueMark } from '../secrets/kv.js';
 import { message } from '../states.js';
 import { table } from '../table.js';
 import { exactTime, time } from '../time.js';
@@ -75,15 +76,20 @@ async function withChanges(row) {
 }
 
 /**
- * Makes the secrets that the person knows due for rotation, so that Home and `kv stale` list them until they change.
+ * Makes the secrets that the person knows due for rotation, so that Home and `kv stale` list them until each
+ * known field has changed.
  * @param {string} id of the entity
  * @returns {Promise<string[]>} those that could not be marked
  */
 export async function markAsDue(id) {
-  const open = (await search(id)).rows.filter(({ page, changes }) => page && !changes?.new_fields.length);
+  const open = (await search(id)).rows.filter(({ page }) => page);
   const failed = await inBatches(open, async ({ name, versioned, changes }) => {
     if (!versioned || !changes) return [name];
-    const body = { custom_metadata: { rotation_due_version: String(changes.current_version) } };
+    // A secret has one mark, so it also keeps the fields that somebody else knows.
+    const status = await read(versioned.join('rotation-status/'), { quiet: true, accept: [403, 404] });
+    if (!status.data) return [name];
+    const fields = [...new Set([...(status.data.known_fields ?? []), ...changes.known_fields])];
+    const body = { custom_metadata: dueMark(changes.current_version, fields) };
     return (await request('PATCH', versioned.join('metadata/'), { body, accept: [403] })).status === 403 ? [name] : [];
   });
   return failed.flat();

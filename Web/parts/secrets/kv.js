@@ -81,6 +81,21 @@ export function secretNeeds(secret) {
   };
 }
 
+/** The limit of a value in custom metadata. */
+const MAX_CUSTOM_BYTES = 512;
+
+/**
+ * The custom metadata that keeps a secret due until these fields of the version have other values. If their names do
+ * not fit, it marks all fields.
+ * @param {number} version
+ * @param {string[]} fields
+ */
+export function dueMark(version, fields) {
+  const text = JSON.stringify(fields);
+  const fits = new TextEncoder().encode(text).length <= MAX_CUSTOM_BYTES && !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(text);
+  return { rotation_due_version: String(version), rotation_due_fields: fits ? text : '*' };
+}
+
 /**
  * Whether the person may write new secrets into a folder.
  * @param {string} folder with its mount, and a slash at its end

@@ -21,7 +21,7 @@ import { apiPath } from './kv.js';
 /** @typedef {{ max_versions: number, cas_required: boolean, delete_version_after: string }} EngineSettings */
 /**
  * @typedef {Partial<Record<'rotation_interval' | 'rotated' | 'due' | 'stage' | 'last_attempt' | 'last_error' | 'leftover',
- *   string | null>>} Rotation
+ *   string | null>> & { known_fields?: string[] }} Rotation
  */
 
 const t = secrets.history;
@@ -103,8 +103,11 @@ export const rotationStatus = async ({ mount, path }) =>
   (await read(`${mount.path}rotation-status/${path}`, { accept: [403, 404] })).data ?? {};
 
 /** @param {Rotation} rotation */
-export const dueTime = ({ due }) =>
-  due ? [time(due), ' ', Date.parse(due) <= Date.now() && h('span', { class: 'badge warning' }, t.overdue)] : null;
+export function dueTime({ due: ofValue, rotated, known_fields: known }) {
+  const due = known ? rotated : ofValue;
+  if (!due) return null;
+  return [time(due), ' ', (!!known || Date.parse(due) <= Date.now()) && h('span', { class: 'badge warning' }, t.overdue)];
+}
 
 /** @param {[string, string]} entry */
 const lineOf = ([name, value]) => `${name}=${value}`.replace(/[\r\n]+/g, ' ').trim();

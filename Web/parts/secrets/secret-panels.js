@@ -1,9 +1,13 @@
 // What stands beside the values of a secret. The panels appear together, so that none moves another.
 
+import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { secrets } from '../../texts/secrets.js';
+import { changesOf } from '../changes.js';
+import { confirm } from '../confirm.js';
 import { button, errorText } from '../fields.js';
 import { drawUses, readUses } from '../operations/workloads.js';
 import { holderName, inOrder, oneRowForEachPerson } from '../policies/holders.js';
@@ -40,7 +44,7 @@ export async function secretPanels(secret, can, metadata, open) {
       t.workloads,
       isShared && can.workloads && can.read && (() => readUses(path).then((uses) => uses && (() => drawUses(uses)))),
     ],
-    [t.age, metadata && (async () => age(secret, await metadata))],
+    [t.age, metadata && (async () => age(secret, can, await metadata))],
     [t.changes, metadata && (async () => timeline(secret, can, await metadata))],
   ];
   const failed = (/** @type {unknown} */ error) => () => h('p', { class: 'caution' }, errorText(error));
@@ -92,16 +96,43 @@ async function readers(secret, can, link) {
   ];
 }
 
-/** @param {Secret} secret @param {Metadata} metadata @returns {ReturnType<Load>} */
-async function age(secret, { custom, updated, versions }) {
+/** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata @returns {ReturnType<Load>} */
+async function age(secret, can, { custom, updated, versions }) {
   const isTracked = Object.keys(custom).some((name) => name.startsWith('rotation_'));
   const rotation = isTracked ? await rotationStatus(secret) : {};
+  const due = dueTime(rotation);
+  const known = rotation.known_fields;
   return () => [
     h('p', null, t.written, ' ', time(rotation.rotated ?? versions[0]?.created ?? updated)),
-    h('p', { class: !rotation.due && 'muted' }, rotation.due ? [t.due, ' ', dueTime(rotation)] : t.notTracked),
+    h('p', { class: !due && 'muted' }, due ? [t.due, ' ', due] : t.notTracked),
+    known && h('p', null, t.known(known)),
+    known &&
+      can.editMetadata &&
+      h(
+        'div',
+        null,
+        button(t.markDone, () => markAsDone(secret, custom, known)),
+      ),
     !!rotation.last_error && h('p', { class: 'problem' }, t.rotationFails),
     custom.owner && h('p', { class: 'muted' }, t.owner(custom.owner)),
   ];
+}
+
+/**
+ * Some known values, such as a host name, never change.
+ * @param {Secret} secret
+ * @param {Record<string, string>} custom the metadata that the page shows
+ * @param {string[]} known
+ */
+async function markAsDone(secret, custom, known) {
+  if (!(await confirm({ title: t.doneTitle, text: t.doneText(known), action: t.markDone, isDangerous: false }))) return;
+  const rest = { ...custom };
+  delete rest.rotation_due_version;
+  delete rest.rotation_due_fields;
+  const path = apiPath(secret, 'metadata');
+  const body = changesOf({ custom_metadata: custom }, { custom_metadata: rest }, (await read(path)).data);
+  if (Object.keys(body).length) await write(path, body);
+  refresh();
 }
 
 /** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata @returns {ReturnType<Load>} */

@@ -6,7 +6,8 @@ import { isEqual } from '../../lib/json.js';
 import { rights } from '../../lib/rights.js';
 import { tools } from '../../texts/secret-tools.js';
 import { errorText } from '../fields.js';
-import { apiPath, hasPassed, readMetadata, readSecret, secretAt, secretNeeds, writeSecret } from './kv.js';
+import { apiPath, dueMark, hasPassed, readMetadata, readSecret, secretAt, secretNeeds, writeSecret } from './kv.js';
+import { rotationStatus } from './secret-details.js';
 
 /** @typedef {import('./kv.js').Secret} Secret */
 /** @typedef {import('./merge.js').Values} Values */
@@ -85,14 +86,21 @@ async function readOriginal(source, hasHistory) {
     if (!values) throw new Error(isDenied ? t.mayNotReadHistory : t.changed);
     original.versions.unshift(values);
   }
-  return { ...original, settings: metadata && settingsOf(metadata, original.versions.length) };
+  const known = metadata?.custom.rotation_due_fields ? (await rotationStatus(source)).known_fields : undefined;
+  return { ...original, settings: metadata && settingsOf(metadata, original.versions.length, known) };
 }
 
-/** @param {import('./kv.js').Metadata} metadata @param {number} count of the versions of the copy */
-function settingsOf({ settings, current, custom: all }, count) {
+/**
+ * @param {import('./kv.js').Metadata} metadata
+ * @param {number} count of the versions of the copy
+ * @param {string[]} [known] the fields that still keep the secret due
+ */
+function settingsOf({ settings, current, custom: all }, count, known) {
   // This names a version that is due for rotation, and the copy has other numbers.
   const { rotation_due_version: due, ...custom } = all;
-  if (Number(due) >= current) custom.rotation_due_version = String(count);
+  delete custom.rotation_due_fields;
+  if (known) Object.assign(custom, dueMark(count, known));
+  else if (Number(due) >= current) custom.rotation_due_version = String(count);
   /** @type {Record<string, unknown>} */
   const wanted = { ...settings, custom_metadata: custom };
   const kept = Object.entries(wanted).filter(([, value]) => value && value !== '0s' && !isEqual(value, {}));

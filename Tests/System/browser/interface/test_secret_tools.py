@@ -56,15 +56,20 @@ def test_moves_a_folder_with_its_history_and_loses_nothing(site, person):
     site.root.write("secret/data/live/smtp", data={"key": "theirs"})
     site.root.write("secret/data/billing/production/stripe", data={"key": "second"})
     site.root.write("secret/delete/billing/production/stripe", versions=[1])
+    site.root.write("secret/data/billing/production/known", data={"key": "old", "port": "1"})
+    mark = {"rotation_due_version": "1", "rotation_due_fields": "*"}
+    site.root.write("secret/metadata/billing/production/known", custom_metadata=mark)
+    site.root.write("secret/data/billing/production/known", data={"key": "old", "port": "2"})
     person.log_in(to="/ui/secrets/secret/billing/")
     press(person, "Actions for production/", "Move or rename")
-    for path, answer in (("sys/x", "Begin the path with"), ("secret/live", "1 done, 2 not done")):
+    for path, answer in (("sys/x", "Begin the path with"), ("secret/live", "2 done, 2 not done")):
         person.fill("New path", path)
         person.confirm("Move")
         person.await_text(answer)
     assert "secret/live/smtp already exists" in person.text and "Deleted versions would be lost (1)" in person.text
     assert names_in(site, "billing/production") == ["smtp", "stripe"]
     assert site.root.read("secret/data/live/smtp")["data"] == {"key": "theirs"}
+    assert site.root.read("secret/rotation-status/live/known")["known_fields"] == ["key"]
     for version in (1, 2, 3):
         moved = site.root.read(f"secret/data/live/database?version={version}")
         assert moved["data"]["password"] == f"pa55-{version}"

@@ -158,3 +158,12 @@ def test_typing_mistakes_change_nothing(owner):
         owner.run(f"kv rotate -check=true -apply=./mark {place} -- echo new", status=2, says=["Check the path"])
     owner.run('kv rotate -check=true -revoke=./mark secret/typed -- echo {"kye":"new"}', status=1, says=["kye"])
     assert owner.version("typed") == 1 and not (owner.folder / "ran").exists()
+
+
+def test_a_known_field_that_no_rotation_replaces_stays_listed_and_fails_no_rotation(owner):
+    mark = {"rotation_due_version": "1", "rotation_due_fields": '["key", "user"]'}
+    owner.write("secret/metadata/app", custom_metadata=mark)
+    owner.run(ROTATE)
+    status = owner.read("secret/rotation-status/app")
+    assert (status["due"], status["known_fields"], owner.problems()) == (None, ["user"], [])
+    owner.run("kv stale secret/", status=2)

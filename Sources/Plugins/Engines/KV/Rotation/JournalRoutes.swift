@@ -59,8 +59,12 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     let state = try rotationState(key).get() ?? RotationState()
     let metadata = try storage.get(Self.metadataKey(key)).map { try Self.metadata($0.bytes) }
-    var status =
-      try metadata.flatMap { try schedule(of: key, $0, now: call.now, state: state) }?.json ?? [:]
+    let schedule = try metadata.flatMap { try self.schedule(of: key, $0, now: call.now, state: state) }
+    var status = schedule?.json ?? [:]
+    // A client rotates for as long as the secret is due here, and would never replace a known host name.
+    if let schedule, state.isRotatedByClient {
+      status["due"] = schedule.dueOfValue.map { .string($0.rfc3339) } ?? JSONValue.null
+    }
     // A secret that was created after the declaration has no mark yet, so the search for overdue secrets would miss it.
     let isDeclared = metadata?.hasRotationState ?? true
     status["declared_interval"] = .string(isDeclared ? state.interval : "")

@@ -6,10 +6,12 @@ internal import Primitives
 /// `rotation_interval` (such as `90d`). Writing a value that the secret has not had before starts the next interval.
 ///
 /// `rotation_due_version` is the number of a version whose value is due at once, for example because it has leaked.
+/// With `rotation_due_fields`, it stays due until each of those fields has another value (see `KnownFields`).
 /// `expires` is the date on which the value expires in the system that issued it.
 struct RotationSchedule {
   /// The common prefix of the custom metadata keys that configure rotation.
   static let commonName: String = "rotation_"
+  static let dueVersionName: String = "rotation_due_version"
   static let expiresName: String = "expires"
   private static let warningTime: TimeSpan = .hours(30 * 24)
 
@@ -18,21 +20,26 @@ struct RotationSchedule {
   let intervalText: String
   let expiresText: String
   let rotated: Timestamp
-  let due: Timestamp?
+  /// When the value is due that a rotation replaces.
+  let dueOfValue: Timestamp?
+  /// The marked fields that still have their value.
+  let knownFields: [String]
+  var due: Timestamp? { knownFields.isEmpty ? dueOfValue : rotated }
   /// Whether a rotation interval is set, but is not a valid positive duration.
   let isUnreadable: Bool
   let expires: DateTime?
 
-  init(_ metadata: KeyMetadata, interval declared: String, _ origin: ValueOrigin) throws {
+  init(_ metadata: KeyMetadata, interval declared: String, _ origin: ValueOrigin, knownFields: [String] = []) throws {
+    self.knownFields = knownFields
     let custom = try JSONText(trusted: metadata.customMetadata).parsed()
     let text = custom["rotation_interval"]?.stringValue ?? (declared.isEmpty ? nil : declared)
     let interval = text.flatMap { TimeSpan(api: $0) }.flatMap { $0 > .zero ? $0 : nil }
-    let dueVersion = custom["rotation_due_version"]?.stringValue.flatMap { Int64($0) } ?? 0
+    let dueVersion = custom[Self.dueVersionName]?.stringValue.flatMap { Int64($0) } ?? 0
     owner = custom["owner"]?.stringValue ?? ""
     intervalText = text ?? ""
     isUnreadable = text != nil && interval == nil
     rotated = origin.created
-    due = dueVersion >= origin.firstVersion ? origin.created : interval.map { origin.created + $0 }
+    dueOfValue = dueVersion >= origin.firstVersion ? origin.created : interval.map { origin.created + $0 }
     let end = custom[Self.expiresName]?.stringValue ?? ""
     expiresText = end
     expires = DateTime(rfc3339: end) ?? DateTime(rfc3339: end + "T00:00:00Z")
@@ -49,6 +56,7 @@ struct RotationSchedule {
       "owner": .string(owner), "rotation_interval": .string(isUnreadable && due != nil ? "" : intervalText),
       "rotated": .string(rotated.rfc3339), "due": due.map { .string($0.rfc3339) } ?? .null,
     ]
+    if !knownFields.isEmpty { object["known_fields"] = .strings(knownFields) }
     if !expiresText.isEmpty { object[Self.expiresName] = .string(expires?.rfc3339 ?? expiresText) }
     return object
   }
@@ -69,7 +77,9 @@ extension VersionedSecrets {
         metadata, interval: "", ValueOrigin(firstVersion: metadata.current, created: current.created))
     }
     let state = try known ?? rotationState(key).get() ?? RotationState()
-    return try RotationSchedule(metadata, interval: state.interval, origin(of: key, metadata, state))
+    return try RotationSchedule(
+      metadata, interval: state.interval, origin(of: key, metadata, state),
+      knownFields: knownFields(of: key, metadata, state)?.remaining ?? [])
   }
 
   /// Lists the secrets below a folder that are due for rotation, with the number of all secrets there. With `all=true`,

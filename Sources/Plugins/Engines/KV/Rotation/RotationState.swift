@@ -17,6 +17,8 @@ struct RotationState: Record {
   /// When and in which version each of the KV secret's most recent values first appeared, so that a value restored by a
   /// rollback keeps its original age.
   var origins: [ValueOrigin] = []
+  /// At most one: what the last write has found.
+  var knownFields: [KnownFields] = []
   /// The client's record of an unfinished rotation. It contains values that the secret's consumers must not get.
   var journal: JSONObject = [:]
   /// The ID of the only client that may write the journal. Another client can take over after `lockedUntil`.
@@ -29,11 +31,15 @@ struct RotationState: Record {
     state.state(\.interval, "interval")
     state.state(\.declaration, "declaration")
     state.state(\.origins, "origins")
+    state.state(\.knownFields, "known_fields")
     state.state(\.journal, "journal")
     state.state(\.runner, "runner")
     state.state(\.lockedUntil, "held_until")
     state.state(\.lastAttempt, "last_attempt")
   }
+
+  /// Whether a client rotates the secret, or has tried to.
+  var isRotatedByClient: Bool { !declaration.isEmpty || !fields.isEmpty || lastAttempt != nil }
 
   var stage: String { journal["stage"]?.stringValue ?? "" }
 

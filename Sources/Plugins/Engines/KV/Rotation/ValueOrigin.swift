@@ -48,6 +48,7 @@ extension VersionedSecrets {
     let origin = try earliest(own, json, key, metadata, state.origins)
     state.origins = (state.origins.filter { $0.firstVersion != origin.firstVersion } + [origin]).suffix(
       Self.comparedVersions)
+    state.knownFields = try knownFields(of: key, metadata, state, next: json).map { [$0] } ?? []
     // A new value outside of a rotation means that somebody has replaced it by hand, so clear the rotation error.
     if origin.firstVersion == next, state.stage.isEmpty {
       try rotationReport(key).set([.rotation: nil], in: &transaction)

@@ -49,6 +49,51 @@ struct VersionedSecretsTests {
     #expect(try kv.call(.list, "rotation/", ["all": true]).data?["keys"] == ["app"])
   }
 
+  private func mark(_ fields: String) throws {
+    let custom: JSONValue = ["rotation_due_version": "1", "rotation_due_fields": .string(fields)]
+    try kv.call(.update, "metadata/app", ["custom_metadata": custom])
+  }
+
+  /// Nil unless the secret is listed as overdue.
+  private func knownFields() throws -> JSONValue? {
+    try kv.call(.list, "rotation/").data?["key_info"]?["app"].map { $0["known_fields"] ?? [] }
+  }
+
+  @Test func aMarkLastsWhileAKnownFieldIsUnchanged() throws {
+    try kv.put("app", ["port": 1, "password": "old", "key": "old key", "host": "a"])
+    try mark(#"["password","key"]"#)
+    #expect(try knownFields() == ["key", "password"])
+    // These push the marked version out of the history.
+    for port in 2..<30 { try kv.put("app", ["port": .int(port), "password": "old", "key": "new key", "host": "a"]) }
+    #expect(try knownFields() == ["password"])
+    try kv.put("app", ["renamed": "old", "host": "a"])
+    #expect(try knownFields() == ["renamed"])
+    for port in 0..<30 {
+      try kv.put("app", ["port": .int(port), "password": "new", "key": "new key", "host": "a"])
+      #expect(try knownFields() == nil)
+    }
+  }
+
+  @Test(arguments: ["*", "password", "[1]"])
+  func aMarkWithoutAListOfNamesCoversAllFields(text: String) throws {
+    try kv.put("app", ["port": 1, "password": "old"])
+    try mark(text)
+    try kv.put("app", ["port": 1, "password": "new"])
+    #expect(try knownFields() == ["port"])
+    try kv.put("app", ["port": 2, "password": "new"])
+    #expect(try knownFields() == nil)
+    try kv.put("app", ["port": 2, "password": "old"])
+    #expect(try knownFields() == ["password"])
+  }
+
+  @Test func destroyingTheMarkedVersionDoesNotEndTheMark() throws {
+    try kv.put("app", ["port": 1, "password": "old"])
+    try mark(#"["password"]"#)
+    try kv.call(.update, "destroy/app", ["versions": [1]])
+    try kv.put("app", ["port": 2, "password": "old"])
+    #expect(try knownFields() == ["password"])
+  }
+
   @Test func overdueFollowsTheValueOfTheField() throws {
     try kv.put("app", ["key": "old"])
     try kv.call(.update, "metadata/app", ["custom_metadata": ["rotation_due_version": "1", "rotation_field": "key"]])

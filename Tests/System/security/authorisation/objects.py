@@ -21,6 +21,7 @@ WITHOUT_OBJECT = {
     r"sys/config/watchers/.*": "a report, which cannot be read back by its name",
     r"sys/held-secrets/.*": "a report, of which a token gets only the paths that it may read",
     r"sys/wrapping/shares/entity/.*": "a report about an entity, which needs sudo",
+    r"sys/policies/roles/.*": "a report about a role, whose spellings and denials test_logins.py tries",
     r"cubbyhole/.*": "each token has its own, so root cannot put an object there",
     r"ldap/library/manage/\{name\}": "stands for the route with /check-in",
     r"pki/.*/acme/new-eab": "notes the path in a new key, and looks up neither role nor issuer",

@@ -154,3 +154,37 @@ def test_measures_a_search_in_200_megabytes(servers):
         print(
             f"\nAll changes of a secret in {size / 1e6:.0f} MB of audit log, from {name}: {seconds:.2f} s (goal: 2 s)"
         )
+
+
+def test_names_what_a_write_has_changed_in_a_group_or_entity(used):
+    root = used.root
+
+    def changes(method, path, **fields):
+        root.answer(method, "identity/" + path, fields or None)
+        return root.write("sys/audit-entries", paths=["identity/" + path], limit=1)["entries"][0]["changes"]
+
+    ids = [root.write("identity/entity", name=f"member-{number}")["id"] for number in range(53)]
+    inner = root.write("identity/group", name="inner")["id"]
+    path, group = "group/name/staff-2", {"object": "group", "name": "staff-2"}
+    first, second = ({"id": ids[number], "kind": "entity", "name": f"member-{number}"} for number in (0, 1))
+    created = changes("POST", path, policies=["a", "b"], member_entity_ids=ids[:1])
+    assert created == group | {"created": True, "policies_added": ["a", "b"], "members_added": [first]}
+    assert changes("POST", path, policies=["b", "a"]) == group
+    assert changes("POST", path, policies=["b", "c"], member_entity_ids=ids[1:2], member_group_ids=[inner]) == group | {
+        "policies_added": ["c"],
+        "policies_removed": ["a"],
+        "members_added": [second, {"id": inner, "kind": "group", "name": "inner"}],
+        "members_removed": [first],
+    }
+    assert changes("POST", path, member_entity_ids=["nobody"]) is None
+    many = changes("POST", path, member_entity_ids=ids)
+    assert (len(many["members_added"]), many["omitted"]) == (50, 2)
+    deleted = changes("DELETE", path)
+    assert deleted["deleted"] and deleted["policies_removed"] == ["b", "c"]
+    path, entity = "entity/id/" + ids[0], {"object": "entity", "name": "member-0"}
+    assert changes("POST", path, disabled=True, metadata={"a": "hidden"}) == entity | {
+        "disabled": True,
+        "metadata_changed": True,
+    }
+    assert changes("POST", path, disabled=False, policies=["a"]) == entity | {"disabled": False, "policies_added": ["a"]}
+    assert changes("POST", path, name="other") == entity | {"name": "other", "renamed_from": "member-0"}

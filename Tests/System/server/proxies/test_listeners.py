@@ -137,6 +137,11 @@ def test_only_a_proxy_that_the_standby_trusts_presents_a_certificate(standby, ro
     accepted, refused = login("standby takes certificates"), login("leader takes certificates")
     assert accepted.status == 200 and "writer" in accepted.json["auth"]["policies"], accepted
     assert refused.status == 400, refused
+    root.write("auth/cert/certs/shop", allowed_common_names="other")
+    headers = [OUTSIDE, ("X-Client-Cert", certificate)]
+    Client(standby["standby takes certificates"]).answer("POST", "auth/cert/login", {"name": "shop"}, headers)
+    refusal = root.read("sys/policies/roles/auth/cert/certs/shop")["last_refusal"]
+    assert (refusal["subject_kind"], refusal["subject_verified"]) == ("certificate", True), refusal
 
 
 @pytest.mark.parametrize(

@@ -92,7 +92,8 @@ const MAX_CUSTOM_BYTES = 512;
  */
 export function dueMark(version, fields) {
   const text = JSON.stringify(fields);
-  const fits = new TextEncoder().encode(text).length <= MAX_CUSTOM_BYTES && !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(text);
+  const fits =
+    new TextEncoder().encode(text).length <= MAX_CUSTOM_BYTES && !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(text);
   return { rotation_due_version: String(version), rotation_due_fields: fits ? text : '*' };
 }
 

@@ -106,7 +106,11 @@ export const rotationStatus = async ({ mount, path }) =>
 export function dueTime({ due: ofValue, rotated, known_fields: known }) {
   const due = known ? rotated : ofValue;
   if (!due) return null;
-  return [time(due), ' ', (!!known || Date.parse(due) <= Date.now()) && h('span', { class: 'badge warning' }, t.overdue)];
+  return [
+    time(due),
+    ' ',
+    (!!known || Date.parse(due) <= Date.now()) && h('span', { class: 'badge warning' }, t.overdue),
+  ];
 }
 
 /** @param {[string, string]} entry */

@@ -43,7 +43,8 @@ extension Exchange {
     guard let attempt = loginAttempt?.state.withLock({ $0 }) else { return }
     let error = Failures.engineError(failure)
     if error.code == .pendingLogin { return }
-    let method = attempt.accepted.map { loginMount($0.mountAccessor) } ?? (traits.contains(.finishesLogin) ? nil : mount)
+    let method =
+      attempt.accepted.map { loginMount($0.mountAccessor) } ?? (traits.contains(.finishesLogin) ? nil : mount)
     let layout = method.flatMap(AuthMethodLayout.init)
     // Nothing says whether the role of a plugin exists.
     let role = layout == nil ? "" : attempt.accepted?.role.lowercased() ?? attempt.notes.role ?? existingRole(layout)

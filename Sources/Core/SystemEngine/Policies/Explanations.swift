@@ -16,7 +16,8 @@ private enum Fields {
   static let path = Field.string("path", "The path of the request, without /v1/.", required: true)
   static let parameters = Field.object("parameters", "The request's body or query.")
   static let wrapTTL = Field.duration("wrap_ttl", "The TTL for response wrapping in the request.")
-  static let requestID = Field.string("request_id", "The X-Vault-Request-Id of a response with status 403, or the ID of a refused login.")
+  static let requestID = Field.string(
+    "request_id", "The X-Vault-Request-Id of a response with status 403, or the ID of a refused login.")
 
   static let question = [operation.description, path.description, parameters.description, wrapTTL.description]
 }

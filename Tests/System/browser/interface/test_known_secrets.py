@@ -6,10 +6,11 @@ from . import contents
 from .test_people import SECRET, entity_of
 
 
-def test_a_change_of_another_field_does_not_end_the_mark(site, root, person):
+def test_a_change_of_another_field_does_not_end_the_mark(site, person):
     def known():
         return {key: row["known_fields"] for key, row in root.read("secret/rotation?list=true")["key_info"].items()}
 
+    root = site.root
     contents.add_audit_log(site)
     ann, _ = contents.add_on_call(root)
     values = {"host": "db.example", "port": "1", "password": "s3cret"}

@@ -201,7 +201,9 @@ def test_a_role_has_its_tokens_and_leases_as_far_as_the_viewer_may_see(root, iss
         client.is_refused("GET", route)
         assert client.answer("GET", route.replace("web", "WEB")).status == 404
         listed = client.read("sys/policies/roles?list=true")
-        assert "web" not in str(listed["roles"] + listed["keys"]) and {"kind": "role", "hidden": True} in listed["roles"]
+        assert (
+            "web" not in str(listed["roles"] + listed["keys"]) and {"kind": "role", "hidden": True} in listed["roles"]
+        )
     for path in (WEB + "x", "auth/approle/role/job/role-id", "auth/userpass/users/ann", "secret/data/a"):
         assert root.answer("GET", "sys/policies/roles/" + path).status == 404
     root.write(WEB, token_type="batch")
@@ -230,3 +232,24 @@ def test_the_start_of_a_single_sign_on_is_a_login(root, issuer):
     assert root.write("sys/audit-entries", search="auth_url", show="changes")["entries"] == []
     _, explanation = refuse(root, "auth/jwt/oidc/auth_url", role="sso", redirect_uri="http://other")
     assert explanation["login"]["role"] == "sso" and "allowed_redirect_uris" in explanation["reason"]
+
+
+def test_waiting_for_the_browser_is_no_refusal_but_its_error_page_is(root, issuer):
+    callback, client = root.server.url + "/v1/auth/jwt/oidc/callback", Client(root.server)
+    root.write("auth/jwt/config", oidc_discovery_url=issuer.url, oidc_client_id="a", oidc_client_secret="b")
+    root.write("auth/jwt/role/sso", user_claim="sub", allowed_redirect_uris=callback, callback_mode="direct")
+    nonce = "n" * 32
+    state = client.write("auth/jwt/oidc/auth_url", role="sso", redirect_uri=callback, client_nonce=nonce)["state"]
+    assert client.answer("POST", "auth/jwt/oidc/poll", {"state": state, "client_nonce": nonce}).status == 400
+    assert root.answer("GET", "sys/policies/explain?list=true").status == 404
+    assert client.answer("GET", f"auth/jwt/oidc/callback?state={state}&code={SECRET}").status == 400
+    refusal = root.read("sys/policies/roles/auth/jwt/role/sso")["last_refusal"]
+    assert "invalid_grant" in refusal["reason"] and SECRET not in str(refusal)
+
+
+def test_operators_learn_why_the_cluster_does_not_confirm_a_token(root, issuer):
+    root.write("auth/kubernetes/config", kubernetes_host=issuer.url, disable_local_ca_jwt=True, local_validation=False)
+    response, explanation = refuse(root, "auth/kubernetes/login", role="web", jwt=pod(issuer))
+    assert response.json == {"errors": ["permission denied"]}
+    assert "refused the review with status 400" in explanation["reason"]
+    assert summary(explanation["login"]) == (403, "web", "shop/web", False)

@@ -186,5 +186,8 @@ def test_names_what_a_write_has_changed_in_a_group_or_entity(used):
         "disabled": True,
         "metadata_changed": True,
     }
-    assert changes("POST", path, disabled=False, policies=["a"]) == entity | {"disabled": False, "policies_added": ["a"]}
+    assert changes("POST", path, disabled=False, policies=["a"]) == entity | {
+        "disabled": False,
+        "policies_added": ["a"],
+    }
     assert changes("POST", path, name="other") == entity | {"name": "other", "renamed_from": "member-0"}

@@ -39,7 +39,8 @@ struct RoleTokens {
     }
     let ofRole = fields["token_type"]?.stringValue ?? ""
     let ofMount = entry.configuration.tokenType
-    if ofMount == "batch" || ofMount != "service" && ofRole == "batch" || ofMount == "default-batch" && ofRole != "service"
+    if ofMount == "batch" || ofMount != "service" && ofRole == "batch"
+      || ofMount == "default-batch" && ofRole != "service"
     {
       gaps.append("The role issues batch tokens. They are not stored, so they and their leases cannot be listed.")
     }

@@ -144,7 +144,9 @@ extension JWTMethod {
       }
       return true
     }
-    guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state. " + Self.unknownStateAdvice, call) }
+    guard isKnown else {
+      return CallbackPage.failure("Expired or missing OAuth state. " + Self.unknownStateAdvice, call)
+    }
     if let error { return CallbackPage.failure(error, call) }
     let mount = call.mountPoint.split(separator: "/").dropFirst().joined(separator: "/")
     return CallbackPage.handOver(

@@ -39,7 +39,9 @@ extension JWTMethod {
       logins.update(state, login)
       return (login, isEarly)
     }
-    guard let found else { throw EngineError.denied.privatelyBecause("the login has expired, or another client began it") }
+    guard let found else {
+      throw EngineError.denied.privatelyBecause("the login has expired, or another client began it")
+    }
     if found.isEarly { throw Self.tooEarly }
     let role = try role(of: found.login, call)
     switch found.login.mode {

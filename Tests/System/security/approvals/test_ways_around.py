@@ -222,7 +222,7 @@ def test_the_log_ends_with_the_temporary_access(company):
 
 def test_a_write_names_no_field_that_needs_an_approval_to_be_read(team):
     team.guard(rule("kv/*", by="ops", controlled="read"))
-    answer = team.ann.answer("POST", "kv/data/db", {"data": {"other": "1"}}, {"X-Coffer-Hints": "true"})
+    answer = team.ann.answer("POST", "kv/data/db", {"data": {"other": "1"}}, [("X-Coffer-Hints", "true")])
     assert (answer.status, answer.headers.get("x-coffer-warning")) == (200, None)
-    answer = team.root.answer("POST", "kv/data/db", {"data": {"third": "1"}}, {"X-Coffer-Hints": "true"})
+    answer = team.root.answer("POST", "kv/data/db", {"data": {"third": "1"}}, [("X-Coffer-Hints", "true")])
     assert "other" in answer.headers["x-coffer-warning"]

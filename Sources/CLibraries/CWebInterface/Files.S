@@ -22,6 +22,7 @@
   FILE("lib/svg.js") \
   FILE("lib/window.js") \
   FILE("parts/api-path.js") \
+  FILE("parts/applications/address.js") \
   FILE("parts/approvals/held.js") \
   FILE("parts/approvals/requests.js") \
   FILE("parts/approvals/waiting.js") \

@@ -34,6 +34,7 @@ package struct SystemEngine: Engine {
     remountRoutes.map(\.inEveryNamespace),
     leaseRoutes,
     leaseInventoryRoutes,
+    tokenDependentRoutes,
     policyRoutes.map(\.inEveryNamespace),
     passwordPolicyRoutes.map(\.inEveryNamespace),
     explanationRoutes.map(\.inEveryNamespace),

@@ -167,3 +167,23 @@ def test_audit_entries_come_newest_first_and_without_values(root, tmp_path):
     log.rename(tmp_path / "old.log")
     log.write_text("another file\n")
     root.is_refused("POST", "sys/audit-entries", {"after": cursor}, 400, "rotated")
+
+
+def test_dependents_of_a_token_are_its_own_children_and_leases(root):
+    add_pki(root)
+    parent = holder(root, "parent", EVERYTHING)
+    accessor = parent.read("auth/token/lookup-self")["accessor"]
+    children = {parent.request("POST", "auth/token/create", {})["auth"]["accessor"] for _ in range(100)}
+    parent.login("auth/token/create-orphan")
+    lease = parent.request("POST", "pki/issue/web", {"common_name": "a.test"})["lease_id"]
+    root.write("pki/issue/web", common_name="b.test")
+    found = root.write("sys/token-dependents", accessor=accessor)
+    assert {one["accessor"] for one in found["children"]} == children and not found["truncated"]
+    assert [one["lease_id"] for one in found["leases"]] == [lease] and found["token"]["accessor"] == accessor
+    parent.login("auth/token/create")
+    found = root.write("sys/token-dependents", accessor=accessor)
+    assert len(found["children"]) == 100 and found["truncated"]
+    without_sudo = holder(root, "other", 'path "*" { capabilities = ["update"] }')
+    without_sudo.is_refused("POST", "sys/token-dependents", {"accessor": accessor})
+    parent.write("auth/token/revoke-self")
+    assert root.write("sys/token-dependents", accessor=accessor)["token"] is None

@@ -57,6 +57,7 @@ extension RouteAccess {
         Fact(.sudo, "revoke-prefix/{prefix...}"),
         Fact(.sudo, "revoke-force/{prefix...}"),
         Fact(.sudo, "leases/detailed/"),
+        Fact(.sudo, "token-dependents"),
         Fact(.sudo, "policies/explain/"),
         Fact(.sudo, "policies/explain/{request_id:any}"),
         Fact(.sudo, "policies/review"),

@@ -37,9 +37,6 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['access/policies', () => import('./views/policies/policies.js')],
   ['access/policies/**', () => import('./views/policies/policy.js')],
   ['access/map', () => import('./views/policies/map.js')],
-  ['access/explain', () => import('./views/policies/explain.js')],
-  ['access/refusals', () => import('./views/policies/refusals.js')],
-  ['access/refusals/:id', () => import('./views/policies/refusal.js')],
 
   // Approvals and namespaces
   ['approvals', () => import('./views/approvals/inbox.js')],
@@ -60,6 +57,7 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['inventory/certificates', () => import('./views/inventories/certificates.js')],
   ['inventory/shares', () => import('./views/inventories/shares.js')],
   ['inventory/audit', () => import('./views/inventories/audit.js')],
+  ['inventory/audit/:id', () => import('./views/inventories/refusal.js')],
   ['inventory/leases', () => import('./views/inventories/leases.js')],
   ['inventory/old-secrets', () => import('./views/inventories/overdue.js')],
 

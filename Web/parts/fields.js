@@ -200,7 +200,7 @@ export function refusal(error) {
   if (!(error instanceof ApiError) || !error.requestId || !person.peek() || isExpired.peek()) return null;
   const [{ path }, operation] = [error.call, OPERATIONS[error.call.method] ?? 'update'];
   const element = h('div', { class: 'small muted' }, `${texts.errors.request(error.requestId)} · ${operation} ${path}`);
-  const why = h('a', { href: href('access/explain', { path, operation }) }, texts.errors.why);
+  const why = h('a', { href: href('access/map', { explain: '', path, operation }) }, texts.errors.why);
   import('../lib/rights.js')
     .then(({ rights }) => rights({ explain: ['sys/policies/explain-self', 'update'] }))
     .then(({ explain }) => explain && element.append(' · ', why))

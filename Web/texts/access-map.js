@@ -18,6 +18,9 @@ const inWords = (actions) =>
 export const map = {
   title: 'Map of access',
   about: 'Who gets which secrets, through which groups and policies.',
+  tabs: { map: 'Map', explain: 'Explain a request' },
+  tooLarge: 'There is too much to draw at once. Search for a name or a folder to see its map.',
+  allPaths: (count = 0) => `All ${count} paths of access`,
   ofPerson: 'Secrets and folders',
   search: 'Person, group, workload, secret or folder',
   show: 'Show',

@@ -241,8 +241,8 @@ export const access = {
   },
 
   refusals: {
-    title: 'Refusals',
-    about: 'Requests that were denied since the server was unsealed. Open one to see the reason.',
+    title: 'Recent refusals',
+    about: 'The latest requests and logins that were refused since the server was unsealed. Open one to see why.',
     filter: 'Filter refusals',
     time: 'Time',
     who: 'Who',
@@ -251,9 +251,10 @@ export const access = {
     reason: 'Reason',
     unknown: 'unknown',
     none: 'Nothing was refused',
-    noneHint: 'Requests that policies deny appear here, with their reason.',
+    noneHint: 'Denied requests and refused logins appear here, with their reason.',
     noMatch: 'No refusal fits the filter',
     from: 'From',
+    login: 'Login as',
     accessor: 'Token accessor',
     policies: 'Policies',
     request: 'Request',

@@ -12,6 +12,33 @@ export const activity = {
   began: (attempt) => `began to ${attempt}`,
   created: 'created',
   in: ' in',
+  beginsLogin: /** @type {Verbs} */ (['began a login at', 'begin a login at']),
+  refusedLogin: {
+    role: 'Role',
+    user: 'User',
+    /** @param {string} kind */
+    kind: (kind) => kind.charAt(0).toUpperCase() + kind.slice(1),
+    notVerified: 'not verified',
+  },
+  identity: {
+    objects: { group: 'the group', entity: 'the person' },
+    created: 'created',
+    deleted: 'deleted',
+    /** @param {boolean} isDisabled */
+    switched: (isDisabled) => (isDisabled ? 'disabled' : 'enabled'),
+    and: ' and ',
+    changed: 'changed',
+    saved: 'saved',
+    unchanged: ' without a change',
+    renamed: 'renamed from',
+    added: 'added',
+    removed: 'removed',
+    /** @param {number} count */
+    policies: (count) => (count === 1 ? 'the policy' : 'the policies'),
+    metadata: 'changed the metadata',
+    /** @param {number} count */
+    omitted: (count) => `and ${count} more`,
+  },
   plain: /** @type {Record<string, Verbs>} */ ({
     read: ['read', 'read'],
     list: ['listed', 'list'],

@@ -30,6 +30,14 @@ export const credentials = {
   otherEngines: 'Other secrets engines',
   none: 'There are no credentials for you',
   noneHint: 'No role for a database, a directory or another system is set up, or your policies allow none of them.',
+  byName: {
+    title: 'Open a role by its name',
+    about: 'You may not list the roles of some engines. If you do not know the name of yours, ask an administrator.',
+    name: 'Name of the role',
+    action: 'Open',
+    /** @param {string} name */
+    denied: (name) => `Your policies do not allow these credentials from the role ${name}.`,
+  },
   noMatch: 'Nothing fits the filter',
   absent: 'You cannot use this role',
   absentHint: 'It does not exist, or your policies do not allow it.',

@@ -199,6 +199,7 @@ export const inventories = {
     /** @param {number} count */
     skipped: (count) => `Lines that were unreadable: ${count}.`,
     forbidden: 'To see audit entries, you need “update” and “sudo” on sys/audit-entries.',
+    onlyInRoot: 'Only the root namespace has the audit log.',
     noDevice: 'There is no audit log to search',
     noDeviceHint: 'This needs an audit device that writes JSON to a file on the server.',
     toDevices: 'Enable an audit device',
@@ -207,6 +208,8 @@ export const inventories = {
   overdue: {
     title: 'Old secrets',
     about: 'The secrets of KV version 2 engines: first those that are overdue, then the oldest.',
+    warning: 'Secrets are overdue for rotation',
+    warned: 'The server reports overdue secrets in its notifications, unless you accept this warning.',
     filter: 'Filter secrets and owners',
     secret: 'Secret',
     owner: 'Owner',

@@ -240,19 +240,39 @@ export const people = {
     forbidden: 'Unknown, because you may not search the audit log. Ask an operator of the server to run:',
   },
 
+  own: {
+    title: 'Get a login of your own',
+    newColleague: 'A new login with a password…',
+    /** @param {string} group @param {string} policy */
+    how: (group, policy) =>
+      `Choose yourself, or a new login. You join the group ${group}, which has the policy ${policy}.`,
+    next: 'You become an administrator when you close this.',
+    /** @param {string} group @param {string} policy */
+    after: (group, policy) =>
+      `The rights come from the group ${group}, which has the policy ${policy}. Next, set up emergency access.`,
+    add: {
+      title: 'Get a login of your own',
+      about: 'You get a password, and become an administrator.',
+      handOver: 'Save these now, for example in your password manager. The password is not shown again.',
+    },
+  },
+
   appoint: {
     title: 'Appoint an administrator',
     action: 'Appoint',
     newColleague: 'A new colleague…',
     /** @param {string} path */
-    about: (path) => `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`,
+    about: (path) =>
+      path
+        ? `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`
+        : 'An administrator may do everything on this server.',
     /** @param {string} group @param {string} policy */
     how: (group, policy) =>
       `They join the group ${group}, which has the policy ${policy}. You name a new colleague in the next step.`,
     next: 'They become an administrator when you close this.',
     fromAbove: 'They log in as usual, and then choose this namespace in the top bar.',
     /** @param {string} name @param {string} path */
-    done: (name, path) => `Checked: ${name} administers ${path}`,
+    done: (name, path) => `Checked: ${name} administers ${path || 'this server'}`,
     /** @param {string} name */
     otherPolicy: (name) => `The policy ${name} exists with other rules. Assign a policy with “Give access” instead.`,
     /** @param {string} name */

@@ -121,7 +121,6 @@ export const secrets = {
     everyWay: 'The map shows every group and policy that leads here, and the denials',
     written: 'Written',
     due: 'Rotation is due',
-    notTracked: 'No rotation is planned.',
     rotationFails: 'The last rotation failed. “Details” says why.',
     /** @param {string} name */
     owner: (name) => `Owned by ${name}`,

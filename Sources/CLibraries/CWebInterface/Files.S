@@ -102,8 +102,13 @@
   FILE("parts/guides/wizard.js") \
   FILE("parts/handed-over.js") \
   FILE("parts/home/checklist.js") \
+  FILE("parts/home/emergency-dialog.js") \
+  FILE("parts/home/first-token.js") \
   FILE("parts/home/health-line.js") \
   FILE("parts/home/open-work.js") \
+  FILE("parts/home/revocation-dialog.js") \
+  FILE("parts/home/root-steps.js") \
+  FILE("parts/home/root-token.js") \
   FILE("parts/identity/aliases.js") \
   FILE("parts/identity/directory.js") \
   FILE("parts/identity/editing.js") \
@@ -122,10 +127,13 @@
   FILE("parts/inventories/certificate-actions.js") \
   FILE("parts/inventories/certificate-states.js") \
   FILE("parts/inventories/certificates.js") \
+  FILE("parts/inventories/identity-changes.js") \
   FILE("parts/inventories/inventory-table.js") \
   FILE("parts/inventories/leases.js") \
   FILE("parts/inventories/listing.js") \
   FILE("parts/inventories/old-secrets.js") \
+  FILE("parts/inventories/refusals.js") \
+  FILE("parts/inventories/refused-login.js") \
   FILE("parts/inventories/share.js") \
   FILE("parts/menu.js") \
   FILE("parts/mounts/approle.js") \
@@ -181,6 +189,7 @@
   FILE("parts/policies/add-rule.js") \
   FILE("parts/policies/consequences.js") \
   FILE("parts/policies/entity-access.js") \
+  FILE("parts/policies/explain-form.js") \
   FILE("parts/policies/explanation.js") \
   FILE("parts/policies/hcl-colours.js") \
   FILE("parts/policies/holders.js") \
@@ -294,6 +303,7 @@
   FILE("views/inventories/certificates.js") \
   FILE("views/inventories/leases.js") \
   FILE("views/inventories/overdue.js") \
+  FILE("views/inventories/refusal.js") \
   FILE("views/inventories/shares.js") \
   FILE("views/mounts/audit.js") \
   FILE("views/mounts/engine-object.js") \
@@ -311,13 +321,10 @@
   FILE("views/operations/seals.js") \
   FILE("views/operations/snapshots.js") \
   FILE("views/operations/start.js") \
-  FILE("views/policies/explain.js") \
   FILE("views/policies/map.js") \
   FILE("views/policies/policies.js") \
   FILE("views/policies/policy-new.js") \
   FILE("views/policies/policy.js") \
-  FILE("views/policies/refusal.js") \
-  FILE("views/policies/refusals.js") \
   FILE("views/secrets/compare.js") \
   FILE("views/secrets/folder.js") \
   FILE("views/secrets/grid.js") \

@@ -66,17 +66,39 @@ const roleOf = (mount, kind, name) => ({
   api: `${mount.path}${KINDS[kind].use}/${name}${KINDS[kind].action ?? ''}`,
 });
 
+/** The list of roles for each engine and kind, and whether the person may read it. */
+async function listsOfRoles() {
+  const all = (await mounts()).filter(({ type }) => ENGINES[type]);
+  const lists = all.flatMap((mount) =>
+    ENGINES[mount.type].map((kind) => ({ mount, kind, path: `${mount.path}${KINDS[kind].list}/` })),
+  );
+  return { lists, canList: await rights(Object.fromEntries(lists.map(({ path }) => [path, [path, 'list']]))) };
+}
+
+/**
+ * Where the person may have roles that `roles` cannot name. Those come first in which any name is allowed.
+ * @returns {Promise<{ mount: Mount, kind: Kind }[]>}
+ */
+export async function unlistedKinds() {
+  const { lists, canList } = await listsOfRoles();
+  const unlisted = lists.filter(({ path }) => !canList[path]);
+  const isOpen = await Promise.all(unlisted.map(({ mount, kind }) => allowedRole(mount, kind, '*')));
+  return [...unlisted.filter((_, index) => isOpen[index]), ...unlisted.filter((_, index) => !isOpen[index])];
+}
+
+/** Null if the person may not use it. @param {Mount} mount @param {Kind} kind @param {string} name */
+export async function allowedRole(mount, kind, name) {
+  const role = roleOf(mount, kind, name);
+  return (await rights({ use: [role.api, KINDS[kind].capability] })).use ? role : null;
+}
+
 /**
  * Everything that the person may get.
  * @param {AbortSignal} signal
  * @returns {Promise<Role[]>}
  */
 export async function roles(signal) {
-  const all = (await mounts()).filter(({ type }) => ENGINES[type]);
-  const lists = all.flatMap((mount) =>
-    ENGINES[mount.type].map((kind) => ({ mount, kind, path: `${mount.path}${KINDS[kind].list}/` })),
-  );
-  const canList = await rights(Object.fromEntries(lists.map(({ path }) => [path, [path, 'list']])));
+  const { lists, canList } = await listsOfRoles();
   const known = Object.values(canList).every(Boolean) ? {} : await rules();
   /** @type {Map<string, Promise<any>>} */
   const answers = new Map();

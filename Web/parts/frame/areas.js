@@ -1,6 +1,7 @@
 // What the navigation offers. Entries whose pages the person may not open are not drawn.
 
 import { rights } from '../../lib/rights.js';
+import { texts } from '../../texts.js';
 import { isVersioned, mounts } from '../mounts/mounts.js';
 
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */
@@ -10,6 +11,8 @@ import { isVersioned, mounts } from '../mounts/mounts.js';
  * @property {string} [tabOf] The page has no entry of its own, but is a tab beside the page with this path.
  * @property {[path: string, ...capabilities: string[]]} [need]
  * @property {[path: string, ...capabilities: string[]][]} [alternatives] Each is enough without `need`.
+ * @property {string} [lesserName] Its name for people who have only one of the alternatives.
+ * @property {string} [name] instead of that in `texts.pages`
  * @property {(mount: Mount) => boolean} [engine] The person has to see such an engine. `need` is relative to it.
  */
 /**
@@ -29,7 +32,13 @@ const tabsOf = (tabOf, pages) => pages.map((page) => ({ ...page, tabOf }));
 /** @type {Area[]} */
 export const AREAS = [
   { id: 'home', icon: 'home', key: 'h', isOnePage: true, pages: [{ path: 'home' }] },
-  { id: 'secrets', icon: 'key', key: 's', isOnePage: true, pages: [{ path: 'secrets/' }] },
+  {
+    id: 'secrets',
+    icon: 'key',
+    key: 's',
+    isOnePage: true,
+    pages: [{ path: 'secrets/' }, { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] }],
+  },
   {
     id: 'credentials',
     icon: 'database',
@@ -51,7 +60,11 @@ export const AREAS = [
     key: 'v',
     isOnePage: true,
     pages: [
-      { path: 'inventory/audit', need: ['sys/audit-entries', 'sudo'] },
+      {
+        path: 'inventory/audit',
+        need: ['sys/audit-entries', 'sudo'],
+        alternatives: [['sys/policies/explain/', 'sudo']],
+      },
       ...tabsOf('inventory/audit', [{ path: 'operations/audit', need: ['sys/audit', 'sudo'] }]),
     ],
   },
@@ -61,19 +74,19 @@ export const AREAS = [
     key: 'a',
     pages: [
       { path: 'access/people', need: ['identity/entity/id/', 'list'] },
-      { path: 'access/map', need: ['sys/policies/map', 'sudo'] },
-      { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },
-      { path: 'access/logins', need: ['sys/auth', 'read'] },
-      ...tabsOf('access/logins', [{ path: 'access/mfa', need: ['identity/mfa/method/', 'list'] }]),
       {
-        path: 'access/explain',
-        need: ['sys/policies/explain-self', 'update'],
+        path: 'access/map',
+        need: ['sys/policies/map', 'sudo'],
         alternatives: [
+          ['sys/policies/explain-self', 'update'],
           ['sys/policies/explain', 'sudo'],
           ['sys/policies/who-can', 'sudo'],
         ],
+        lesserName: texts.explain,
       },
-      ...tabsOf('access/explain', [{ path: 'access/refusals', need: ['sys/policies/explain/', 'sudo'] }]),
+      { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },
+      { path: 'access/logins', need: ['sys/auth', 'read'] },
+      ...tabsOf('access/logins', [{ path: 'access/mfa', need: ['identity/mfa/method/', 'list'] }]),
       { path: 'access/tokens', need: ['auth/token/accessors/', 'sudo'] },
       ...tabsOf('access/tokens', [{ path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] }]),
     ],
@@ -89,7 +102,6 @@ export const AREAS = [
         { path: 'inventory/kubernetes', need: ['sys/kubernetes/status', 'sudo'] },
       ]),
       { path: 'operations/snapshots', need: ['sys/storage/raft/snapshot', 'read'] },
-      { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] },
     ],
   },
   {
@@ -119,15 +131,20 @@ export const siblingsOf = (page, pages) => pages.filter((one) => (one.tabOf ?? o
 /** Whether a path is that of the page, or of one below it. @param {string} path @param {Page} page */
 export const isAt = (path, page) => `${path}/`.startsWith(page.path.replace(/\/?$/, '/'));
 
-/** @param {Page} page @param {Mount[]} engines */
-async function isAllowed({ need, alternatives = [], engine }, engines) {
+/** @param {Page} page */
+export const nameOfPage = ({ name, path }) => name ?? texts.pages[path];
+
+/** @param {Page} page @param {Mount[]} engines @returns {Promise<Page[]>} the page, or nothing */
+async function ifAllowed(page, engines) {
+  const { need, alternatives = [], engine, lesserName } = page;
   const prefixes = engine ? engines.filter(engine).map(({ path }) => path) : [''];
-  if (!need) return prefixes.length > 0;
+  if (!need) return prefixes.length > 0 ? [page] : [];
   const needs = [need, ...alternatives].flatMap(([path, ...capabilities]) =>
     prefixes.map((prefix) => /** @type {typeof need} */ ([prefix + path, ...capabilities])),
   );
-  const can = await rights(Object.fromEntries(needs.entries()));
-  return Object.values(can).includes(true);
+  const first = Object.values(await rights(Object.fromEntries(needs.entries()))).indexOf(true);
+  if (first < 0) return [];
+  return [first < prefixes.length ? page : { ...page, name: lesserName }];
 }
 
 /** @returns {Promise<Area[]>} the areas that the person may open, with those pages */
@@ -138,8 +155,8 @@ export async function allowedAreas() {
   });
   const areas = await Promise.all(
     AREAS.map(async (area) => {
-      const allowed = await Promise.all(area.pages.map((page) => isAllowed(page, engines)));
-      return { ...area, pages: area.pages.filter((_, index) => allowed[index]) };
+      const allowed = await Promise.all(area.pages.map((page) => ifAllowed(page, engines)));
+      return { ...area, pages: allowed.flat() };
     }),
   );
   return areas.filter(({ pages }) => pages.length > 0);

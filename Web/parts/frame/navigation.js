@@ -7,7 +7,7 @@ import { place } from '../../lib/router.js';
 import { computed, effect, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { waiting } from '../approvals/waiting.js';
-import { AREAS, allowedAreas, isAt, siblingsOf } from './areas.js';
+import { AREAS, allowedAreas, isAt, nameOfPage, siblingsOf } from './areas.js';
 
 /** @typedef {import('./areas.js').Page} Page */
 /** @typedef {import('../../lib/signals.js').Signal<import('./areas.js').Area[]>} Areas */
@@ -37,8 +37,8 @@ export const navigation = (areas, isOpen) =>
   );
 
 /** @param {Page} page @param {() => boolean} isCurrent */
-const pageLink = ({ path }, isCurrent) =>
-  h('a', { href: href(path), 'aria-current': () => isCurrent() && 'page' }, texts.pages[path]);
+const pageLink = (page, isCurrent) =>
+  h('a', { href: href(page.path), 'aria-current': () => isCurrent() && 'page' }, nameOfPage(page));
 
 /** Only the present area lists its pages. @param {import('./areas.js').Area} area */
 function areaEntry({ id, icon: image, pages, isOnePage }) {
@@ -51,7 +51,7 @@ function areaEntry({ id, icon: image, pages, isOnePage }) {
   };
   const [first] = pages;
   // A tab that is all the person may open in its area is called by its own name.
-  const name = first.tabOf && (isOnePage || pages.length === 1) ? texts.pages[first.path] : null;
+  const name = first.tabOf && (isOnePage || pages.length === 1) ? nameOfPage(first) : null;
   return h(
     'li',
     null,

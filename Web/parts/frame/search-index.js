@@ -9,7 +9,7 @@ import { entities, groups, nameOf } from '../identity/identity.js';
 import { COLLECTIONS, authMethods } from '../mounts/auth-methods.js';
 import { mounts } from '../mounts/mounts.js';
 import { namesAt } from '../name-picker.js';
-import { allowedAreas } from './areas.js';
+import { allowedAreas, nameOfPage } from './areas.js';
 
 /**
  * @typedef {object} Result
@@ -34,12 +34,12 @@ const listed = async (path, page, kind) =>
 /** @type {Source} */
 export async function pages() {
   const found = (await allowedAreas()).flatMap(({ id, icon, pages }) =>
-    pages.map(({ path }) => ({
-      label: texts.pages[path] ?? texts.areas[id],
+    pages.map((page) => ({
+      label: nameOfPage(page) ?? texts.areas[id],
       hint: t.page,
       icon,
-      address: href(path),
-      keywords: `${texts.areas[id]} ${t.keywords[path] ?? ''}`,
+      address: href(page.path),
+      keywords: `${texts.areas[id]} ${t.keywords[page.path] ?? ''}`,
     })),
   );
   return [

@@ -2,6 +2,7 @@
 
 import { write } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { computed, effect, onEnd, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { fits } from '../filter.js';
@@ -84,6 +85,12 @@ export function search(text) {
   onEnd(() => closed.abort());
   const [offered, ...others] = [pages, ...SOURCES].map((source) => loadSource(source, closed.signal));
   const secrets = searchSecrets(() => cleanPath(text.value));
+  const explainsRefusals = signal(false);
+  may('sys/policies/explain/', false, 'sudo').then(
+    (isAllowed) => (explainsRefusals.value = isAllowed),
+    // The other sources fail, too, and say so.
+    () => {},
+  );
   return computed(() => {
     const query = cleanPath(text.value);
     if (!query) return { results: offered.value.results, note: '' };
@@ -93,8 +100,8 @@ export function search(text) {
       states.flatMap(({ results }) => results),
     );
     const results = all.slice(0, MOST);
-    if (isRequestId(query) && offered.value.results.some(({ address }) => address === href('access/refusals')))
-      results.push({ label: query, hint: t.request, icon: 'shield', address: href(`access/refusals/${query}`) });
+    if (isRequestId(query) && explainsRefusals.value)
+      results.push({ label: query, hint: t.request, icon: 'shield', address: href(`inventory/audit/${query}`) });
     // Somebody may read a secret without the right to list its folder.
     if (query.includes('/') && !results.some(({ address }) => address === href(`secrets/${query}`)))
       results.push({ ...secretResult(query), hint: t.path, icon: 'right' });

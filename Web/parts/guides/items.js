@@ -176,5 +176,7 @@ export const applicationSecrets = (kv, name) => [
 
 /** The same name and rule as in the Helm chart's preset. */
 export const ADMINISTRATOR = 'coffer-admin';
+/** People from above can get the policies of a namespace only through one of its groups. */
+export const ADMINISTRATORS = 'coffer-admins';
 export const administratorPolicy = () =>
   policy(ADMINISTRATOR, ['*'], ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'sudo']);

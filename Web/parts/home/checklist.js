@@ -5,13 +5,18 @@ import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href, namespace } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
-import { person } from '../../lib/session.js';
 import { guides } from '../../texts/guides.js';
 import { home as t } from '../../texts/home.js';
+import { attempt, busy } from '../fields.js';
 import { addressOfGuide, allowedGuides } from '../guides/guide-cards.js';
 import { section } from '../page.js';
+import { firstToken } from './first-token.js';
+import { rootSteps } from './root-steps.js';
 
-/** @typedef {{ title: string, about: string, address: string, isDone: boolean }} Step */
+/**
+ * @typedef {{ title: string, about: string, isDone: boolean, address?: string, open?: () => Promise<unknown> }} Step
+ *   It leads to a page, opens a dialog, or cannot be taken now.
+ */
 
 const SCHEDULES = 'sys/storage/raft/snapshot-auto/config/';
 
@@ -20,7 +25,6 @@ async function safeguards(signal) {
   // Only the root namespace has audit devices and snapshots.
   if (namespace) return [];
   const can = await rights({
-    people: ['identity/entity', 'update'],
     audit: ['sys/audit', 'read'],
     auditSudo: ['sys/audit', 'sudo'],
     schedules: [SCHEDULES, 'list'],
@@ -30,10 +34,8 @@ async function safeguards(signal) {
     can.audit && can.auditSudo && read('sys/audit', { signal }),
     can.schedules && can.schedulesSudo && listSchedules(signal),
   ]);
-  const { login, audit, snapshots } = t.safeguards;
-  const isRoot = person.peek()?.policies.includes('root');
+  const { audit, snapshots } = t.safeguards;
   return [
-    can.people && { ...login, address: href('access/people', { add: '' }), isDone: !isRoot },
     devices && { ...audit, address: href('operations/audit'), isDone: Object.keys(devices.data ?? {}).length > 0 },
     schedules && { ...snapshots, address: href('operations/snapshots'), isDone: schedules.data?.keys?.length > 0 },
   ].flatMap((step) => step || []);
@@ -46,34 +48,43 @@ async function listSchedules(signal) {
 }
 
 /** @param {Step} step */
-const row = ({ title, about, address, isDone }) =>
-  h(
-    'li',
-    null,
+function row({ title, about, address, open, isDone }) {
+  const content = [
+    h('span', { class: `tick${isDone ? ' done' : ''}` }, icon('check')),
     h(
-      'a',
-      { href: address },
-      h('span', { class: `tick${isDone ? ' done' : ''}` }, icon('check')),
-      h(
-        'div',
-        null,
-        h('b', null, title),
-        h('span', { class: 'hidden-text' }, isDone ? `: ${t.done} ` : ': '),
-        h('div', { class: 'small muted' }, about),
-      ),
+      'div',
+      null,
+      h('b', null, title),
+      h('span', { class: 'hidden-text' }, isDone ? `: ${t.done} ` : ': '),
+      h('div', { class: 'small muted' }, about),
     ),
-  );
+  ];
+  if (address) return h('li', null, h('a', { href: address }, content));
+  if (!open) return h('li', { class: 'request muted' }, content);
+  const opener = h('button', { type: 'button', onclick: () => attempt(() => busy(opener, open)) }, content);
+  return h('li', null, opener);
+}
 
-/**
- * @param {string[]} types of the server's engines and auth methods
- * @param {AbortSignal} signal
- * @returns {Promise<() => import('../../lib/dom.js').Child>}
- */
-export async function checklist(types, signal) {
+/** @param {string} title @param {Step[]} steps */
+const draw = (title, steps) => steps.length > 0 && section(title, h('ul', { class: 'card links' }, steps.map(row)));
+
+/** @param {string[]} types of the server's engines and auth methods @param {AbortSignal} signal @returns {Promise<Step[]>} */
+async function setUpSteps(types, signal) {
   const [allowed, first] = await Promise.all([allowedGuides(), safeguards(signal)]);
-  const steps = [
+  return [
     ...first,
     ...allowed.map(([id, type]) => ({ ...guides[id], address: addressOfGuide(id), isDone: types.includes(type) })),
   ];
-  return () => steps.length > 0 && section(t.guides, h('ul', { class: 'card links' }, steps.map(row)));
+}
+
+/**
+ * @param {{ types: string[], isNew: boolean, hasRootToken: boolean }} server `types` of its engines and auth methods
+ * @param {AbortSignal} signal
+ * @returns {Promise<() => import('../../lib/dom.js').Child>}
+ */
+export async function checklist({ types, isNew, hasRootToken }, signal) {
+  const first = hasRootToken ? await rootSteps(signal) : [];
+  // The administrator's login adds an auth method, which must not end the checklist that asked for it.
+  const others = isNew || (first.length > 0 && firstToken()) ? await setUpSteps(types, signal) : [];
+  return () => [draw(t.rootSteps.title, first), draw(t.guides, others)];
 }

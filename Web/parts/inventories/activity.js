@@ -8,6 +8,7 @@ import { activity as t } from '../../texts/activity.js';
 import { isVersioned, locate } from '../mounts/mounts.js';
 import { describeChanges, readChanges } from '../secrets/field-changes.js';
 import { apiPath, isKeyValue, secretAt } from '../secrets/kv.js';
+import { describeIdentityChanges } from './identity-changes.js';
 
 /** @typedef {import('./audit-entries.js').Entry} Entry */
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */
@@ -31,10 +32,14 @@ export function sentences(engines) {
     });
     return can.data && can.metadata ? readChanges(secret) : {};
   };
-  return ({ operation, path, kind, outcome, version, object_name: objectName }) => {
+  return (entry) => {
+    const { operation, path, kind, outcome, version, object_name: objectName } = entry;
+    if (entry.changes) return describeIdentityChanges(entry.changes);
     const action = ['create', 'patch'].includes(operation) ? 'update' : operation;
     const unfinished = outcome === 'waiting' ? t.asked : outcome === 'begun' ? t.began : t.tried;
     const say = (/** @type {string[]} */ [past, attempt]) => (outcome === 'done' ? past : unfinished(attempt));
+    if (entry.begins_login)
+      return [say(t.beginsLogin), ' ', h('code', null, path.replace(/^auth\/|oidc\/auth_url$/g, ''))];
     const found = locate(engines, path);
     if (!found || !isKeyValue(found.mount)) {
       // A user or role can be named `login`, so the server says what is one.

@@ -2,12 +2,14 @@
 
 import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
-import { computed, onEnd, signal } from '../../lib/signals.js';
+import { choiceInAddress } from '../../lib/router.js';
+import { computed, onEnd, signal, untracked } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
 import { inventories } from '../../texts/inventories.js';
 import { copyButton } from '../clipboard.js';
-import { button, check, linkButton, select } from '../fields.js';
+import { button, capitalised, check, linkButton, select } from '../fields.js';
 import { filterBox } from '../filter.js';
 import { mounts } from '../mounts/mounts.js';
 import { empty, failure, message } from '../states.js';
@@ -15,11 +17,14 @@ import { table } from '../table.js';
 import { exactTime } from '../time.js';
 import { claimedUser, sentences } from './activity.js';
 import { stateBadge, timeColumn } from './inventory-table.js';
+import { claimedSubject, roleLink } from './refused-login.js';
 
 /**
  * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'person' | 'entity_id' | 'remote_address'
  *   | 'kind' | 'object_name', string> & { denied: boolean, failed: boolean, version: number | null,
- *   outcome: 'done' | keyof typeof STATES }} Entry
+ *   outcome: 'done' | keyof typeof STATES, explained: boolean, begins_login: boolean,
+ *   login: import('./refused-login.js').RefusedLogin | null,
+ *   changes: import('./identity-changes.js').IdentityChanges | null }} Entry
  * @typedef {import('../mounts/mounts.js').Mount} Mount
  */
 /**
@@ -27,7 +32,8 @@ import { stateBadge, timeColumn } from './inventory-table.js';
  *   filtered: boolean, skipped_lines: number, other_nodes: string[], unreadable_files: string[] }} Found
  */
 /** @typedef {{ paths?: string[], entityId?: string }} Subject `paths` are exact paths of the API. */
-/** @typedef {{ people: boolean, devices: boolean }} Links The pages that the person may open. */
+/** @typedef {{ people: boolean, devices: boolean, refusals: boolean }} Links The pages that the person may open. */
+/** @typedef {() => import('../../lib/dom.js').Child} Substitute Draws the refusals that an audit log cannot show. */
 
 const t = inventories.audit;
 const PATH = 'sys/audit-entries';
@@ -42,8 +48,8 @@ const STATES = /** @type {const} */ ({
   begun: 'begun',
 });
 
-/** @param {Subject} [subject] */
-export function auditEntries(subject = {}) {
+/** @param {Subject} [subject] @param {Substitute} [substitute] */
+export function auditEntries(subject = {}, substitute) {
   const content = signal(/** @type {() => import('../../lib/dom.js').Child} */ (() => null));
   /** @returns {Promise<unknown>} */
   const start = () =>
@@ -54,24 +60,28 @@ export function auditEntries(subject = {}) {
         search: [PATH, 'update'],
         people: ['identity/entity/id/*', 'read'],
         devices: ['sys/audit', 'sudo'],
+        refusals: ['sys/policies/explain/', 'sudo'],
       }),
     ]).then(
       ([engines, can]) =>
         (content.value = () =>
-          can.sudo && can.search ? searchable(subject, can, engines) : message('info', t.forbidden)),
+          can.sudo && can.search
+            ? searchable(subject, can, engines, substitute)
+            : [message('info', namespace ? t.onlyInRoot : t.forbidden), substitute?.()]),
       (error) => (content.value = () => failure(error, start)),
     );
   void start();
-  return h('div', null, () => content.value());
+  return h('div', { class: 'stack' }, () => untracked(content.value));
 }
 
-/** @param {Subject} subject @param {Links} can @param {Mount[]} engines */
-function searchable({ paths, entityId }, can, engines) {
+/** @param {Subject} subject @param {Links} can @param {Mount[]} engines @param {Substitute} [substitute] */
+function searchable({ paths, entityId }, can, engines, substitute) {
   const typed = signal('');
   const found = signal(/** @type {Found | null} */ (null));
   const problem = signal(/** @type {unknown} */ (null));
   const isSearching = signal(false);
-  const choices = { onlyRefusals: false, showsReads: false, device: '' };
+  const show = choiceInAddress('show', ['', 'refusals']);
+  const choices = { onlyRefusals: show.peek() === 'refusals', showsReads: false, device: '' };
   let running = new AbortController();
   let timer = 0;
   const stop = () => {
@@ -105,6 +115,7 @@ function searchable({ paths, entityId }, can, engines) {
   }
   const search = (/** @type {Partial<typeof choices>} */ changes = {}) => {
     const { onlyRefusals, showsReads, device } = Object.assign(choices, changes);
+    show.value = onlyRefusals ? 'refusals' : '';
     return ask({
       paths,
       entity_id: entityId,
@@ -127,18 +138,15 @@ function searchable({ paths, entityId }, can, engines) {
       value: found.peek()?.device,
       onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => search({ device: target.value }),
     });
+  // A log that fails, or that leaves out requests, must not hide refusals that the server remembers.
+  const lacksRefusals = computed(
+    () => deviceCount.value === 0 || Boolean(problem.value) || (show.value === 'refusals' && found.value?.filtered),
+  );
   void search();
   return h(
     'div',
     { class: 'stack inventory activity' },
-    () =>
-      deviceCount.value === 0 &&
-      empty({
-        icon: 'file',
-        title: t.noDevice,
-        text: t.noDeviceHint,
-        action: can.devices && linkButton(t.toDevices, href('operations/audit'), { kind: 'primary' }),
-      }),
+    () => deviceCount.value === 0 && withoutDevice(can, substitute !== undefined),
     h(
       'div',
       { class: 'toolbar', hidden: () => deviceCount.value < 1 },
@@ -164,6 +172,27 @@ function searchable({ paths, entityId }, can, engines) {
         button(t.older, () => ask(question, found.peek() ?? undefined)),
       ),
     ),
+    () => lacksRefusals.value && substitute && untracked(substitute),
+  );
+}
+
+/** @param {Links} can @param {boolean} isBrief Something else follows. */
+function withoutDevice(can, isBrief) {
+  const action = can.devices && linkButton(t.toDevices, href('operations/audit'), { kind: 'primary' });
+  if (!isBrief) return empty({ icon: 'file', title: t.noDevice, text: t.noDeviceHint, action });
+  const text = h('div', null, h('b', null, t.noDevice), h('div', null, t.noDeviceHint));
+  return message('info', h('div', { class: 'row spread' }, text, action));
+}
+
+/** The path of an entry begins with its namespace. @param {Entry} entry */
+function loginDetails({ login, path }) {
+  if (!login) return null;
+  const within = path.slice(0, Math.max(0, path.indexOf(`auth/${login.mount}`)));
+  const parts = [capitalised(login.reason), roleLink(login, within), claimedSubject(login)].filter(Boolean);
+  return h(
+    'div',
+    { class: 'small muted' },
+    parts.map((part, index) => [index > 0 && ' · ', part]),
   );
 }
 
@@ -204,12 +233,15 @@ function columns(can, engines) {
       label: t.what,
       content: (entry) =>
         h(
-          'span',
-          { title: `${entry.operation} ${entry.path}` },
+          'div',
+          { class: 'sentence', title: `${entry.operation} ${entry.path}` },
           who(entry),
           ' ',
           sentence(entry),
           entry.outcome !== 'done' && [' ', stateBadge(STATES[entry.outcome])],
+          entry.explained &&
+            can.refusals && [' ', h('a', { href: href(`inventory/audit/${entry.request_id}`) }, texts.errors.why)],
+          loginDetails(entry),
         ),
     },
     timeColumn(t.time, (entry) => entry.time),

@@ -12,7 +12,7 @@ import { message } from '../states.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
 import { acceptanceButton, acceptanceNote } from './acceptance.js';
-import { askDoctor } from './doctor.js';
+import { askDoctor, withoutListedSecrets } from './doctor.js';
 import { loaded } from './loaded.js';
 import { problemsOf } from './problems.js';
 
@@ -34,7 +34,7 @@ async function examine(cluster, isQuick, signal) {
   /** @type {{ mount_accessors: LockedUsers[] }[]} */
   const namespaces = users?.by_namespace ?? [];
   const problems = problemsOf(cluster, {
-    findings,
+    findings: findings && (await withoutListedSecrets(findings)),
     failingSeals: backends.filter(({ healthy, disabled }) => !healthy && !disabled).map(({ name }) => name),
     locked: namespaces.flatMap((namespace) => namespace.mount_accessors),
   });

@@ -32,13 +32,18 @@ const userOf = ({ method, name, password }) => ({
   body: { password, token_ttl: 8 * HOUR, token_max_ttl: 24 * HOUR },
 });
 
-/** @param {string} [next] what happens next, instead of an offer to give access @returns {Promise<import('../identity/identity.js').Entity | undefined>} */
-export async function addColleague(next) {
+/**
+ * @param {string} [next] what happens next, instead of an offer to give access
+ * @param {Partial<Record<'title' | 'about' | 'handOver', string>>} [otherWords] for people who add themselves
+ * @returns {Promise<import('../identity/identity.js').Entity | undefined>}
+ */
+export async function addColleague(next, otherWords = {}) {
+  const words = { ...t, ...otherWords };
   const directory = await loadDirectory();
   const methods = (directory.mounts ?? []).filter(({ type }) => type === 'userpass').map(({ name }) => name);
   /** @type {import('../identity/identity.js').Entity | undefined} */
   let added;
-  await taskDialog(t.title, () => {
+  await taskDialog(words.title, () => {
     const [method, problem] = [signal(methods[0] ?? 'userpass'), signal('')];
     const input = h('input', {
       type: 'text',
@@ -50,7 +55,7 @@ export async function addColleague(next) {
     return {
       label: t.action,
       fields: [
-        h('p', { class: 'muted' }, t.about, methods.length === 0 && ` ${t.enables}`),
+        h('p', { class: 'muted' }, words.about, methods.length === 0 && ` ${t.enables}`),
         field(t.name, { control: input, hint: t.nameHint, error: () => problem.value }),
         methods.length > 1 &&
           radios(
@@ -74,7 +79,7 @@ export async function addColleague(next) {
         return () => [
           obstacle ? message('warning', obstacle) : message('good', t.done(name)),
           isUndone && message('warning', people.undone),
-          h('p', null, t.handOver),
+          h('p', null, words.handOver),
           facts([
             [t.page, copyable(location.origin + href('login'), t.page)],
             [t.method, methods.length > 1 && colleague.method],

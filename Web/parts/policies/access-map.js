@@ -25,9 +25,12 @@ const ICONS = { person: 'person', group: 'people', workload: 'cube', login: 'lea
 /** @param {Stop} stop */
 const keyOf = ({ name, about, address }) => JSON.stringify([name, about, address]);
 
-/** @param {import('./access-paths.js').AccessMap} found */
+/**
+ * An overview that is too large to draw stays folded.
+ * @param {import('./access-paths.js').AccessMap & { isOverview?: boolean }} found
+ */
 export function accessMap(found) {
-  const { paths: all, gaps, remark } = found;
+  const { paths: all, gaps, remark, isOverview } = found;
   const paths = [...new Map(all.map((path) => [path.map(keyOf).join(), path])).values()];
   const columns = t.columns.map((_, index) => [
     ...new Map(paths.map((path) => [keyOf(path[index]), path[index]])).values(),
@@ -44,6 +47,13 @@ export function accessMap(found) {
   const form = choiceInAddress('as', ['map', 'table']);
   const isTable = () => !isDrawn || form.value === 'table';
   const toggle = () => (form.value = isTable() ? 'map' : 'table');
+  const rows = () =>
+    isOverview && !isDrawn
+      ? [
+          h('p', null, t.tooLarge),
+          h('details', { class: 'fold' }, h('summary', null, t.allPaths(paths.length)), tableOf(paths)),
+        ]
+      : h('div', { class: () => !isTable() && 'instead-of-map' }, tableOf(paths));
   return h(
     'div',
     { class: 'stack tight' },
@@ -54,7 +64,7 @@ export function accessMap(found) {
       ? empty({ icon: 'shield', title: gaps.length ? t.noneFound : t.none })
       : [
           () => !isTable() && drawing(paths, columns),
-          h('div', { class: () => !isTable() && 'instead-of-map' }, tableOf(paths)),
+          rows(),
           h(
             'div',
             { class: 'toolbar' },

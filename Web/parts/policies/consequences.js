@@ -50,7 +50,7 @@ export function consequences(preview) {
     { class: 'stack' },
     gapsOf(preview),
     rows.some(({ id, loses }) => id && own.includes(id) && loses.length) && message('warning', t.yourself),
-    rows.length === 0 && h('p', null, t.nobody),
+    rows.length === 0 && preview.gaps.length === 0 && h('p', null, t.nobody),
     alike.map(outcome),
     caveatsOf(preview),
   );

@@ -17,8 +17,8 @@ import { holdsSecrets, isKeyValue } from './kv.js';
 const t = secrets.engines;
 const BUILT_IN = ['sys/', 'identity/', 'agent-registry/'];
 
-/** @param {Mount[]} mounts @param {boolean} canEnable */
-export function engineList(mounts, canEnable) {
+/** @param {Mount[]} mounts @param {boolean} canEnable @param {boolean} seesAges */
+export function engineList(mounts, canEnable, seesAges) {
   const filter = signal('');
   const engines = mounts.filter(({ path }) => !BUILT_IN.includes(path));
   const hasSecrets = engines.some(isKeyValue);
@@ -29,7 +29,11 @@ export function engineList(mounts, canEnable) {
     {
       title: texts.areas.secrets,
       about: t.about,
-      actions: [canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') })],
+      actions: [
+        seesAges &&
+          linkButton(texts.pages['inventory/old-secrets'], href('inventory/old-secrets'), { icon: icon('clock') }),
+        canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') }),
+      ],
     },
     !hasSecrets &&
       empty({

@@ -100,7 +100,9 @@ export function rowsOf(secret, sources, isProduction = []) {
       if (!own || known.length < 2) return { state: has[column] ? 'set' : 'missing', twin: -1 };
       const twins = known.filter((one) => one !== own && isEqual(one.value, own.value)).map((one) => one.column);
       const twin = twins[0] ?? -1;
-      const sharedWith = isProduction[column] ? twins.findLast((other) => !isProduction[other]) : undefined;
+      // An empty value gives nothing away.
+      const isExposed = isProduction[column] && own.value !== '' && own.value !== null;
+      const sharedWith = isExposed ? twins.findLast((other) => !isProduction[other]) : undefined;
       if (sharedWith !== undefined) return { state: 'equal', twin, sharedWith };
       return { state: twin < 0 ? 'different' : 'equal', twin };
     });

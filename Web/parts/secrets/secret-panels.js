@@ -96,9 +96,10 @@ async function readers(secret, can, link) {
 async function age(secret, { custom, updated, versions }) {
   const isTracked = Object.keys(custom).some((name) => name.startsWith('rotation_'));
   const rotation = isTracked ? await rotationStatus(secret) : {};
+  if (!rotation.due && !rotation.last_error) return null;
   return () => [
     h('p', null, t.written, ' ', time(rotation.rotated ?? versions[0]?.created ?? updated)),
-    h('p', { class: !rotation.due && 'muted' }, rotation.due ? [t.due, ' ', dueTime(rotation)] : t.notTracked),
+    rotation.due && h('p', null, t.due, ' ', dueTime(rotation)),
     !!rotation.last_error && h('p', { class: 'problem' }, t.rotationFails),
     custom.owner && h('p', { class: 'muted' }, t.owner(custom.owner)),
   ];

@@ -28,7 +28,7 @@ const MANY_FIELDS = 5;
 /** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can @param {string} edit @param {boolean} isEditable */
 export function secretValues(secret, content, can, edit, isEditable) {
   if (content.isDenied) {
-    const explain = href('access/explain', { path: apiPath(secret, 'data'), operation: 'read' });
+    const explain = href('access/map', { explain: '', path: apiPath(secret, 'data'), operation: 'read' });
     return empty({
       icon: 'lock',
       title: t.denied,

@@ -3,16 +3,15 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { go } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
-import { addressOf, roles } from '../../parts/credentials/credentials.js';
-import { linkButton } from '../../parts/fields.js';
+import { addressOf, allowedRole, roles, unlistedKinds } from '../../parts/credentials/credentials.js';
+import { field, form, linkButton, select } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
-import { page } from '../../parts/page.js';
+import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
 import { credentials as t } from '../../texts/credentials.js';
-
-/** @typedef {import('../../parts/credentials/credentials.js').Role} Role */
 
 export const path = 'credentials/';
 export const title = () => t.title;
@@ -39,10 +38,33 @@ const ICONS = {
 export const needs = () => ({ postgresql: ['sys/mounts/database', 'update'], ca: ['sys/mounts/pki', 'update'] });
 
 /** @param {unknown} _place @param {AbortSignal} signal */
-export const load = (_place, signal) => roles(signal);
+export const load = (_place, signal) => Promise.all([roles(signal), unlistedKinds()]);
 
-/** @param {{ data: Role[], can: Record<string, boolean> }} shown */
-export function render({ data, can }) {
+/** @param {Awaited<ReturnType<typeof unlistedKinds>>} kinds */
+function byName(kinds) {
+  const submit = async (/** @type {Record<string, string>} */ { index, name }) => {
+    const { mount, kind } = kinds[Number(index)];
+    const role = await allowedRole(mount, kind, name.trim());
+    if (!role) throw new Error(t.byName.denied(name.trim()));
+    await go(addressOf(role));
+  };
+  const choices = select(
+    kinds.map(({ mount, kind }, index) => [String(index), `${mount.path.slice(0, -1)}: ${t.kinds[kind]}`]),
+    { name: 'index' },
+  );
+  return section(
+    t.byName.title,
+    h('p', { class: 'muted' }, t.byName.about),
+    form(
+      { label: t.byName.action, kind: '', class: 'stack filter', submit },
+      field(t.kind, { control: choices }),
+      field(t.byName.name, { name: 'name', required: true }),
+    ),
+  );
+}
+
+/** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ data: [data, unlisted], can }) {
   const guides = Object.entries(t.guides)
     .filter(([name]) => can[name])
     .map(([name, label]) => linkButton(label, href(`setup/guides/${name}`)));
@@ -62,19 +84,21 @@ export function render({ data, can }) {
       actions: [data.length > 0 && linkButton(t.ownLeases, href('inventory/leases', { own: '' }))],
     },
     data.length > 5 && filterBox(filter, t.filter),
-    table({
-      rows: () => data.filter(({ name, kind, mount }) => fits(filter.value, [name, t.kinds[kind], mount.path])),
-      empty: data.length ? empty({ icon: 'search', title: t.noMatch }) : none,
-      columns: [
-        {
-          label: t.name,
-          sort: ({ name }) => name,
-          content: (role) =>
-            h('span', { class: 'row fixed' }, icon(ICONS[role.kind]), h('a', { href: addressOf(role) }, role.name)),
-        },
-        { label: t.kind, sort: ({ kind }) => t.kinds[kind], content: ({ kind }) => t.kinds[kind] },
-        { label: t.engine, sort: ({ mount }) => mount.path, content: ({ mount }) => mount.path.slice(0, -1) },
-      ],
-    }),
+    (data.length > 0 || unlisted.length === 0) &&
+      table({
+        rows: () => data.filter(({ name, kind, mount }) => fits(filter.value, [name, t.kinds[kind], mount.path])),
+        empty: data.length ? empty({ icon: 'search', title: t.noMatch }) : none,
+        columns: [
+          {
+            label: t.name,
+            sort: ({ name }) => name,
+            content: (role) =>
+              h('span', { class: 'row fixed' }, icon(ICONS[role.kind]), h('a', { href: addressOf(role) }, role.name)),
+          },
+          { label: t.kind, sort: ({ kind }) => t.kinds[kind], content: ({ kind }) => t.kinds[kind] },
+          { label: t.engine, sort: ({ mount }) => mount.path, content: ({ mount }) => mount.path.slice(0, -1) },
+        ],
+      }),
+    unlisted.length > 0 && byName(unlisted),
   );
 }

@@ -180,7 +180,7 @@ function tokenMenu(token, can, reload) {
   };
   const explain = () => {
     accessorToExplain.value = token.accessor;
-    return go(href('access/explain'));
+    return go(href('access/map', { explain: '' }));
   };
   return menu({
     name: `${identity.people.actions}: ${name}`,

@@ -1,6 +1,7 @@
-// Who has done what lately.
+// Who has done what lately, and what was refused.
 
 import { auditEntries } from '../../parts/inventories/audit-entries.js';
+import { recentRefusals } from '../../parts/inventories/refusals.js';
 import { page } from '../../parts/page.js';
 import { inventories } from '../../texts/inventories.js';
 
@@ -9,4 +10,9 @@ export const path = 'inventory/audit';
 const t = inventories.audit;
 export const title = () => t.title;
 
-export const render = () => page({ title: t.title, about: t.about }, auditEntries());
+/** @returns {import('../../lib/rights.js').Needs} */
+export const needs = () => ({ refusals: ['sys/policies/explain/', 'sudo'] });
+
+/** @param {{ can: Record<string, boolean> }} shown */
+export const render = ({ can }) =>
+  page({ title: t.title, about: t.about }, auditEntries({}, can.refusals ? recentRefusals : undefined));

@@ -2,11 +2,16 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { linkButton } from '../../parts/fields.js';
 import { inventoryTable, textColumn, timeColumn } from '../../parts/inventories/inventory-table.js';
 import { byAge, secretAges } from '../../parts/inventories/old-secrets.js';
+import { acceptanceButton, acceptanceNote } from '../../parts/operations/acceptance.js';
+import { askDoctor, isOverdue } from '../../parts/operations/doctor.js';
+import { loaded } from '../../parts/operations/loaded.js';
 import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
+import { texts } from '../../texts.js';
 import { inventories } from '../../texts/inventories.js';
 
 export const path = 'inventory/old-secrets';
@@ -20,10 +25,29 @@ export const load = (_place, signal) => secretAges(signal);
 /** @param {string} secret */
 const toSecret = (secret) => h('a', { href: href(`secrets/${secret}`) }, secret);
 
+/** The server's warning about all overdue secrets, if the person may accept it. @param {AbortSignal} signal */
+async function acceptableWarning(signal) {
+  const can = await rights({ accept: ['sys/problems/accept', 'sudo'] });
+  return can.accept ? (await askDoctor(true, signal)).findings?.find(isOverdue) : undefined;
+}
+
+/** @param {Awaited<ReturnType<typeof acceptableWarning>>} finding */
+const drawWarning = (finding) =>
+  finding &&
+  message(
+    'info',
+    h(
+      'div',
+      { class: 'row spread' },
+      finding.accepted ? acceptanceNote(finding.accepted) : t.warned,
+      acceptanceButton({ ...finding, kind: 'warning', title: t.warning, lines: [] }),
+    ),
+  );
+
 /** @param {{ data: Awaited<ReturnType<typeof load>> }} shown */
 export const render = ({ data: listing }) =>
   page(
-    { title: t.title, about: t.about },
+    { title: t.title, about: t.about, above: [[texts.areas.secrets, 'secrets/']] },
     () => {
       const [first, ...others] = listing.rows.value.filter((one) => one.rotation_interval && !one.due);
       if (first)
@@ -55,4 +79,5 @@ export const render = ({ data: listing }) =>
         timeColumn(t.due, (secret) => secret.due),
       ],
     }),
+    loaded(acceptableWarning, drawWarning),
   );

@@ -6,10 +6,12 @@ import { icon, mountIcon } from '../../lib/icons.js';
 import { href, namespace } from '../../lib/paths.js';
 import { readIfAllowed, rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
+import { person } from '../../lib/session.js';
 import { requester, subject } from '../../parts/approvals/requests.js';
 import { waiting } from '../../parts/approvals/waiting.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
 import { CREDENTIAL_ENGINES } from '../../parts/frame/areas.js';
+import { firstToken } from '../../parts/home/first-token.js';
 import { mounts, plainType } from '../../parts/mounts/mounts.js';
 import { loaded } from '../../parts/operations/loaded.js';
 import { page, section } from '../../parts/page.js';
@@ -39,8 +41,11 @@ export async function load(_place, signal) {
   ]);
   /** @type {string[][]} */
   const types = [engines, Object.values(auth ?? {})].map((all) => all.map(({ type }) => plainType(type)));
-  const isNew = auth && types.some((all) => all.every((type) => BUILT_IN.includes(type)));
-  const steps = isNew ? await (await import('../../parts/home/checklist.js')).checklist(types.flat(), signal) : null;
+  const isNew = auth !== null && types.some((all) => all.every((type) => BUILT_IN.includes(type)));
+  const hasRootToken = !namespace && Boolean(person.peek()?.policies.includes('root') || firstToken());
+  const server = { types: types.flat(), isNew, hasRootToken };
+  const steps =
+    isNew || hasRootToken ? await (await import('../../parts/home/checklist.js')).checklist(server, signal) : null;
   return { engines, can, steps };
 }
 

@@ -1,21 +1,31 @@
-// The map of access: for all secrets, or for one person, group, workload or folder.
+// The map of access, for all secrets or for one person, group, workload or folder, and why one request is allowed.
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { field, form } from '../../parts/fields.js';
 import { page } from '../../parts/page.js';
 import { accessMap } from '../../parts/policies/access-map.js';
-import { mapOf } from '../../parts/policies/access-paths.js';
+import { MAP, mapOf } from '../../parts/policies/access-paths.js';
+import { EXPLAIN_NEEDS, explainForm } from '../../parts/policies/explain-form.js';
 import { pathProblem, suggestPaths } from '../../parts/secrets/path-field.js';
 import { secretTree } from '../../parts/secrets/secret-tree.js';
 import { map as t } from '../../texts/access-map.js';
+import { access } from '../../texts/access.js';
 
 /** @typedef {import('../../parts/policies/holders.js').Holder} Holder */
 
 export const path = 'access/map';
-export const title = () => t.title;
+/** @param {import('../../lib/paths.js').Place} place */
+export const title = ({ query }) => (query.has('explain') ? access.explain.title : t.title);
+
+/** @returns {import('../../lib/rights.js').Needs} */
+export const needs = () => ({ ...EXPLAIN_NEEDS, map: [MAP, 'sudo'] });
+
+/** @param {Record<string, boolean>} can */
+const mayExplain = (can) => can.me || can.others || can.everybody;
 
 const MOST_SUGGESTIONS = 50;
 /** The API path of a holder, by the field of the address that names it. @type {Record<string, (name: string) => string>} */
@@ -32,8 +42,11 @@ function holderIn(query) {
   return kind ? HOLDERS[kind](query.get(kind) ?? '') : '';
 }
 
-/** @param {import('../../lib/paths.js').Place} place */
+/** Null stands for the tab "Explain a request". @param {import('../../lib/paths.js').Place} place */
 export async function load({ query }) {
+  if (query.has('explain')) return null;
+  const can = await rights(needs());
+  if (!can.map && mayExplain(can)) return null;
   const holder = holderIn(query);
   const question = holder ? { holder } : { path: query.get('path') ?? '' };
   const [found] = await Promise.all([mapOf({ ...question, subjects: 'true' }), secretTree().start()]);
@@ -79,13 +92,30 @@ function searchForm(subjects, value) {
   return form({ label: t.show, kind: '', class: 'row fixed', submit }, input);
 }
 
-/** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place: { query }, data }) {
+/** @param {boolean} isMap */
+const tabLinks = (isMap) =>
+  h(
+    'nav',
+    { class: 'tabs', 'aria-label': t.title },
+    h('a', { href: href(path), 'aria-current': isMap && 'page' }, t.tabs.map),
+    h('a', { href: href(path, { explain: '' }), 'aria-current': !isMap && 'page' }, t.tabs.explain),
+  );
+
+/**
+ * @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>>,
+ *   can: Record<string, boolean> }} shown
+ */
+export function render({ place: { query }, data, can }) {
+  const hasBoth = can.map && mayExplain(can);
+  const heading = hasBoth || data ? t : access.explain;
+  const around = (/** @type {import('../../lib/dom.js').Child[]} */ ...parts) =>
+    page({ title: heading.title, about: heading.about }, hasBoth && tabLinks(data !== null), ...parts);
+  // The `path` of a map is that of a secret, which is not the path of a request.
+  if (!data) return around(explainForm(query.has('explain') ? query : new URLSearchParams(), can));
   const { subjects = [] } = data;
   const shown = subjects.find((one) => one.path === holderIn(query));
-  return page(
-    { title: t.title, about: t.about },
+  return around(
     h('div', { class: 'subjects' }, searchForm(subjects, shown ? labelOf(shown) : (query.get('path') ?? ''))),
-    accessMap(data),
+    accessMap({ ...data, isOverview: !holderIn(query) && !query.get('path') }),
   );
 }

@@ -56,7 +56,7 @@ export function render({ place: { rest: name }, data: text, can }) {
   if (name === 'root') return page({ title: name }, message('info', t.root), holders());
   const above = /** @type {[string, string][]} */ ([[t.title, 'access/policies']]);
   const actions = [
-    can.explain && linkButton(t.explain, href('access/explain', { policies: name }), { icon: icon('search') }),
+    can.explain && linkButton(t.explain, href('access/map', { explain: '', policies: name }), { icon: icon('search') }),
     copyButton(() => text, t.copy, { kind: '' }),
     can.remove &&
       name !== 'default' &&

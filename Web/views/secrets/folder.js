@@ -9,6 +9,7 @@ import { computed, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { engineDescription, engineList, engineType } from '../../parts/secrets/engine-list.js';
 import { field, form, linkButton } from '../../parts/fields.js';
+import { allowedAreas } from '../../parts/frame/areas.js';
 import { environmentsAmong } from '../../parts/secrets/environments.js';
 import { actionsFor, folderTable } from '../../parts/secrets/folder-table.js';
 import { isKeyValue, mayCreate, secretAt } from '../../parts/secrets/kv.js';
@@ -35,18 +36,23 @@ export async function load({ rest }) {
   if (!(await mounts()).some(isKeyValue)) forgetMounts();
   await tree.start();
   if (!tree.mountOf(rest)) {
-    const { canEnable } = await rights({ canEnable: ['sys/mounts/secret', 'create', 'update'] });
+    const [{ canEnable }, areas] = await Promise.all([
+      rights({ canEnable: ['sys/mounts/secret', 'create', 'update'] }),
+      allowedAreas(),
+    ]);
+    const seesAges = areas.some(({ pages }) => pages.some((page) => page.path === 'inventory/old-secrets'));
     // The path of a mount can have several segments.
-    return { engines: (await mounts()).filter((mount) => mount.path.startsWith(rest)), canEnable };
+    return { engines: (await mounts()).filter((mount) => mount.path.startsWith(rest)), canEnable, seesAges };
   }
   if (!tree.folders.get(rest)?.isLoading) void tree.load(rest);
   return { folder: await secretAt(rest), canCreate: await mayCreate(rest) };
 }
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place: { rest }, data: { engines, canEnable, folder, canCreate } }) {
+export function render({ place: { rest }, data: { engines, canEnable, seesAges, folder, canCreate } }) {
   if (!folder) {
-    if (!rest || engines.some((mount) => isKeyValue(mount) || mount.plugin)) return engineList(engines, canEnable);
+    if (!rest || engines.some((mount) => isKeyValue(mount) || mount.plugin))
+      return engineList(engines, canEnable, seesAges);
     const action = linkButton(t.allEngines, href('secrets/'));
     return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.noEngine, action }));
   }

@@ -39,6 +39,15 @@ def audited(site):
     return "/ui/inventory/audit"
 
 
+def active(site):
+    """A log without entries would show none of the sentences and their links."""
+    address = audited(site)
+    mona = site.root.login("auth/userpass/login/mona", password="pa55")
+    mona.is_refused("GET", "secret/data/payroll")
+    site.root.write("secret/data/web/logged", data={"a": "1"})
+    return address
+
+
 def used(site):
     link = shared(site)
     Client(site.server, link.partition("#")[2]).write("sys/wrapping/unwrap")
@@ -55,7 +64,7 @@ def transit(site):
 
 def refusal(site):
     keys = site.root.request("LIST", "sys/policies/explain")["data"]["key_info"]
-    return "/ui/access/refusals/" + next(id for id, one in keys.items() if one["path"] == "secret/data/team/database")
+    return "/ui/inventory/audit/" + next(id for id, one in keys.items() if one["path"] == "secret/data/team/database")
 
 
 def entity(site):
@@ -294,12 +303,12 @@ WITH_DATA = [
     ("access-policy-new", "/ui/access/policies?new", []),
     ("access-policy-wrong", "/ui/access/policies/team",
      [typing("Text of team", 'path "secret/data/team/*" {\n  capabilities = ["reed"]\n}', "invalid capability")]),
-    ("access-explain", "/ui/access/explain?policies=team&operation=delete&path=secret/data/team/database", []),
+    ("access-explain", "/ui/access/map?explain&policies=team&operation=delete&path=secret/data/team/database", []),
     ("access-policy-holders", "/ui/access/policies/team", ["Holders"]),
     ("access-policy-rule", "/ui/access/policies/team", ["Add a rule", typing("Path", "secret/data/web/*", "web/*")]),
     ("access-policy-delete", "/ui/access/policies/team", ["Delete"]),
-    ("access-who-can", "/ui/access/explain?everybody&path=secret/data/team/database", []),
-    ("access-refusals", "/ui/access/refusals", []),
+    ("access-who-can", "/ui/access/map?explain&everybody&path=secret/data/team/database", []),
+    ("access-refusals", "/ui/inventory/audit?show=refusals", []),
     ("access-refusal", refusal, []),
     ("access-refusal-rule", refusal, ["Add to a policy"]),
     ("setup-engines", "/ui/setup/engines", []),
@@ -336,7 +345,7 @@ WITH_DATA = [
     ("inventory-certificates", certified, []),
     ("inventory-authority", "/ui/inventory/certificates", ["Example CA"]),
     ("inventory-shares", tracked, []),
-    ("inventory-audit", audited, []),
+    ("inventory-audit", active, [lambda _, person: person.await_text("mona tried to read")]),
     ("access-leases", "/ui/inventory/leases", []),
     ("access-leases-folder", "/ui/inventory/leases?in=auth/userpass/login/lea/", []),
     ("guides", "/ui/setup/guides", []),
@@ -357,6 +366,7 @@ WITH_DATA = [
     ("credentials-aws-role", "/ui/credentials/aws/audit", []),
     ("credentials-absent", "/ui/credentials/pki/nothing", []),
     ("home", "/ui/home", [lambda site, person: person.await_text("Open work")]),
+    ("home-own-login", "/ui/home", ["Get a login of your own"]),
     ("health-accept", "/ui/operations/health", ["Accept"]),
     ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
@@ -381,7 +391,7 @@ WITH_DATABASE = [
 WITHOUT_DATA = [
     ("empty-secrets", "/ui/secrets/secret/", []),
     ("empty-credentials", "/ui/credentials/", []),
-    ("empty-refusals", "/ui/access/refusals", []),
+    ("empty-refusals", "/ui/inventory/audit", []),
     ("empty-people", "/ui/access/people", []),
     ("empty-groups", "/ui/access/people", ["Groups"]),
     ("empty-leases", "/ui/inventory/leases", []),

@@ -218,3 +218,17 @@ def test_shows_only_credentials_that_the_person_may_get(site, person):
     person.wait("no code", lambda: person.run("return /\\d/.test(document.querySelector('.digits').innerText)"))
     person.go("/ui/credentials/ssh/deploy")
     person.await_text("You cannot use this role")
+
+
+def test_asks_for_the_name_of_a_role_that_may_not_be_listed(site, person):
+    contents.add_totp(site)
+    site.root.write("sys/policies/acl/codes", policy='path "totp/code/git*" { capabilities = ["read"] }')
+    person.log_in(site.root.login("auth/token/create", policies=["codes"]).token, to="/ui/credentials/")
+    person.fill("Name of the role", "bank")
+    assert "allow none of them" not in person.text
+    person.press("Open")
+    person.await_text("do not allow these credentials from the role bank")
+    person.fill("Name of the role", "github")
+    person.press("Open")
+    person.press("Show code")
+    person.wait("no code", lambda: re.search(r"\d{3} ?\d{3}", person.text))

@@ -77,7 +77,7 @@ def test_adds_a_colleague_and_offers_to_give_access(site, person):
     person.await_text("Checked: ann can now read secret/")
 
 
-def test_an_administrator_has_at_most_18_destinations(site, person):
+def test_an_administrator_has_at_most_17_destinations(site, person):
     contents.add_pki(site)
     person.log_in()
     person.await_quiet()
@@ -87,7 +87,7 @@ def test_an_administrator_has_at_most_18_destinations(site, person):
         person.act("click", area, ".nav a")
         person.await_quiet()
         destinations.update(person.run(links))
-    assert 15 < len(destinations) <= 18, destinations
+    assert 15 < len(destinations) <= 17, destinations
 
 
 def test_shows_developers_their_engines_and_credentials(site, person):

@@ -1,6 +1,7 @@
 """How the scenes look: nothing is cut off, and axe-core finds no barriers.
 
-With `--pictures=FOLDER`, the tests look at every variant and take pictures. Otherwise, they look at the narrowest.
+With `--pictures=FOLDER`, the tests look at every variant and take pictures. Otherwise, they look at the narrowest,
+and check the links at the widest, too: a narrow page hides some of the text around them.
 """
 
 import base64
@@ -31,13 +32,15 @@ DISMISS = """document.querySelectorAll('dialog').forEach(dialog => dialog.close(
   document.querySelectorAll(':popover-open').forEach(menu => menu.hidePopover())"""
 
 # https://github.com/dequelabs/axe-core
-AXE = """return axe.run({resultTypes: ['violations'], preload: false}).then(({violations}) =>
+AXE = """return axe.run({resultTypes: ['violations'], preload: false, ...arguments[0]}).then(({violations}) =>
   violations.flatMap(({id, help, nodes}) => nodes.map(node => id + ': ' + help + ' ' + node.html.slice(0, 120))))"""
 
 
 class Inspection:
     def __init__(self, person, folder):
         self.person, self.folder = person, folder
+        if folder:
+            os.makedirs(folder, exist_ok=True)
         self.variants = EVERY_VARIANT if folder else NARROWEST
         self.axe = tools.file_of("axe-core", "axe.min.js").read_text()
         # The site whose open page can lead to the next scene.
@@ -64,12 +67,21 @@ class Inspection:
             if self.folder:
                 self.picture(os.path.join(self.folder, f"{name}-{scheme}-{width}.png"))
             problems = [f"is cut off: {element}" for element in person.run(OVERFLOW)[:3]]
-            problems += person.run(AXE if person.run("return 'axe' in window") else self.axe + "\n;" + AXE)
+            problems += person.run(AXE if person.run("return 'axe' in window") else self.axe + "\n;" + AXE, {})
             assert problems + person.problems() == [], f"{name}, {scheme}, {width}"
+        if not self.folder:
+            person.show_as(max(EVERY_VARIANT))
+            assert person.run(AXE, {"runOnly": ["link-in-text-block"]}) == [], f"{name}, wide"
+            person.show_as(width)
 
     def look_at_every_width(self, name):
         for width in self.variants:
             self.look(name, width)
+
+    def look_and_return(self, name):
+        """For a test that goes on with the page."""
+        self.look_at_every_width(name)
+        self.person.show_as(1280)
 
     def begin(self, site):
         self.stays_at = None
@@ -104,9 +116,7 @@ def each(listed):
 
 @pytest.fixture(scope="module")
 def inspection(module_person, pytestconfig):
-    if folder := pytestconfig.getoption("pictures"):
-        os.makedirs(folder, exist_ok=True)
-    return Inspection(module_person, folder)
+    return Inspection(module_person, pytestconfig.getoption("pictures"))
 
 
 @pytest.fixture(scope="module")

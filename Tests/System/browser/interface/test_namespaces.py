@@ -6,7 +6,7 @@ import pytest
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
 PAGES = """home secrets/ approvals access/policies access/logins access/people access/tokens access/mfa access/oidc
-inventory/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account"""
+inventory/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account inventory/audit"""
 FAILED_REQUESTS = """return performance.getEntriesByType('resource')
   .filter(({responseStatus}) => responseStatus >= 400 && responseStatus !== 404).map(({name}) => name)"""
 
@@ -36,9 +36,10 @@ def test_a_tenant_logs_in_and_gets_only_pages_that_work(site, person):
     log_in_as_ann(person)
     person.await_path("/ui/home?namespace=team")
     person.element("Namespace: team/")
-    person.press("Operations")
+    person.press("Secrets")
+    person.press("Old secrets")
     person.await_path("/ui/inventory/old-secrets?namespace=team")
-    assert not any(map(person.has, ("Health", "Snapshots")))
+    assert not any(map(person.has, ("Operations", "Health", "Snapshots")))
     person.run("performance.setResourceTimingBufferSize(5000)")
     for page in PAGES.split():
         person.follow(f"/ui/{page}?namespace=team")

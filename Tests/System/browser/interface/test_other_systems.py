@@ -101,7 +101,7 @@ def test_creates_tokens_for_kubernetes(site, person, api_server):
 
 
 def test_knows_the_warnings_of_the_server(site, person):
-    """Expiring issuers and overdue secrets lead to their pages."""
+    """Expiring issuers lead to their page. Overdue secrets are in Health only for those who cannot open their list."""
     root = site.root
     root.write("sys/mounts/pki", type="pki")
     root.write("pki/root/generate/internal", common_name="Short", issuer_name="short", key_type="ec", ttl="20s")
@@ -111,4 +111,14 @@ def test_knows_the_warnings_of_the_server(site, person):
     person.log_in(to="/ui/operations/health")
     person.element("Open pki")
     person.element("Review certificates")
-    assert person.run("return document.querySelector('.findings a[href$=\"/old-secrets\"]') !== null")
+    assert "overdue" not in person.text
+    person.follow("/ui/inventory/old-secrets")
+    person.press("Accept")
+    person.fill("Reason", "next week")
+    person.confirm("Accept")
+    person.await_text("“next week”")
+    person.press("Reopen")
+    person.element("Accept")
+    root.write("sys/policies/acl/watcher", policy='path "sys/*" { capabilities = ["read", "list", "sudo"] }')
+    person.log_in(root.login("auth/token/create", policies=["watcher"]).token, to="/ui/operations/health")
+    person.await_text("overdue for rotation")

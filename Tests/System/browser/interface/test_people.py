@@ -143,8 +143,6 @@ def test_appoints_administrators_from_above_and_new_ones(root, person):
     person.press("Appoint an administrator")
     person.choose("Person", "ann (root)")
     person.confirm("Appoint")
-    person.await_text("Members that are not of this namespace were not compared")
-    person.confirm("Change it anyway")
     person.await_text("Checked: ann (root) administers team/")
     ann.write("team/sys/mounts/kv", type="kv")
     ann.is_refused("GET", SECRET)

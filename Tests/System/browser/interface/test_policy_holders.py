@@ -51,7 +51,7 @@ def test_builds_a_rule_and_corrects_one_that_cannot_match(site, person):
 def test_leads_from_a_path_to_a_person_and_a_policy(site, person):
     id = site.root.login("auth/userpass/login/lea", password="pa55").read("auth/token/lookup-self")["entity_id"]
     site.root.write("identity/entity/id/" + id, name="Lea Lang")
-    person.log_in(to="/ui/access/explain?everybody&path=secret/data/deploy/key")
+    person.log_in(to="/ui/access/map?explain&everybody&path=secret/data/deploy/key")
     person.await_text("Group platform")
     assert "mona" not in person.text
     person.press("Lea Lang")

@@ -151,7 +151,7 @@ def test_explains_what_a_writer_cannot_do(site, person):
     person.await_text("Deleted the current version")
     assert site.root.answer("GET", "secret/data/billing/production/database").status == 404
     person.follow("/ui/access/")
-    person.await_path("/ui/access/explain")
+    person.await_path("/ui/access/map")
 
 
 def test_edits_and_restores_an_old_version(site, person):

@@ -100,6 +100,23 @@ def test_the_grid_is_for_stages_and_marks_what_production_shares(used, person):
     assert "harbor" not in person.run("return document.querySelector('.environments').innerText")
 
 
+def test_values_have_room_and_badges_do_not_hide_them(used, person):
+    used.root.write("secret/data/padded", data={"key": " visible "})
+    person.log_in(to="/ui/secrets/secret/padded")
+    person.press("Show key")
+    person.await_text("Who can read it")
+    assert "Age and rotation" not in person.text
+    boxes = """return ['coffer-value', '.shown', 'coffer-value .badge', '.value-row .tools']
+      .map(selector => document.querySelector(selector).getBoundingClientRect().toJSON())"""
+    for width, room in ((1360, 450), (320, 100)):
+        person.show_as(width)
+        person.await_quiet()
+        value, shown, badge, tools = person.run(boxes)
+        assert value["width"] > room and shown["width"] > 50 and badge["right"] <= tools["left"], width
+    person.follow("/ui/secrets/secret/shop/prod")
+    person.await_text("Age and rotation")
+
+
 def test_masks_do_not_hide_mistakes(used, person):
     person.log_in(to=f"/ui/secrets/{NESTED_MOUNT}/router")
     person.await_text("Empty text")

@@ -105,6 +105,12 @@ test('production is marked only where another stage has its value', () => {
   );
 });
 
+test('production shares no empty value', () => {
+  const sharedWith = (b) =>
+    rowsOf('', Array(2).fill({ fields: ['b'], content: { values: { b } } }), [false, true])[0].cells[1].sharedWith;
+  assert.deepEqual(['', null, ' ', 0].map(sharedWith), [undefined, undefined, 0, 0]);
+});
+
 test('the larger number of versions and the shorter time apply', () => {
   const own = { maxVersions: 3, deleteAfter: '1h30m0s', needsCas: false };
   const engine = { max_versions: 5, delete_version_after: '2h0m0s', cas_required: true };

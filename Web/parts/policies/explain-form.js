@@ -1,32 +1,30 @@
 // Why may somebody do something, or not?
 
 import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
-import { explained } from '../../parts/policies/explanation.js';
-import { field, form, select } from '../../parts/fields.js';
-import { accessorToExplain } from '../../parts/handed-over.js';
-import { namePicker, policyNames } from '../../parts/name-picker.js';
-import { pathAccess } from '../../parts/policies/path-access.js';
-import { page, section } from '../../parts/page.js';
-import { cleanAPIPath } from '../../parts/api-path.js';
 import { access } from '../../texts/access.js';
-
-export const path = 'access/explain';
+import { cleanAPIPath } from '../api-path.js';
+import { field, form, select } from '../fields.js';
+import { accessorToExplain } from '../handed-over.js';
+import { namePicker, policyNames } from '../name-picker.js';
+import { section } from '../page.js';
+import { explained } from './explanation.js';
+import { pathAccess } from './path-access.js';
 
 const t = access.explain;
-export const title = () => t.title;
 
-/** @returns {import('../../lib/rights.js').Needs} */
-export const needs = () => ({
+/** @type {import('../../lib/rights.js').Needs} */
+export const EXPLAIN_NEEDS = {
   me: ['sys/policies/explain-self', 'update'],
   others: ['sys/policies/explain', 'sudo'],
   everybody: ['sys/policies/who-can', 'sudo'],
   list: ['sys/policies/acl/', 'list'],
   edit: ['sys/policies/acl/new', 'update'],
-});
+};
 
-/** @param {{ place: import('../../lib/paths.js').Place, can: Record<string, boolean> }} shown */
-export function render({ place: { query }, can }) {
+/** @param {URLSearchParams} query a question to begin with @param {Record<string, boolean>} can */
+export function explainForm(query, can) {
   const asked = {
     path: query.get('path') ?? '',
     operation: query.get('operation') ?? 'read',
@@ -99,8 +97,9 @@ export function render({ place: { query }, can }) {
     () => who.value === 'policies' && policies.element,
   );
   if (asked.path) queueMicrotask(() => questions.requestSubmit());
-  return page(
-    { title: t.title, about: t.about },
+  return h(
+    'div',
+    { class: 'stack wide' },
     questions,
     () => reviewed.value && section(t.whoCan(reviewed.value.path), pathAccess(reviewed.value.path)),
     () =>

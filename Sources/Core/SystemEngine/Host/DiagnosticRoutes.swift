@@ -28,7 +28,8 @@ extension SystemEngine {
       help: """
         `state` is `complete` if the server has read all kinds, and `partial` if it may not list those in `forbidden`. \
         With `no_cluster`, `forbidden` (for pods) or `failed`, which has an `error`, the list is null. The result is \
-        cached for 15 seconds.
+        cached for 15 seconds. Each resource has the `roles` with which it logs in, as far as its manifests tell: the \
+        `mount`, such as auth/kubernetes/, and the `name`, which is empty for AppRole.
         """,
       [.read: { .data(try diagnostics($1).kubernetesResources()) }]),
     Route(

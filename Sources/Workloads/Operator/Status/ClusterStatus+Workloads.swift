@@ -54,6 +54,7 @@ extension ClusterStatus {
       var entry = StatusEntry(type, object, .notReady)
       entry.hasAgent = true
       entry.secrets = agent
+      entry.addRole(ofAgent: object)
       entry.workloads = ["\(type.kind)/\(object.name.name)"]
       entry.cause = "it cannot create a pod: \(refusal)"
       entries.append(entry)

@@ -41,6 +41,7 @@ package struct ClusterStatus {
     workloads = (pods ?? []).compactMap { Workload(.pod, $0) }
     let (existing, withAgents) = try addWorkloads()
     try addResources()
+    addDefaultRole(of: operatorNamespace)
     // Without any right, an empty list would look like good news.
     if entries.isEmpty { _ = try listed.get() }
     entries += (pods ?? []).compactMap { pod in Workload(.pod, pod).flatMap { StatusEntry(pod: pod, $0) } }
@@ -150,6 +151,13 @@ package struct ClusterStatus {
     }
   }
 
+  /// A resource that names no VaultAuth uses the operator's default.
+  private mutating func addDefaultRole(of operatorNamespace: String) {
+    let name = ObjectName(namespace: operatorNamespace, name: "default")
+    guard let auth = entries.first(where: { $0.kind == ResourceType.vaultAuth.kind && $0.name == name }) else { return }
+    for index in entries.indices where entries[index].usesDefaultAuth { entries[index].roles = auth.roles }
+  }
+
   /// Nil for a resource of another provider.
   private func entry(
     _ type: ResourceType, _ object: KubernetesObject, _ find: @escaping (ResourceType, ObjectName) -> KubernetesObject?
@@ -159,7 +167,13 @@ package struct ClusterStatus {
     if ready?.reason == SecretOrigin.frozenReason { entry.state = .frozen }
     if entry.state != .ready { entry.cause = ready?.message ?? "no operator has looked at it: check that one runs" }
     if entry.state == .ready, entry.isWatchDown { entry.cause = "its watch is down: " + PollingReporter.message }
+    if type == .vaultAuth || Self.delivering.contains(type) {
+      entry.roles = VaultResources.role(of: object, find: find).map { [$0] } ?? []
+    } else if Self.stores.contains(type) {
+      entry.roles = (try? SecretStore(object).vault())?.role.map { [$0] } ?? []
+    }
     if Self.delivering.contains(type) {
+      entry.usesDefaultAuth = (object.spec["vaultAuthRef"]?.stringValue ?? "").isEmpty
       entry.secrets.places = [[VaultResources.secretPath(of: object, find: find)]]
       entry.target = object.spec["destination"]?["name"]?.stringValue
     } else if type == .externalSecret || type == .pushSecret {
@@ -167,6 +181,7 @@ package struct ClusterStatus {
       if origins.hasForeignSource, origins.places.isEmpty, origins.isComplete { return nil }
       entry.secrets = UsedSecrets(places: origins.places, isComplete: origins.isComplete)
       entry.target = origins.target
+      entry.roles = origins.roles
     }
     if let target = entry.target {
       let users = workloads.filter { $0.namespace == object.name.namespace && $0.secrets.contains(target) }

@@ -1,6 +1,7 @@
 package import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 
 extension StatusEntry {
   package var json: JSONValue {
@@ -12,6 +13,7 @@ extension StatusEntry {
       "paths_are_complete": .bool(secrets.isComplete), "secret": .string(target ?? ""),
       "workloads": .strings(workloads), "watch_is_down": .bool(isWatchDown),
       "dead_credentials": .array(deadCredentials.map(\.json)),
+      "roles": .array(roles.map { ["mount": .string($0.mount), "name": .string($0.name)] }),
     ]
   }
 }

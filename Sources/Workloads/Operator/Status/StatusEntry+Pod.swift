@@ -2,6 +2,7 @@ internal import Injector
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 
 extension StatusEntry {
   /// A pod is ready here when its agent has let the application start, and still runs if it should.
@@ -10,6 +11,7 @@ extension StatusEntry {
     self.init(.pod, pod, .notReady)
     hasAgent = true
     secrets = agent
+    addRole(ofAgent: pod)
     workloads = [workload.name]
     if PodInspection.lacksAgent(.object(pod.json)) {
       state = .noAgent
@@ -23,5 +25,12 @@ extension StatusEntry {
       return
     }
     cause = ["state", "lastState"].compactMap { waiting[$0]?["terminated"]?["message"]?.stringValue }.first ?? ""
+  }
+
+  /// - Parameter object: a pod, or a workload with a template for pods.
+  mutating func addRole(ofAgent object: KubernetesObject) {
+    guard let pod = try? PodSecrets(.object(object.json)) else { return }
+    let namespace = ServerRequest.completePath(pod.loginNamespace, in: pod.namespace)
+    roles = [LoginRole(pod.role, mount: pod.mount, namespace: namespace)]
   }
 }

@@ -30,6 +30,9 @@ package struct StatusEntry: Sendable {
   /// Why it is not ready, or what to do about its watch.
   package internal(set) var cause = ""
   package internal(set) var secrets = UsedSecrets()
+  /// Those with which it logs in, as far as the manifests tell.
+  var roles: [LoginRole] = []
+  var usesDefaultAuth: Bool = false
   /// The Secret that it writes.
   package internal(set) var target: String?
   /// That use this Secret, or that own the pod, as `Kind/name`.

@@ -10,11 +10,14 @@ private enum Fields {
     "changes",
     "A list of writes to policies, groups, entities, users and roles, each with `path` and `data`. Null data deletes.")
   static let entity: Field<String> = .string("entity_id", "Compares only this entity.")
+  static let holder: Field<String> = .string(
+    "holder", "The API path of the group or role for `give`, such as auth/kubernetes/role/shop.")
   static let give: Field<String> = .string(
     "give",
     """
-    With `entity_id`: rules to give it. The response has a `policy` that adds them. It repeats the denials and \
-    approvals that these rules would hide, but never a right. `exceptions` lists where the access is still lacking.
+    With `entity_id` or `holder`: rules to give it. The response has a `policy` that adds them. It repeats the \
+    denials and approvals that these rules would hide, but never a right. `exceptions` lists where the access is \
+    still lacking. A hidden `list` is no loss where a KV engine has nothing to list.
     """
   ).asFreeText
   static let paths: Field<[String]> = .strings(
@@ -28,7 +31,7 @@ private enum Fields {
   static let subgroups: Field<[String]> = .strings("member_group_ids", "Its new subgroups.")
 
   static let all: [FieldDescription] =
-    [changes.description] + [entity, give, name, policy, group].map(\.description)
+    [changes.description] + [entity, holder, give, name, policy, group].map(\.description)
     + [paths, policies, members, subgroups].map(\.description)
 }
 
@@ -62,6 +65,9 @@ enum AccessPreview {
   private static func preview(_ call: Call) throws -> Reply {
     let paths = try call[Fields.paths] ?? []
     guard paths.count <= maxPaths else { throw EngineError.invalid("at most \(maxPaths) paths are allowed") }
+    if try call[Fields.holder] != nil, try call[Fields.give] == nil || entity(call) != nil {
+      throw EngineError.invalid("holder needs give, and no entity_id").concerning(Fields.holder.name)
+    }
     if let entity = try entity(call) { return try preview(for: entity, paths: paths, call) }
     guard paths.isEmpty else { throw EngineError.invalid("paths needs an entity_id") }
     return try call.namespace.runningOneReport { try preview(for: nil, paths: [], call) }
@@ -74,15 +80,18 @@ enum AccessPreview {
     var change = try ProposedChange(writes, directory, call)
     let person = try entity.map { try holder(of: $0, report, call) }
     var data: JSONObject = [:]
-    if let text = try call[Fields.give] {
-      guard let person else { throw EngineError.invalid("give needs an entity_id") }
+    let given = try call[Fields.give]
+    if let text = given {
+      guard let receiver = try person ?? namedHolder(directory, report, call) else {
+        throw EngineError.invalid("give needs an entity_id or a holder")
+      }
       if entity?.isDisabled == true { throw EngineError.invalid("the entity is disabled, so it can get no access") }
       let comparison = try HolderComparison(change, directory, call)
-      let policy = try comparison.policy(giving: wanted(text), to: person)
+      let policy = try comparison.policy(giving: wanted(text), to: receiver)
       data = try fields(of: policy, comparison, report)
-      if !policy.text.isEmpty { change.add(try Policy(name: AdditivePolicy.name, text: policy.text), to: person) }
+      if !policy.text.isEmpty { change.add(try Policy(name: AdditivePolicy.name, text: policy.text), to: receiver) }
     }
-    let comparison = try HolderComparison(change, directory, call)
+    let comparison = try HolderComparison(change, directory, call, emptyLists: given.map { _ in EmptyLists(call) })
     let judge: HolderReport.Judge = { [change] holder in
       guard let fields = comparison.fields(of: holder, paths: paths) else { return nil }
       return {
@@ -109,6 +118,17 @@ enum AccessPreview {
     var samples = TokenSamples()
     report.gaps += try LiveTokens(call).forEach(of: entity) { if $1 == .own { samples.add($0) } }
     return PolicyHolder(entity, tokens: samples[entity.id])
+  }
+
+  private static func namedHolder(_ directory: HolderDirectory, _ report: HolderReport, _ call: Call) throws
+    -> PolicyHolder?
+  {
+    guard let path = try call[Fields.holder] else { return nil }
+    guard let holder = directory.all.first(where: { $0.path == path && [.group, .role].contains($0.kind) }) else {
+      throw EngineError.invalid("there is no such group or role").concerning(Fields.holder.name)
+    }
+    if report.hides(holder) { throw EngineError.denied }
+    return holder
   }
 
   private static func entity(_ call: Call) throws -> Entity? {

@@ -29,13 +29,16 @@ final class HolderComparison {
   private let directory: HolderDirectory
   private let namespace: Namespace
   private let session: Session
+  private let emptyLists: EmptyLists?
   private let groupsAfter: ([String], [String]) -> [Group]
   private var known: [Key: [AccessDifference]] = [:]
   private var hasTemplates: [Login: Bool] = [:]
   private var readable: StringMap<Bool> = [:]
   private(set) var isCut: Bool = false
 
-  init(_ change: ProposedChange, _ directory: HolderDirectory, _ call: Call) throws {
+  /// - Parameter emptyLists: where a lost `list` does not count.
+  init(_ change: ProposedChange, _ directory: HolderDirectory, _ call: Call, emptyLists: EmptyLists? = nil) throws {
+    self.emptyLists = emptyLists
     self.change = change
     self.directory = directory
     namespace = try call.namespace
@@ -71,13 +74,19 @@ final class HolderComparison {
     var fields: JSONObject = [:]
     for effect in AccessDifference.Effect.allCases {
       // A new rule can hide the rights of a role that the holder will request in an emergency.
-      let found = effect == .loses ? certain + possible : certain
-      fields[effect.rawValue] = .array(try rules(found.map { ($0, $0.capabilities(effect)) }))
+      let found = try effect == .loses ? (certain + possible).map(loss) : certain.map { ($0, $0.capabilities(effect)) }
+      fields[effect.rawValue] = .array(try rules(found))
     }
     return fields
   }
 
-  /// The policy that gives an entity more access.
+  private func loss(by difference: AccessDifference) throws -> (AccessDifference, StringSet) {
+    let lost = difference.capabilities(.loses)
+    let others = lost.subtracting(["list", "scan"])
+    return (difference, try others != lost && emptyLists?.contains(difference.path) == true ? others : lost)
+  }
+
+  /// The policy that gives an entity, a group or a role more access.
   func policy(giving wanted: Policy, to holder: PolicyHolder) throws -> AdditivePolicy {
     try AdditivePolicy(
       giving: wanted,

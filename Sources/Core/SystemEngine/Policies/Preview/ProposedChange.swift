@@ -96,7 +96,12 @@ struct ProposedChange {
   /// Adds a policy that only this holder gets.
   mutating func add(_ policy: Policy, to holder: PolicyHolder) {
     policies[policy.name] = policy
-    attachments[holder.path.lowercased()] = policies(of: holder) + [policy.name]
+    if holder.kind == .group, var group = groups[holder.id] ?? identity.group(id: holder.id) {
+      group.policies.append(policy.name)
+      groups[group.id] = group
+    } else {
+      attachments[holder.path.lowercased()] = policies(of: holder) + [policy.name]
+    }
   }
 
   private static func namesObject(_ path: String, of kind: String) -> Bool {

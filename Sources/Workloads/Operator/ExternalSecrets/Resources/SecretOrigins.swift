@@ -1,7 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
-internal import Reconciliation
+package import Reconciliation
 internal import ResourceDefinitions
 
 /// The paths on the server behind an ExternalSecret or PushSecret, whatever its logins are.
@@ -10,6 +10,8 @@ package struct SecretOrigins {
   package private(set) var places: [[String]] = []
   /// The paths that its generators request.
   package private(set) var generatorPaths: [String] = []
+  /// Those with which its stores and generators log in.
+  package private(set) var roles: [LoginRole] = []
   /// False if a store or generator was not found, so that there are more.
   package private(set) var isComplete = true
   /// Whether a store or generator is one for another provider.
@@ -55,6 +57,7 @@ package struct SecretOrigins {
         if let generator {
           let settings = try DynamicSecretGenerator(generator)
           generatorPaths.append(settings.path)
+          addRole(of: settings.provider)
           add([settings.path], namespace: settings.provider.namespace)
         } else {
           isComplete = false
@@ -82,6 +85,10 @@ package struct SecretOrigins {
     if !places.contains(paths) { places.append(paths) }
   }
 
+  private mutating func addRole(of provider: VaultProvider) {
+    if let role = provider.role, !roles.contains(role) { roles.append(role) }
+  }
+
   private mutating func paths(_ reference: StoreReference?) throws(SyncFailure) -> (SecretPaths, namespace: String)? {
     guard let reference, let object = find(reference.type, reference.objectName(from: namespace)) else {
       isComplete = false
@@ -93,6 +100,7 @@ package struct SecretOrigins {
       return nil
     }
     let provider = try store.vault()
+    addRole(of: provider)
     return (SecretPaths(mount: provider.path, version: provider.version), provider.namespace)
   }
 }

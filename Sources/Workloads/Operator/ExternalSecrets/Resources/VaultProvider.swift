@@ -1,5 +1,6 @@
 internal import JSONText
 package import Primitives
+package import Reconciliation
 
 /// `spec.provider.vault` of a store, and `spec.provider` of a generator: a server and how to log in to it.
 package struct VaultProvider: Sendable, Equatable {
@@ -53,6 +54,17 @@ package struct VaultProvider: Sendable, Equatable {
     requiresCheckAndSet = fields.object("checkAndSet")?.flag("required") ?? false
     login = try StoreLogin(auth)
   }
+
+  /// Nil for a login with a token or a password.
+  package var role: LoginRole? {
+    switch login {
+    case .kubernetes(let path, let role, _), .jwt(let path, let role, _), .certificate(let path, let role, _, _):
+      LoginRole(role, mount: path, namespace: loginNamespace)
+    case .appRole(let path, _, _): LoginRole("", mount: path, namespace: loginNamespace)
+    case .token, .password: nil
+    }
+  }
+
   /// Whether a reference names no namespace. In a ClusterSecretStore it then means that of whoever uses the store.
   package var dependsOnUser: Bool {
     ([authoritySource?.entry, clientCertificate, clientKey].compactMap(\.self).map(\.namespace) + login.namespaces)

@@ -34,19 +34,32 @@ extension VaultResources {
     of object: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
   ) -> String {
     var login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
-    let reference = object.spec.text("vaultAuthRef")
-    if !reference.isEmpty,
-      let found = find(.vaultAuth, ObjectName(reference: reference, namespace: object.name.namespace))
-    {
-      let global = found.spec.object("vaultAuthGlobalRef")
-      let name = ObjectName(
-        namespace: global.text("namespace").isEmpty ? found.name.namespace : global.text("namespace"),
-        name: global.text("name").isEmpty && global.flag("allowDefault") ? "default" : global.text("name"))
-      login.namespace =
-        AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(.vaultAuthGlobal, name)?.spec).namespace
-    }
+    login.namespace = authSettings(of: object, find: find)?.namespace ?? ""
     let request = request(of: object, login)
     return ServerRequest.completePath(request.path, in: request.namespace)
+  }
+
+  /// Of a VaultAuth, or of a resource that names one. Nil if that is not found.
+  package static func role(
+    of object: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
+  ) -> LoginRole? {
+    authSettings(of: object, find: find).map {
+      LoginRole($0.fields.text("role"), mount: $0.mount, namespace: $0.namespace)
+    }
+  }
+
+  private static func authSettings(
+    of object: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
+  ) -> AuthSettings? {
+    let reference = object.spec.text("vaultAuthRef")
+    let named =
+      reference.isEmpty ? nil : find(.vaultAuth, ObjectName(reference: reference, namespace: object.name.namespace))
+    guard let found = object.kind == ResourceType.vaultAuth.kind ? object : named else { return nil }
+    let global = found.spec.object("vaultAuthGlobalRef")
+    let name = ObjectName(
+      namespace: global.text("namespace").isEmpty ? found.name.namespace : global.text("namespace"),
+      name: global.text("name").isEmpty && global.flag("allowDefault") ? "default" : global.text("name"))
+    return AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(.vaultAuthGlobal, name)?.spec)
   }
 
   private static func request(of object: KubernetesObject, _ login: LoginSettings) -> ServerRequest {

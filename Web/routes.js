@@ -46,6 +46,10 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['approvals/:accessor', () => import('./views/approvals/request.js')],
   ['setup/namespaces', () => import('./views/namespaces/namespaces.js')],
 
+  // Applications
+  ['access/applications', () => import('./views/applications/applications.js')],
+  ['access/applications/**', () => import('./views/applications/application.js')],
+
   // Identity
   ['access/people', () => import('./views/identity/people.js')],
   ['access/people/group/:id', () => import('./views/identity/group.js')],

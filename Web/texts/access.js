@@ -117,6 +117,8 @@ export const access = {
       access_role: 'Access role',
       token: 'Token',
     },
+    application: 'Application',
+    program: 'One identity of a program',
     externalGroup: 'External group',
     bounds: /** @type {Record<string, string>} */ ({
       bound_service_account_names: 'ServiceAccounts',

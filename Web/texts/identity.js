@@ -6,7 +6,7 @@ const entities = (count) => (count === 1 ? '1 person' : `${count} people`);
 export const identity = {
   people: {
     title: 'People and groups',
-    about: 'Everybody who can log in, programs included. Groups give their policies to all members.',
+    about: 'Everybody who can log in, apart from applications. Groups give their policies to all members.',
     entities: 'People',
     neverLoggedIn: 'never logged in',
     lastLogin: 'Last login',

@@ -12,6 +12,10 @@ export const ownership = {
   replace: (place) => `Replace the block in ${place} by this one. Keep its references to secrets and variables.`,
   /** @param {string} place */
   add: (place) => `Add this block to ${place}:`,
+  withPolicy: 'The lines begin with its new policy. Add that, too, unless the files have it.',
+  inApplication:
+    'Add these lines to its block, if the secret is in the engine that kv_mount names. If the path belongs to another ' +
+    'application, let that one share it, and add it to reads instead.',
   /** @param {string} place */
   remove: (place) => `Delete the block in ${place}.`,
   /** @param {string} path @param {string} place */

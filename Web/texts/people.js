@@ -5,6 +5,7 @@ const policies = (names) => `the ${names.length === 1 ? 'policy' : 'policies'} $
 const ALL_OF_IT = 'Removing this also ends all other access that it gives.';
 
 export const people = {
+  title: 'People',
   /** @param {string} name */
   actionsFor: (name) => `Actions for ${name}`,
   noDirectory: 'This needs the right to list entities, auth methods and their users.',
@@ -13,13 +14,19 @@ export const people = {
   edits: {
     /** @param {string} path */
     needs: (path) => `Your policies do not let you change ${path}`,
+    /** @param {string} path */
+    deleted: (path) => `${path} does not exist any more.`,
+    /** @param {string} path @param {string[][]} fields with their earlier values */
+    sideEffects: (path, fields) =>
+      `More than the policies of ${path} changed while it was saved, so they were put back. Check these fields: ` +
+      `${fields.map(([name, value]) => `${name} (it was ${value})`).join(', ')}.`,
     ownEntry:
       'You cannot change your own entry: the default policy lets you only read it, and its rule is more specific than ' +
       'your others. Join a group, or ask another administrator. Nothing was changed.',
     /** @param {string} reason */
     undone: (reason) => `${reason} The steps before were undone.`,
     /** @param {string} reason */
-    halfDone: (reason) => `${reason} Not all steps before could be undone. Look at the person’s policies and groups.`,
+    halfDone: (reason) => `${reason} Not all steps before could be undone. Look at their policies and groups.`,
   },
 
   add: {
@@ -54,7 +61,19 @@ export const people = {
     /** @param {string} name */
     title: (name) => `Give ${name} access`,
     person: 'Person',
-    choose: 'Choose a person',
+    group: 'Group',
+    application: 'Application',
+    who: 'Give it to',
+    kinds: { application: 'An application', group: 'A group', person: 'A person' },
+    choose: { application: 'Choose an application', group: 'Choose a group', person: 'Choose a person' },
+    /** @param {string} name */
+    theGroup: (name) => `the group ${name}`,
+    members: {
+      give: 'Its members have this without a new login, unless a policy of their own restricts it.',
+      remove: 'This applies to its members at once. They can still have the access in other ways.',
+    },
+    admitsOthers: 'The role does not admit the same logins as were shown. Look at them again. Nothing was changed.',
+    olderTokens: 'A token from an earlier login can have other policies.',
     what: 'Access to',
     ways: { secrets: 'A secret or folder', existing: 'Groups and policies' },
     path: 'Secret or folder',
@@ -84,12 +103,16 @@ export const people = {
     /** @param {string} name @param {string} access */
     works: (name, access) => `Checked: ${name} can now ${access}`,
     /** @param {string} name @param {string} access */
+    worksAfterLogin: (name, access) => `Checked: from its next login, ${name} can ${access}`,
+    /** @param {string} name @param {string} access */
     already: (name, access) => `Checked: ${name} can already ${access}`,
     unchanged: 'Nothing was changed, because another rule would add nothing.',
     repeated: 'The policy repeats these restrictions, which it would lift otherwise. They stay if their source ends:',
-    newcomer: 'A person without other access',
+    newcomer: 'Somebody without other access',
     /** @param {string} name */
     assigned: (name) => `${name} has these groups and policies now, without a new login.`,
+    /** @param {string} name */
+    attached: (name) => `Checked: ${name} has these policies now.`,
     /** @param {string} name */
     through: (name) => `The access comes from the policy ${name}.`,
     except: /** @type {Record<string, (name: string) => string>} */ ({
@@ -114,7 +137,8 @@ export const people = {
       text: `Membership in ${name}`,
       note:
         (names.length ? `It gives ${policies(names)}.` : 'It gives no policy.') +
-        (roles.length ? ` Members can request temporary access: ${roles.join(', ')}.` : ''),
+        (roles.length ? ` Members can request temporary access: ${roles.join(', ')}.` : '') +
+        ' Leaving the group also ends all other access that it gives.',
     }),
     /** @param {string} name */
     external: (name) => ({
@@ -174,6 +198,16 @@ export const people = {
     savedBut: (name, what) => `Your change is saved, but ${name} still has ${what}. The ticked sources will end.`,
     /** @param {string[]} names */
     mayRemain: (names) => `Access has not ended: tokens that were issued keep ${policies(names)}. See its “Holders”.`,
+    /** @param {string} name */
+    aboutPolicies: (name) => `The ticked policies are taken from ${name}, with all that they give. Their other holders keep them.`,
+    /** @param {string} name */
+    policy: (name) => `The policy ${name}`,
+    /** @param {string} name */
+    otherPolicy: (name) => `The policy ${name}, which comes from a parent group or the auth method`,
+    /** @param {string} name */
+    noPolicies: (name) => `No policy is assigned to ${name}, apart from the default one.`,
+    /** @param {string} name @param {string} what */
+    endedForLogins: (name, what) => `Checked: new logins of ${name} no longer have ${what}.`,
     elsewhere: 'These cannot be ended here:',
     nothingChosen: 'Tick what should end.',
     /** @param {string} name @param {string} what */

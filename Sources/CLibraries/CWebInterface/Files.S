@@ -23,6 +23,12 @@
   FILE("lib/window.js") \
   FILE("parts/api-path.js") \
   FILE("parts/applications/address.js") \
+  FILE("parts/applications/admitted.js") \
+  FILE("parts/applications/deliveries.js") \
+  FILE("parts/applications/live-tokens.js") \
+  FILE("parts/applications/logins.js") \
+  FILE("parts/applications/role-table.js") \
+  FILE("parts/applications/roles.js") \
   FILE("parts/approvals/held.js") \
   FILE("parts/approvals/requests.js") \
   FILE("parts/approvals/waiting.js") \
@@ -153,6 +159,7 @@
   FILE("parts/operations/nodes.js") \
   FILE("parts/operations/pgp-key.js") \
   FILE("parts/operations/problems.js") \
+  FILE("parts/operations/resources.js") \
   FILE("parts/operations/restore.js") \
   FILE("parts/operations/schedule-table.js") \
   FILE("parts/operations/schedules.js") \
@@ -171,7 +178,9 @@
   FILE("parts/people/groups.js") \
   FILE("parts/people/known-secrets.js") \
   FILE("parts/people/offboard.js") \
+  FILE("parts/people/recipients.js") \
   FILE("parts/people/remove-access.js") \
+  FILE("parts/people/remove-policies.js") \
   FILE("parts/people/secret-policy.js") \
   FILE("parts/people/sources.js") \
   FILE("parts/people/task-dialog.js") \
@@ -256,6 +265,7 @@
   FILE("texts/access-map.js") \
   FILE("texts/access.js") \
   FILE("texts/activity.js") \
+  FILE("texts/applications.js") \
   FILE("texts/approvals.js") \
   FILE("texts/credentials.js") \
   FILE("texts/designs.js") \
@@ -274,6 +284,8 @@
   FILE("texts/tools.js") \
   FILE("views.css") \
   FILE("views/absent.js") \
+  FILE("views/applications/application.js") \
+  FILE("views/applications/applications.js") \
   FILE("views/approvals/inbox.js") \
   FILE("views/approvals/request.js") \
   FILE("views/area.js") \

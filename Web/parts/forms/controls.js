@@ -102,10 +102,11 @@ function choice(field, { label, hint, error, initial }) {
 function names(field, { label, hint, error, initial, mount }) {
   const isAny = signal(Boolean(field.anyLabel) && isEqual(initial, ['*']));
   const options = { chosen: isAny.peek() ? [] : initial, hint, error };
+  const among = field.among?.filter(([id]) => !field.unoffered?.has(id) || options.chosen?.includes(id));
   const { element, values } =
-    field.isDesigned && field.among
-      ? checkboxes(label, field.among, options)
-      : namePicker(label, { ...options, choices: field.among ?? suggestionsFor(field, mount) });
+    field.isDesigned && among
+      ? checkboxes(label, among, options)
+      : namePicker(label, { ...options, choices: among ?? suggestionsFor(field, mount) });
   const input = element.querySelector('input[list]');
   input?.setAttribute('placeholder', field.example ?? t.listHint);
   if (field.anyLabel) {

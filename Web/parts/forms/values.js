@@ -15,6 +15,7 @@ import { forServer, secondsOf } from './durations.js';
  * @property {Json} [default] Missing if only the server knows it.
  * @property {string[]} [choices]
  * @property {import('../name-picker.js').Choice[]} [among] The IDs that it takes, with the names that people pick.
+ * @property {Set<string>} [unoffered] Those of them that a list shows only if it has them already.
  * @property {boolean} [takesOthers] It also takes IDs that are not among those.
  * @property {boolean} [isDesigned] It hides its name in the API, and shows all of `among` as boxes.
  * @property {string} [example]

@@ -60,6 +60,7 @@ export const AREAS = [
     icon: 'shield',
     key: 'a',
     pages: [
+      { path: 'access/applications', need: ['sys/auth', 'read'], alternatives: [['sys/policies/roles/', 'sudo']] },
       { path: 'access/people', need: ['identity/entity/id/', 'list'] },
       { path: 'access/map', need: ['sys/policies/map', 'sudo'] },
       { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },

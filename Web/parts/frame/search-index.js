@@ -4,9 +4,10 @@ import { href } from '../../lib/paths.js';
 import { may } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { texts } from '../../texts.js';
+import { applicationPage } from '../applications/address.js';
 import { addressOf, roles } from '../credentials/credentials.js';
-import { entities, groups, nameOf } from '../identity/identity.js';
-import { COLLECTIONS, authMethods } from '../mounts/auth-methods.js';
+import { entities, groups, isProgram, nameOf } from '../identity/identity.js';
+import { COLLECTIONS, authMethods, rolesIn } from '../mounts/auth-methods.js';
 import { mounts } from '../mounts/mounts.js';
 import { namesAt } from '../name-picker.js';
 import { allowedAreas } from './areas.js';
@@ -62,8 +63,8 @@ async function people(signal) {
   if (!(await may('identity/entity/id/', false, 'list'))) return [];
   return (await entities(signal)).map((entity) => ({
     label: nameOf(entity),
-    hint: t.person,
-    icon: 'person',
+    hint: isProgram(entity) ? t.program : t.person,
+    icon: isProgram(entity) ? 'cube' : 'person',
     address: href(`access/people/${entity.id}`),
     keywords: entity.aliases?.map(({ name }) => name).join(' '),
   }));
@@ -116,9 +117,10 @@ async function authMethodsAndRoles(signal) {
   if (!(await may('sys/auth', false, 'read'))) return [];
   const methods = await authMethods(signal);
   const lists = methods.flatMap(({ path, type }) =>
-    (COLLECTIONS[type] ?? []).map((name) =>
-      listed(`auth/${path}${name}/`, `access/logins/${path}${name}/`, { hint: `auth/${path}${name}`, icon: 'lock' }),
-    ),
+    (COLLECTIONS[type] ?? []).map((name) => {
+      const page = name === rolesIn(type) ? applicationPage(path, '') : `access/logins/${path}${name}/`;
+      return listed(`auth/${path}${name}/`, page, { hint: `auth/${path}${name}`, icon: 'lock' });
+    }),
   );
   /** @type {Result[]} */
   const own = methods.map(({ path, type }) => ({

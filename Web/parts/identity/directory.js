@@ -6,7 +6,7 @@ import { may, readIfAllowed } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { plainType } from '../mounts/mounts.js';
 import { foreignName, linkIfReadable } from '../policies/holders.js';
-import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
+import { choicesOf, isProgram, listWithInfo, nameOf, sortedByName } from './identity.js';
 
 /** @typedef {import('./identity.js').Entity} Entity */
 /** @typedef {{ id: string, name: string, type: string }} AuthMethod `id` is its accessor. */
@@ -96,7 +96,8 @@ export function resolved(ids, all) {
 }
 
 /** For a field of a generated form that takes IDs. @param {Entity[] | null | undefined} items @param {string} [help] */
-export const pickedFrom = (items, help) => (items ? { among: choicesOf(items), ...(help && { help }) } : {});
+export const pickedFrom = (items, help) =>
+  items ? { among: choicesOf(items), unoffered: new Set(items.filter(isProgram).map(({ id }) => id)), ...(help && { help }) } : {};
 
 /** @param {Entity} entity */
 export function entityLink(entity) {

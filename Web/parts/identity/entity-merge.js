@@ -12,7 +12,7 @@ import { loaded } from '../forms/loaded.js';
 import { badges, facts } from '../page.js';
 import { message } from '../states.js';
 import { changed } from './editing.js';
-import { aliasText, choicesOf, methodOf, nameOf } from './identity.js';
+import { aliasText, choicesOf, isProgram, methodOf, nameOf } from './identity.js';
 import { groupBadges } from './lists.js';
 
 /** @typedef {import('./identity.js').WholeEntity} WholeEntity */
@@ -29,7 +29,7 @@ export const mergeInto = (target, directory) =>
     t.title(nameOf(target)),
     (close) => {
       const chosen = signal('');
-      const others = choicesOf(directory.entities ?? []).filter(([id]) => id !== target.id);
+      const others = choicesOf(directory.entities?.filter((one) => isProgram(target) || !isProgram(one)) ?? []).filter(([id]) => id !== target.id);
       const onchange = (/** @type {{ target: HTMLSelectElement }} */ event) => (chosen.value = event.target.value);
       return [
         field(t.duplicate, { control: select([['', t.choose], ...others], { onchange }), hint: t.hint }),

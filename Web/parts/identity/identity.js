@@ -3,10 +3,11 @@
 import { request } from '../../lib/api.js';
 import { texts } from '../../texts.js';
 
+/** @typedef {'programs' | 'people' | 'unknown'} UsedBy */
 /** @typedef {{ id: string, name: string, mount_accessor: string, mount_path: string, mount_type: string }} Alias */
 /**
  * @typedef {{ id: string, name: string, person?: string, disabled?: boolean, isAbove?: boolean, aliases?: Alias[],
- *   direct_group_ids?: string[], last_login?: string | null }} Entity As a list has it.
+ *   direct_group_ids?: string[], last_login?: string | null, used_by?: UsedBy }} Entity As a list has it.
  */
 /** @typedef {{ id: string, name: string, num_member_entities: number, alias?: Alias }} Group As a list has it. */
 /**
@@ -15,7 +16,7 @@ import { texts } from '../../texts.js';
  */
 /**
  * @typedef {Details & { aliases: Alias[], disabled: boolean, direct_group_ids: string[], inherited_group_ids:
- *   string[] }} WholeEntity
+ *   string[], used_by?: UsedBy }} WholeEntity
  */
 /**
  * @typedef {Details & { type: 'internal' | 'external', alias: Alias | { id: undefined }, member_entity_ids: string[] |
@@ -28,6 +29,9 @@ import { texts } from '../../texts.js';
  */
 export const nameOf = ({ name, person, aliases }) =>
   person || (/^entity_[0-9a-f]{8}$/.test(name) && aliases?.[0]?.name) || name;
+
+/** Only if the server is certain. @param {{ used_by?: UsedBy }} entity */
+export const isProgram = ({ used_by: users }) => users === 'programs';
 
 /** The auth method of an alias; its accessor if it is disabled. @param {Alias} alias */
 export const methodOf = ({ mount_path: path, mount_accessor: accessor }) =>

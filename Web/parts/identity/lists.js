@@ -8,7 +8,7 @@ import { badges, facts } from '../page.js';
 import { filteredTable } from '../policies/holders.js';
 import { time } from '../time.js';
 import { entityLink, groupLink, resolved } from './directory.js';
-import { aliasText, methodOf, nameOf } from './identity.js';
+import { aliasText, isProgram, methodOf, nameOf } from './identity.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
 /** @typedef {import('./identity.js').Entity} Entity */
@@ -56,7 +56,7 @@ export const entityTable = (rows, none, more = []) =>
           {
             label: t.name,
             sort: nameOf,
-            content: (entity) => withTile(icon('person'), entityLink(entity), ' ', stateOf(entity)),
+            content: (entity) => withTile(icon(isProgram(entity) ? 'cube' : 'person'), entityLink(entity), ' ', stateOf(entity)),
           },
           {
             label: identity.aliases.title,

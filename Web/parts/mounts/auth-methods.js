@@ -19,6 +19,9 @@ export const COLLECTIONS = {
   token: ['roles'],
 };
 
+/** The list with the roles that a login can name, if the type has one. @param {string} type */
+export const rolesIn = (type) => COLLECTIONS[type]?.find((name) => name === 'role' || name === 'certs');
+
 /**
  * @typedef {{ path: string, type: string, description: string, accessor: string, config: Record<string, any> }} Method
  *   `path` ends with a slash.

@@ -12,7 +12,8 @@ const t = operations.kubernetes;
  * @typedef {{ state: 'complete' | 'partial' | 'no_cluster' | 'forbidden' | 'failed', error: string,
  *   forbidden: string[], read_at: string | null }} Reading
  * @typedef {{ kind: string, namespace: string, name: string, state: 'Ready' | 'NotReady' | 'Unknown' | 'NoAgent',
- *   cause: string, paths: string[], paths_are_complete: boolean, secret: string, workloads: string[] }} Resource
+ *   cause: string, paths: string[], paths_are_complete: boolean, secret: string, workloads: string[],
+ *   roles: { mount: string, name: string }[] }} Resource
  * @typedef {Reading & { resources: Resource[] | null }} Status `resources` is null if the cluster was not read.
  */
 

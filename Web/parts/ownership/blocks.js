@@ -11,11 +11,17 @@ import { methodOf } from '../identity/identity.js';
 const POLICIES = 'sys/policies/acl/';
 
 /**
- * @param {string} path
- * @param {Record<string, any>} body
- * @returns {Promise<string | null>} null if the person cannot see all that the block needs
+ * With those of the policies that it needs.
+ * @param {import('./owners.js').Write} change
+ * @returns {Promise<string | null>} null if the person cannot see all that the blocks need
  */
-export async function blockAfter(path, body) {
+export async function blocksAfter(change) {
+  const blocks = await Promise.all([...(change.needs ?? []), change].map(({ path, body }) => blockAfter(path, body ?? {})));
+  return blocks.includes(null) ? null : blocks.join('\n\n');
+}
+
+/** @param {string} path @param {Record<string, any>} body */
+async function blockAfter(path, body) {
   if (path.startsWith(POLICIES)) return policyBlock(path.slice(POLICIES.length), body.policy);
   if (path.startsWith('identity/group/')) return groupBlock(path, body);
   const subject = await subjectAt(path, false);

@@ -6,7 +6,13 @@ import { ownership as t } from '../../texts/ownership.js';
 import { command } from '../command.js';
 import { confirm } from '../confirm.js';
 
-/** @typedef {{ path: string, body: Record<string, any> | null }} Write Without a body, it deletes the object. */
+/**
+ * @typedef {object} Write
+ * @property {string} path
+ * @property {Record<string, any> | null} body Without one, it deletes the object.
+ * @property {Write[]} [needs] The policies that its block refers to, and that files have to declare with it.
+ * @property {string} [inApplication] The lines that have the same effect in an `app` block.
+ */
 /** @typedef {{ owner: string | null, declared: boolean, position?: string, application?: string }} Claim */
 
 /**
@@ -35,19 +41,32 @@ export async function requireConsent(writes) {
   return consent === 'temporary';
 }
 
-/** @param {Write} change */
-async function noticeFor({ path, body }) {
-  /** @type {Claim | null} */
-  const claim = (await read('sys/internal/ui/owner', { query: { path }, quiet: true, accept: [404] })).data;
-  if (!claim?.owner || (!claim.declared && !body)) return null;
+/** @param {Write} change @returns {Promise<Claim | null>} */
+const claimTo = async ({ path }) =>
+  (await read('sys/internal/ui/owner', { query: { path }, quiet: true, accept: [404] })).data;
+
+/** @param {Write} change @returns {Promise<Node | null>} */
+async function noticeFor(change) {
+  const { path, body, needs = [], inApplication } = change;
+  const claim = await claimTo(change);
+  if (!claim?.owner) {
+    // Files that prune would still delete a policy that they do not declare.
+    for (const needed of needs) if ((await claimTo(needed))?.declared === false) return noticeFor(needed);
+    return null;
+  }
+  if (!claim.declared && !body) return null;
   const place = t.place(claim.owner, claim.position);
-  if (claim.application) return h('p', null, t.ofApplication(path, claim.application, place));
+  if (claim.application) {
+    const lines = inApplication && [h('p', null, t.inApplication), command(inApplication, t.lines)];
+    return h('div', { class: 'stack tight' }, h('p', null, t.ofApplication(path, claim.application, place)), lines);
+  }
   if (!body) return h('p', null, t.remove(place));
-  const block = await (await import('./blocks.js')).blockAfter(path, body);
+  const block = await (await import('./blocks.js')).blocksAfter(change);
   return h(
     'div',
     { class: 'stack tight' },
     h('p', null, block ? (claim.declared ? t.replace : t.add)(place) : t.edit(path, place)),
+    block && needs.length > 0 && h('p', null, t.withPolicy),
     block && command(block, t.lines),
   );
 }

@@ -4,6 +4,7 @@ import { forgetRights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { people as t } from '../../texts/people.js';
+import { isProgram } from '../identity/identity.js';
 import { giveAccess } from './give-access.js';
 import { offboard } from './offboard.js';
 import { removeAccess } from './remove-access.js';
@@ -26,7 +27,7 @@ export function actionsFor(someone, can) {
   // People who offboard themselves could not finish it.
   const isOther = !someone.id || someone.id !== person.peek()?.entity;
   return [
-    ...(someone.disabled ? [] : [item(t.give.action, giveAccess, 'primary')]),
+    ...(someone.disabled || isProgram(someone) ? [] : [item(t.give.action, giveAccess, 'primary')]),
     ...(can.review ? [item(t.remove.action, removeAccess)] : []),
     ...(can.review && isOther ? [item(t.offboard.action, offboard, 'danger')] : []),
   ];

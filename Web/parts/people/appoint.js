@@ -13,7 +13,7 @@ import { holdersPath, readReview } from '../policies/review.js';
 import { message } from '../states.js';
 import { addColleague } from './add-colleague.js';
 import { allOrNothing, applyEdit, membersOf, previewEdits, requireLasting, requireRights } from './edits.js';
-import { personPicker } from './give-access.js';
+import { personPicker } from './recipients.js';
 import { taskDialog } from './task-dialog.js';
 
 const t = people.appoint;

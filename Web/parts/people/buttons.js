@@ -10,26 +10,30 @@ import { loaded } from '../operations/loaded.js';
 
 const t = access.review;
 
-/** @param {() => import('../../lib/dom.js').Child} draw */
-const forAdministrators = (draw) =>
-  loaded(
-    () => rights({ change: ['identity/entity/id/*', 'update'] }),
-    (can) => can.change && draw(),
-  );
+const ENTITIES = 'identity/entity/id/*';
+
+/** A grant changes a person, or creates a policy for a group or a role. */
+export const mayGive = async () =>
+  Object.values(await rights({ people: [ENTITIES, 'update'], policies: ['sys/policies/acl/*', 'create', 'update'] })).includes(true);
+
+/** @param {string} path of the API */
+export const giveAccessAt = async (path) => (await import('./give-access.js')).giveAccess(undefined, path);
 
 /** @param {string} path of the API @param {() => unknown} done */
-export function giveButton(path, done) {
-  const give = async () => (await import('./give-access.js')).giveAccess(undefined, path).then(done);
-  return forAdministrators(() => h('div', null, button(t.give, give)));
-}
+export const giveButton = (path, done) =>
+  loaded(mayGive, (isAllowed) => isAllowed && h('div', null, button(t.give, () => giveAccessAt(path).then(done))));
 
 /** @param {import('./sources.js').Scope} scope @param {() => unknown} done @returns {import('../table.js').Column<Holder>} */
 export const removalColumn = (scope, done) => ({
   label: t.actions,
   content(holder) {
     const isPerson = holder.kind === 'entity' || (holder.kind === 'user' && holder.mount_type === 'userpass');
-    if (!isPerson || holder.hidden || holder.namespace !== undefined) return null;
+    const hasList = holder.kind === 'role' || holder.kind === 'group';
+    if (!(isPerson || hasList) || holder.hidden || holder.namespace !== undefined) return null;
     const remove = async () => (await import('./withdrawal.js')).removeAccessOf(holder, scope).then(done);
-    return forAdministrators(() => button(t.remove, remove, { name: `${t.remove}: ${holder.person ?? holder.name}` }));
+    return loaded(
+      () => rights({ change: [hasList ? (holder.path ?? '') : ENTITIES, 'update'] }),
+      (can) => can.change && button(t.remove, remove, { name: `${t.remove}: ${holder.person ?? holder.name}` }),
+    );
   },
 });

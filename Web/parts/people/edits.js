@@ -1,14 +1,18 @@
-// Adds names to lists of users, entities and groups, or removes them. Everything else in these objects stays.
+// Adds names to lists of users, roles, entities and groups, or removes them. Everything else in these objects stays.
 
 import { read, write } from '../../lib/api.js';
+import { asText, isEqual } from '../../lib/json.js';
 import { may } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
 import { errorText } from '../fields.js';
+import { subjectAt } from '../forms/subject.js';
+import { updateOf } from '../forms/update.js';
+import { bodyOf, isEmpty } from '../forms/values.js';
 import { requireConsent } from '../ownership/owners.js';
 import { changesOf, previewOf } from '../policies/consequences.js';
 
-/** @typedef {{ path: string, field: string, add?: any[], remove?: string[] }} Edit */
+/** @typedef {{ path: string, field: string, add?: any[], remove?: string[], forFiles?: Pick<Write, 'needs' | 'inApplication'> }} Edit */
 /** @typedef {import('../ownership/owners.js').Write} Write */
 /** @typedef {() => Promise<() => Promise<unknown>>} Step It returns what undoes it. */
 
@@ -20,24 +24,47 @@ export const membersOf = (groupId) => ({ path: `identity/group/id/${groupId}`, f
 /** @param {string} entityId */
 export const policiesOf = (entityId) => ({ path: `identity/entity/id/${entityId}`, field: 'policies' });
 
-/** @param {Edit} edit @returns {Promise<Write & { before: string[] }>} */
-async function writeFor({ path, field, add = [], remove = [] }) {
-  const { data } = await read(path, { quiet: true });
-  /** @type {string[]} */
-  const before = data[field] ?? [];
-  const kept = before.filter((name) => !remove.includes(name.toLowerCase()));
-  // A write to an LDAP user replaces its groups.
-  const body = { ...(data.groups && { groups: data.groups }), [field]: [...new Set([...kept, ...add])] };
-  return { path, body, before };
+/** A write to a user or a role resets some fields that it omits. @param {string} path */
+async function storedAt(path) {
+  if (!path.startsWith('auth/')) return { data: (await read(path, { quiet: true })).data, resent: {} };
+  const subject = await subjectAt(path, false);
+  if (subject.state !== 'stored') throw new Error(subject.state === 'unread' ? t.needs(path) : t.deleted(path));
+  const { data, fields } = subject;
+  return { data, resent: bodyOf(fields, updateOf(subject, {}, {}, data)) };
+}
+
+/** @param {Edit} edit @returns {Promise<Write & { body: Record<string, any>, stored: Record<string, any> }>} */
+async function writeFor({ path, field, add = [], remove = [], forFiles }) {
+  const { data, resent } = await storedAt(path);
+  const kept = (data[field] ?? []).filter((/** @type {string} */ name) => !remove.includes(name.toLowerCase()));
+  const names = [...new Set([...kept, ...add])];
+  // A read has the older name only while the last write had it, and tools compare it with their files.
+  const older = field === 'token_policies' && 'policies' in data && { policies: names };
+  return { path, body: { ...resent, ...older, [field]: names }, stored: data, ...forFiles };
+}
+
+/** The fields of a user or role that a write has changed beside its policies. @param {string} path @param {Record<string, any>} before */
+async function sideEffects(path, before) {
+  if (!path.startsWith('auth/')) return [];
+  const { data: after } = await read(path, { quiet: true });
+  const isSame = (/** @type {string} */ name) =>
+    isEqual(before[name] ?? null, after[name] ?? null) || (isEmpty(before[name]) && isEmpty(after[name]));
+  return Object.keys({ ...before, ...after }).filter((name) => !/^(token_)?policies$/.test(name) && !isSame(name));
 }
 
 /** Reads the list just before, because a dialog may have been open for long. @param {Edit} edit @returns {ReturnType<Step>} */
 export async function applyEdit(edit) {
-  const { body, before } = await writeFor(edit);
+  const { body, stored } = await writeFor(edit);
   await write(edit.path, body);
+  /** @type {string[]} */
+  const before = stored[edit.field] ?? [];
   const add = before.filter((name) => edit.remove?.includes(name.toLowerCase()));
-  const remove = edit.add?.filter((name) => !before.includes(name));
-  return () => applyEdit({ ...edit, add, remove });
+  const inverse = { ...edit, add, remove: edit.add?.filter((name) => !before.includes(name)) };
+  const changed = await sideEffects(edit.path, stored);
+  if (changed.length === 0) return () => applyEdit(inverse);
+  // The other fields stay as they are, because somebody else may have changed them.
+  await write(edit.path, (await writeFor(inverse)).body);
+  throw new Error(t.sideEffects(edit.path, changed.map((name) => [name, asText(stored[name] ?? null, 0)])));
 }
 
 /** Makes all steps, or none. @param {Step[]} steps */
@@ -74,7 +101,7 @@ function writesFor(edits) {
   return Promise.all(joined.map(writeFor));
 }
 
-/** What the edits would do to one person. @param {string} id @param {Edit[]} edits @param {Write[]} [others] */
+/** What the edits would do. @param {string} id of a person, or empty for everybody @param {Edit[]} edits @param {Write[]} [others] */
 export const previewEdits = async (id, edits, others = []) =>
   previewOf({ entity_id: id, changes: changesOf([...others, ...(await writesFor(edits))]) });
 

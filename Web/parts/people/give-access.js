@@ -1,17 +1,22 @@
-// Gives a person access to secrets, or groups and policies. It applies at once, also to present logins.
+// Gives a person, a group or an application access to secrets, or existing policies. No stored policy is edited.
 
 import { read, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { signal } from '../../lib/signals.js';
+import { signal, untracked } from '../../lib/signals.js';
+import { applications } from '../../texts/applications.js';
+import { ownership } from '../../texts/ownership.js';
 import { people } from '../../texts/people.js';
+import { isApplication, loadRoles } from '../applications/roles.js';
 import { checkboxes, radios } from '../choices.js';
+import { command } from '../command.js';
 import { confirm } from '../confirm.js';
-import { field, select } from '../fields.js';
+import { hcl } from '../forms/as-code.js';
 import { assignablePolicies } from '../forms/designs.js';
 import { loaded } from '../forms/loaded.js';
-import { everybody, loadDirectory, withEntity } from '../identity/directory.js';
-import { choicesOf, nameOf } from '../identity/identity.js';
+import { loadDirectory } from '../identity/directory.js';
+import { choicesOf } from '../identity/identity.js';
 import { mounts } from '../mounts/mounts.js';
+import { blocksAfter } from '../ownership/blocks.js';
 import { confirmSurprises, consequences, previewOf } from '../policies/consequences.js';
 import { replacePolicy } from '../policies/policy-editor.js';
 import { gapsOf } from '../policies/review.js';
@@ -29,12 +34,14 @@ import {
   requireRights,
 } from './edits.js';
 import { joinableGroups } from './groups.js';
+import { personRecipient, recipientPicker } from './recipients.js';
 import { isAbsent, policyFor, policyText, rulesAt, targetOf, typedForm } from './secret-policy.js';
 import { taskDialog } from './task-dialog.js';
 
 /** @typedef {import('../identity/identity.js').Entity} Entity */
 /** @typedef {import('../../lib/dom.js').Child} Child */
-/** @typedef {{ fields: Child, give: (someone: Entity) => Promise<(() => Child) | void> }} Way */
+/** @typedef {import('./recipients.js').Recipient} Recipient */
+/** @typedef {{ fields: Child, give: (recipient: Recipient) => Promise<(() => Child) | void> }} Way */
 
 const t = people.give;
 
@@ -63,40 +70,50 @@ const editsFor = (id, groupIds, policies) => [
   ...(policies.length ? [{ ...policiesOf(id), add: policies }] : []),
 ];
 
-/** @param {Entity[]} all @param {string} label */
-export function personPicker(all, label) {
-  const active = all.filter(({ disabled }) => !disabled);
-  const options = choicesOf(active).map(([, name], index) => /** @type {[string, string]} */ ([String(index), name]));
-  const control = /** @type {HTMLSelectElement} */ (select([['', t.choose], ...options], { required: true }));
-  return { element: field(label, { control }), value: () => active[Number(control.value)] };
-}
-
 /** @param {Entity} [given] @param {string} [path] of the API, to suggest */
-export async function giveAccess(given, path) {
-  const [directory, engines, policies] = await Promise.all([
+export const giveAccess = (given, path) => giveDialog(given && personRecipient(given), path);
+
+/** @param {Recipient} recipient */
+export const giveAccessTo = (recipient) => giveDialog(recipient);
+
+/** @param {Recipient} [given] @param {string} [path] */
+async function giveDialog(given, path) {
+  const [directory, listing, engines, policies] = await Promise.all([
     loadDirectory(),
+    given ? null : loadRoles(),
     mounts(),
     assignablePolicies(),
     secretTree().start(),
   ]);
   const suggested = path ? typedForm(path, engines) : '';
   const isAboutSecrets = path ? suggested !== '' : engines.some(({ type }) => type === 'kv');
-  await taskDialog(given ? t.title(nameOf(given)) : t.action, () => {
-    const picker = personPicker(given ? [] : (everybody(directory) ?? []), t.person);
+  await taskDialog(given ? t.title(given.name) : t.action, () => {
+    const picker = given
+      ? { fields: null, kind: () => given.kind, chosen: () => given }
+      : recipientPicker(directory, listing?.roles.filter(isApplication) ?? []);
     /** @type {Record<string, Way>} */
-    const ways = { secrets: toSecrets(suggested, engines), existing: toExisting(directory, policies ?? [], given) };
+    const ways = { secrets: toSecrets(suggested, engines), existing: toExisting(directory, policies ?? [], picker) };
     const way = signal(isAboutSecrets ? 'secrets' : 'existing');
+    const wayChoice = () => {
+      const labels = Object.entries({ ...t.ways, ...(picker.kind() !== 'person' && { existing: t.policies }) });
+      // The first button gets the focus.
+      return radios(t.what, isAboutSecrets ? labels : labels.reverse(), way);
+    };
+    const introduction = () => {
+      const recipient = picker.chosen();
+      return untracked(() => recipient?.before?.('give'));
+    };
     return {
       label: t.action,
       fields: [
-        !given && picker.element,
-        // The first button gets the focus.
-        radios(t.what, isAboutSecrets ? Object.entries(t.ways) : Object.entries(t.ways).reverse(), way),
+        picker.fields,
+        introduction,
+        wayChoice,
         Object.entries(ways).map(([name, { fields }]) =>
           h('div', { class: 'stack', hidden: () => way.value !== name }, fields),
         ),
       ],
-      perform: () => ways[way.peek()].give(given ?? picker.value()),
+      perform: () => ways[way.peek()].give(/** @type {Recipient} */ (picker.chosen())),
     };
   });
 }
@@ -112,7 +129,7 @@ function toSecrets(suggested, engines) {
   };
   return {
     fields: [element, radios(t.level, Object.entries(t.levels), level), rules],
-    async give(someone) {
+    async give(recipient) {
       const target = targetOf(typed.peek(), engines);
       if (typeof target === 'string') {
         problem.value = target;
@@ -120,39 +137,64 @@ function toSecrets(suggested, engines) {
       }
       const shown = target.mount.path + target.key;
       if ((await isAbsent(target)) && !(await confirm(t.absent(shown, target.isFolder)))) return input.focus();
-      return giveSecrets(await withEntity(someone), target, level.peek());
+      return giveSecrets(recipient, target, level.peek());
     },
   };
 }
 
+/** What an `app` block needs to read the same. @param {import('./secret-policy.js').Target} target */
+const applicationLines = ({ key, isFolder }) =>
+  isFolder ? `folders = ${hcl([key.slice(0, -1)])}` : `secret ${hcl(key)} {}`;
+
 /**
  * The server writes the policy, so that it keeps denials and approvals. Asked again afterwards, it finds nothing to gain.
- * @param {Entity} someone
+ * @param {Recipient} recipient
  * @param {import('./secret-policy.js').Target} target
  * @param {string} level
  * @returns {Promise<(() => Child) | void>}
  */
-async function giveSecrets(someone, target, level) {
-  const [{ id }, who, wanted] = [someone, nameOf(someone), policyText(target, level)];
+async function giveSecrets(recipient, target, level) {
+  const [{ list, entityId }, who, wanted] = [await recipient.prepare(), recipient.name, policyText(target, level)];
   const what = t.access(t.levels[level], target.mount.path + target.key);
-  const ask = () => previewOf({ entity_id: id, give: wanted });
+  const ask = () => previewOf({ ...(entityId ? { entity_id: entityId } : { holder: list.path }), give: wanted });
   const plan = await ask();
-  if (plan?.policy === '') return () => [verdict(plan, who, t.already(who, what)), h('p', null, t.unchanged)];
+  if (plan?.policy === '')
+    return () => [verdict(plan, who, t.already(who, what)), h('p', null, t.unchanged), recipient.before && h('p', null, t.olderTokens)];
   const { name, policy, isNew } = await policyFor(target, level, plan?.policy ?? wanted);
-  const [path, edit] = [`sys/policies/acl/${name}`, { ...policiesOf(id), add: [name] }];
-  await requireRights([edit], isNew ? [path] : []);
+  const creation = { path: `sys/policies/acl/${name}`, body: { policy } };
+  const inApplication = level === 'read' && target.key ? applicationLines(target) : undefined;
+  const edit = { ...list, add: [name], forFiles: { needs: [creation], inApplication } };
+  await requireRights([edit], isNew ? [creation.path] : []);
   if (!(await confirmSurprises(plan, 'give'))) return;
-  const isUndone = await requireLasting([], isNew ? [{ path, body: { policy } }] : []);
-  const create = () => replacePolicy(name, null, policy).then(() => () => remove(path));
+  const isUndone = await (entityId ? requireLasting([], isNew ? [creation] : []) : requireLasting([edit]));
+  const create = () => replacePolicy(name, null, policy).then(() => () => remove(creation.path));
   await allOrNothing([...(isNew ? [create] : []), () => applyEdit(edit)]);
   const result = await ask();
   return () => [
     isUndone && message('warning', people.undone),
-    verdict(result, who, t.works(who, what)),
+    verdict(result, who, (recipient.kind === 'application' ? t.worksAfterLogin : t.works)(who, what)),
+    recipient.after?.('give'),
     h('p', { class: 'muted' }, t.through(name)),
     !!plan?.repeated?.length && h('div', { class: 'muted' }, t.repeated, ruleList(plan.repeated)),
+    !isUndone && recipient.kind === 'application' && linesForFiles(list.path, [creation]),
   ];
 }
+
+/**
+ * Files that have not announced themselves can manage a role, too.
+ * @param {string} path of the role
+ * @param {import('../ownership/owners.js').Write[]} [needs]
+ */
+const linesForFiles = (path, needs) =>
+  h(
+    'details',
+    { class: 'fold as-code' },
+    h('summary', null, applications.files.summary),
+    loaded(
+      () => blocksAfter({ path, body: {}, needs }),
+      (lines) => lines && [h('p', null, applications.files.about), command(lines, ownership.lines)],
+    ),
+  );
 
 /** @param {import('../policies/consequences.js').Preview | null} answer @param {string} who @param {string} success */
 function verdict(answer, who, success) {
@@ -166,29 +208,37 @@ function verdict(answer, who, success) {
 /**
  * @param {import('../identity/directory.js').Directory} directory
  * @param {import('../name-picker.js').Choice[]} choices of policies
- * @param {Entity} [given]
+ * @param {Omit<ReturnType<typeof recipientPicker>, 'fields'>} picker
  * @returns {Way}
  */
-function toExisting(directory, choices, given) {
+function toExisting(directory, choices, { kind, chosen }) {
   const groups = checkboxes(t.groups, choicesOf(joinableGroups(directory)));
   const policies = checkboxes(t.policies, choices);
+  const groupIds = () => (kind() === 'person' ? groups.values() : []);
   return {
-    fields: [groups.element, policies.element, () => allowedBy(groups.values(), policies.values(), given?.id)],
-    async give(someone) {
-      const [groupIds, names] = [groups.values(), policies.values()];
-      if (groupIds.length + names.length === 0) throw new Error(t.nothingChosen);
-      const { id } = await withEntity(someone);
-      const edits = editsFor(id, groupIds, names);
+    fields: [
+      h('div', { hidden: () => kind() !== 'person' }, groups.element),
+      policies.element,
+      () => allowedBy(groupIds(), policies.values(), chosen()?.id),
+    ],
+    async give(recipient) {
+      const [joined, names] = [groupIds(), policies.values()];
+      if (joined.length + names.length === 0) throw new Error(t.nothingChosen);
+      const { list, entityId } = await recipient.prepare();
+      const edits = entityId ? editsFor(entityId, joined, names) : [{ ...list, add: names }];
       await requireRights(edits);
-      if (!(await confirmSurprises(await previewEdits(id, edits), 'give'))) return;
+      if (!(await confirmSurprises(await previewEdits(entityId, edits), 'give'))) return;
       const isUndone = await requireLasting(edits);
       await allOrNothing(edits.map((edit) => () => applyEdit(edit)));
-      const { data } = await read(policiesOf(id).path);
-      const held = [...data.direct_group_ids, ...(data.policies ?? [])];
-      const works = !data.disabled && [...groupIds, ...names].every((one) => held.includes(one));
+      const { data } = await read(list.path);
+      const held = [...(data.direct_group_ids ?? []), ...(data[list.field] ?? [])];
+      const works = !data.disabled && [...joined, ...names].every((one) => held.includes(one));
+      const success = (entityId ? t.assigned : t.attached)(recipient.name);
       return () => [
-        works ? message('good', t.assigned(nameOf(someone))) : message('warning', t.ineffective(nameOf(someone))),
+        works ? message('good', success) : message('warning', t.ineffective(recipient.name)),
         isUndone && message('warning', people.undone),
+        recipient.after?.('give'),
+        !isUndone && recipient.kind === 'application' && linesForFiles(list.path),
       ];
     },
   };

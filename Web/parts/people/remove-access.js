@@ -36,9 +36,10 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
   const endable = found.sources.filter(({ end }) => end);
   if (endable.length === 0) return resultDialog(t.title(name), () => verdict(name, scope, found));
   const others = found.sources.filter(({ end }) => !end);
-  const chosen = new Set(endable);
+  // Leaving a group is out of proportion to one secret, so it has to be chosen.
+  const chosen = new Set(endable.filter(({ isMembership }) => !(scope.path && isMembership)));
   const box = (/** @type {Source} */ source) =>
-    check(sourceText(source), { checked: true, onchange: () => chosen.delete(source) || chosen.add(source) });
+    check(sourceText(source), { checked: chosen.has(source), onchange: () => chosen.delete(source) || chosen.add(source) });
   return taskDialog(t.title(name), () => ({
     label: t.action,
     kind: 'primary danger',

@@ -20,6 +20,7 @@ import { lineagesOf, policiesIn } from './groups.js';
  * @property {string} [note] what else ends with it, or who can end it
  * @property {() => Promise<unknown>} [end] missing if it cannot be ended here for this person alone
  * @property {[path: string, capability: string]} [needs] for `end`, if that is no edit
+ * @property {boolean} [isMembership]
  * @property {boolean} [isRefused] the administrator may not end it
  * @property {import('./edits.js').Edit} [edit] what `end` writes
  */
@@ -164,7 +165,7 @@ async function ofGroups({ id, direct_group_ids: groupIds }, roles, counts, isAll
       policies,
       requestable.map(({ name }) => name),
     );
-    return endedBy(wording, { ...membersOf(group.id), remove: [id] });
+    return endedBy({ ...wording, isMembership: true }, { ...membersOf(group.id), remove: [id] });
   });
 }
 

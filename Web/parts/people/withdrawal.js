@@ -6,13 +6,18 @@ import { people } from '../../texts/people.js';
 import { loadDirectory, personAt } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { warn } from '../toast.js';
+import { groupRecipient, roleRecipient } from './recipients.js';
 import { removeAccess } from './remove-access.js';
+import { removePolicies } from './remove-policies.js';
 import { sourcesOf } from './sources.js';
 
 const t = people.remove;
 
-/** @param {import('../policies/holders.js').Holder} holder an entity or a user @param {import('./sources.js').Scope} scope */
-export async function removeAccessOf({ id, name = '', person, path = '' }, scope) {
+/** @param {import('../policies/holders.js').Holder} holder an entity, a user, a group or a role @param {import('./sources.js').Scope} scope */
+export async function removeAccessOf(holder, scope) {
+  const { kind, id = '', name = '', person, path = '' } = holder;
+  if (kind === 'group') return removePolicies(groupRecipient({ id, name }), scope);
+  if (kind === 'role') return removePolicies(roleRecipient(/** @type {import('../applications/roles.js').Role} */ (holder)), scope);
   const someone = id ? { id, name, person } : personAt(await loadDirectory(), path);
   if (!someone) throw new Error(people.noDirectory);
   await removeAccess(someone, scope);

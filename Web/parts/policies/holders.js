@@ -7,6 +7,7 @@ import { rights } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
+import { applicationPage } from '../applications/address.js';
 import { filterBox, fits } from '../filter.js';
 import { badges } from '../page.js';
 import { table } from '../table.js';
@@ -24,6 +25,7 @@ import { table } from '../table.js';
  * @property {string} [namespace] if it is above the page's
  * @property {string} [mount]
  * @property {string} [mount_type]
+ * @property {import('../identity/identity.js').UsedBy} [used_by] of a role or an entity
  * @property {{ type?: string, disabled?: boolean, issue_time?: string, expire_time?: string | null,
  *   entity_id?: string, created_by?: string, requester_groups?: string[] }} [details] Roles have their bounds here.
  */
@@ -75,23 +77,46 @@ function nameOf({ kind, hidden, name: own = '', person: name = own, id, path = '
   if (namespace !== present) return foreignName(name, namespace);
   if (kind === 'entity') return linkIfReadable(name, path, `access/people/${id}`);
   if (kind === 'group') return linkIfReadable(name, path, `access/people/group/${id}`);
+  if (kind === 'role' && mount) return linkIfReadable(name, path, applicationPage(mount, name));
   return mount ? linkIfReadable(name, path, `access/logins/${path.slice('auth/'.length)}`) : name;
 }
 
 /** @param {Holder} holder */
-const kindOf = ({ kind, details }) => (details?.type === 'external' ? t.externalGroup : t.kinds[kind]);
+const isApplication = ({ kind, used_by: users }) => kind === 'role' && users === 'programs';
+
+/** @param {Holder} holder */
+const kindOf = (holder) =>
+  holder.details?.type === 'external' ? t.externalGroup : isApplication(holder) ? t.application : t.kinds[holder.kind];
 
 /** @param {Holder} holder */
 const placeOf = ({ kind, mount }) => (mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '');
 
-/** For sentences: "ann", or "Role shop in kubernetes/". @param {Holder} holder */
+/** For sentences: "ann", or "Application shop in kubernetes/". @param {Holder} holder */
 export const holderName = (holder) => holder.person ?? `${kindOf(holder)} ${holder.name ?? t.hidden}${placeOf(holder)}`;
 
 /** Without the users and tokens that the row of their entity stands for. @template {Holder} T @param {T[]} rows */
 export const oneRowForEachPerson = (rows) => rows.filter(({ represented }) => !represented);
 
+/**
+ * Without the entities of programs that have nothing but what the row of their role shows.
+ * @template {Holder & Sourced & { allowed?: string[] }} T
+ * @param {T[]} rows
+ */
+export function oneRowForEachApplication(rows) {
+  const roles = rows.filter(({ kind }) => kind === 'role');
+  const isCovered = (/** @type {T} */ { namespace, sources, allowed = [] }) =>
+    sources.every(({ kind }) => kind === 'role' || kind === 'token') &&
+    roles.some(
+      (role) =>
+        role.namespace === namespace &&
+        sources.some(({ path }) => path && path === role.path) &&
+        allowed.every((action) => role.allowed?.includes(action)),
+    );
+  return rows.filter((row) => row.kind !== 'entity' || row.used_by !== 'programs' || row.direct || !isCovered(row));
+}
+
 /** Who can log in with a role, such as its ServiceAccounts and namespaces. @param {Holder} holder */
-const boundsOf = ({ details = {} }) =>
+export const boundsOf = ({ details = {} }) =>
   Object.entries(details)
     .filter(([name]) => /^(bound|allowed)_/.test(name))
     .map(([name, value]) => {
@@ -102,11 +127,12 @@ const boundsOf = ({ details = {} }) =>
 /** @param {Holder} holder @param {{ isLinked?: boolean }} [options] */
 export function holderCell(holder, { isLinked = true } = {}) {
   const { kind, id, mount_type: type = '', details } = holder;
-  const about = kind === 'token' && id ? id : !holder.person && kindOf(holder) + placeOf(holder);
+  const isProgram = kind === 'entity' && holder.used_by === 'programs';
+  const about = kind === 'token' && id ? id : isProgram ? t.program : !holder.person && kindOf(holder) + placeOf(holder);
   return h(
     'div',
     { class: 'holder' },
-    h('span', { class: 'tile' }, ICONS[kind] ? icon(ICONS[kind]) : mountIcon(type)),
+    h('span', { class: 'tile' }, ICONS[kind] ? icon(isProgram ? 'cube' : ICONS[kind]) : mountIcon(type)),
     h(
       'div',
       null,
@@ -167,10 +193,11 @@ export function filteredTable(rows, columns, { label, textsOf }) {
   );
 }
 
-/** People first. @template {Holder} T @param {T[]} holders */
+/** Applications first, and then people. @template {Holder} T @param {T[]} holders */
 export const inOrder = (holders) =>
   [...holders].sort(
     (one, other) =>
+      Number(isApplication(other)) - Number(isApplication(one)) ||
       KINDS.indexOf(one.kind) - KINDS.indexOf(other.kind) ||
       (one.person ?? one.name ?? '').localeCompare(other.person ?? other.name ?? '', texts.language),
   );
@@ -183,7 +210,7 @@ export const inOrder = (holders) =>
  * @param {import('../table.js').Column<T>[]} [last]
  */
 export function holderTables(all, columns, last = []) {
-  const holders = oneRowForEachPerson(all);
+  const holders = oneRowForEachApplication(oneRowForEachPerson(all));
   const textsOf = (/** @type {T} */ row) =>
     [row.person, row.name, row.id, placeOf(row), kindOf(row), boundsOf(row), row.policies, row.allowed]
       .flat()

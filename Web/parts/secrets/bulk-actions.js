@@ -6,10 +6,12 @@ import { href } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { texts } from '../../texts.js';
+import { access } from '../../texts/access.js';
 import { tools } from '../../texts/secret-tools.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
 import { button, field, form } from '../fields.js';
+import { giveAccessAt, mayGive } from '../people/buttons.js';
 import { message } from '../states.js';
 import { runForEach } from './bulk-run.js';
 import { gridAddress } from './environments.js';
@@ -27,15 +29,18 @@ const SAMPLE = 20;
 export async function bulkActions(paths) {
   // As in `mayCreate`, a name that nobody uses stands for the secrets of a folder.
   const sample = await Promise.all(paths.slice(0, SAMPLE).map((path) => secretAt(path.replace(/\/$/, '/new'))));
-  const [{ map }, ...answers] = await Promise.all([
+  const [{ map }, canGive, ...answers] = await Promise.all([
     rights({ map: ['sys/policies/map', 'sudo'] }),
+    mayGive(),
     ...sample.map((secret) => rights(secretNeeds(secret))),
   ]);
   const can = Object.fromEntries(Object.keys(answers[0]).map((name) => [name, answers.some((one) => one[name])]));
-  const { isVersioned } = sample[0];
+  const { isVersioned, mount } = sample[0];
+  const give = async () => giveAccessAt(apiPath(await secretAt(paths[0]), 'data'));
   /** @type {Item[]} */
   const items = [
     paths.length === 1 && map && { label: t.access, icon: 'shield', href: href('access/map', { path: paths[0] }) },
+    paths.length === 1 && canGive && mount.type === 'kv' && { label: access.review.give, icon: 'plus', action: give },
     ...transferActions(paths, isVersioned, can),
     can.metadata && can.editMetadata && { label: t.setOwner, icon: 'person', action: () => setOwner(paths) },
     can.removeCurrent && deleteCurrentAction(paths),

@@ -2,6 +2,7 @@
 
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
 import { choiceInAddress, refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -12,7 +13,7 @@ import { loadDirectory } from '../../parts/identity/directory.js';
 import { discard, editEntity } from '../../parts/identity/editing.js';
 import { ENROLMENT_NEEDS, enrolmentState, loadEnrolments, mfaMethods } from '../../parts/identity/enrolment.js';
 import { mergeInto } from '../../parts/identity/entity-merge.js';
-import { nameOf } from '../../parts/identity/identity.js';
+import { isProgram, nameOf } from '../../parts/identity/identity.js';
 import { detailsOf, groupBadges } from '../../parts/identity/lists.js';
 import { auditEntries } from '../../parts/inventories/audit-entries.js';
 import { menu } from '../../parts/menu.js';
@@ -27,6 +28,7 @@ import { message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
 import { map } from '../../texts/access-map.js';
+import { applications } from '../../texts/applications.js';
 import { identity } from '../../texts/identity.js';
 import { people } from '../../texts/people.js';
 
@@ -36,6 +38,9 @@ export const path = 'access/people/:id';
 
 const t = identity.people;
 export const title = () => t.title;
+
+/** @type {import('../../parts/page.js').Above} */
+const IDENTITIES = [applications.title, 'access/applications', { tab: 'identities' }];
 
 /** @param {import('../../lib/paths.js').Place} place @returns {import('../../lib/rights.js').Needs} */
 export const needs = ({ params: { id } }) => ({
@@ -57,9 +62,11 @@ export async function load({ params: { id } }, signal) {
     mfaMethods(signal),
     loadEnrolments(signal),
   ]);
+  const listed = directory.entities?.find((one) => one.id === id);
   const entity = /** @type {import('../../parts/identity/identity.js').WholeEntity} */ ({
     ...data,
-    person: directory.entities?.find((one) => one.id === id)?.person,
+    person: listed?.person,
+    used_by: listed?.used_by,
   });
   return { entity, directory, methods: methods.filter(({ type }) => type === 'totp'), enrolments };
 }
@@ -98,9 +105,10 @@ export function render({ data, can }) {
   return page(
     {
       title: nameOf(entity),
-      above: directory.entities ? [[t.title, 'access/people']] : [],
+      above: directory.entities ? [isProgram(entity) ? IDENTITIES : [t.title, 'access/people']] : [],
       actions: actions(data, can),
     },
+    isProgram(entity) && message('info', applications.identities.one, ' ', h('a', { href: href('access/applications') }, applications.identities.link), '.'),
     entity.disabled && message('warning', h('b', null, t.disabled), h('div', null, t.disabledHint)),
     can.audit
       ? tabs(

@@ -4,17 +4,22 @@ import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { forgetRights } from '../../lib/rights.js';
+import { refresh } from '../../lib/router.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { aliasSection } from '../../parts/identity/aliases.js';
 import { loadDirectory, possibleMembers, resolved } from '../../parts/identity/directory.js';
 import { discard, editGroup } from '../../parts/identity/editing.js';
 import { detailsOf, entityTable, groupBadges } from '../../parts/identity/lists.js';
 import { page, section } from '../../parts/page.js';
+import { giveAccessTo } from '../../parts/people/give-access.js';
+import { groupRecipient } from '../../parts/people/recipients.js';
 import { consequences, previewOf } from '../../parts/policies/consequences.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { empty } from '../../parts/states.js';
 import { map } from '../../texts/access-map.js';
 import { identity } from '../../texts/identity.js';
+import { people } from '../../texts/people.js';
 
 export const path = 'access/people/group/:id';
 
@@ -42,6 +47,7 @@ export function render({ data: { group, directory }, can }) {
     const text = h('div', { class: 'stack' }, h('p', null, t.deleteGroupHint), consequences(preview));
     await discard({ path: `identity/group/id/${id}`, name, text, next: 'access/people' });
   };
+  const give = () => giveAccessTo(groupRecipient(group)).then(forgetRights).then(refresh);
   const hint = type === 'external' ? t.joinAtLogin : can.edit && t.noMembersHint;
   return page(
     {
@@ -50,6 +56,7 @@ export function render({ data: { group, directory }, can }) {
       above: [[t.title, 'access/people']],
       actions: [
         linkButton(map.title, href('access/map', { group: id })),
+        can.edit && button(people.give.action, give),
         can.edit && button(t.edit, () => editGroup(group, directory), { kind: 'primary', icon: icon('edit') }),
         can.remove && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
       ],

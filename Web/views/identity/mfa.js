@@ -9,6 +9,7 @@ import { everybody, listIfAllowed, loadDirectory } from '../../parts/identity/di
 import { changed, discard, edit, unusedName } from '../../parts/identity/editing.js';
 import { ENFORCEMENTS, enforcementTable, newEnforcement } from '../../parts/identity/enforcements.js';
 import { ENROLMENT_NEEDS, enrolmentState, loadEnrolments, mfaMethods } from '../../parts/identity/enrolment.js';
+import { isProgram } from '../../parts/identity/identity.js';
 import { copyable, entityTable, sectionWith, withTile } from '../../parts/identity/lists.js';
 import { rowActions } from '../../parts/identity/row-actions.js';
 import { SELF_SERVICE_NEEDS, selfServiceItems } from '../../parts/identity/self-service.js';
@@ -69,6 +70,8 @@ export function render({ data, can }) {
     );
 
   const enrolments = signal(data.enrolments);
+  const isConcerned = (/** @type {import('../../parts/identity/identity.js').Entity} */ entity) =>
+    !isProgram(entity) || Object.values(data.enrolments ?? {}).some((ids) => ids.has(entity.id));
   /** @type {import('../../parts/table.js').Column<import('../../parts/identity/identity.js').Entity>[]} */
   const columns = names.methods
     .filter(({ type }) => type === 'totp')
@@ -90,7 +93,7 @@ export function render({ data, can }) {
       t.enrolments,
       rowMenu(t.enrolments, selfServiceItems(names, can)),
       names.entities
-        ? entityTable(everybody(names) ?? [], h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
+        ? entityTable(everybody(names)?.filter(isConcerned) ?? [], h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
         : forbidden(),
     ),
   );

@@ -1,13 +1,16 @@
-// Entities and groups.
+// People, their groups, and the roles with which they log in.
 
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
 import { go, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
+import { roleTable } from '../../parts/applications/role-table.js';
+import { isForPeople, loadRoles } from '../../parts/applications/roles.js';
 import { attempt, button } from '../../parts/fields.js';
+import { loaded } from '../../parts/forms/loaded.js';
 import { everybody, groupLink, loadDirectory } from '../../parts/identity/directory.js';
 import { newEntity, newGroup } from '../../parts/identity/editing.js';
-import { aliasText, nameOf } from '../../parts/identity/identity.js';
+import { aliasText, isProgram, nameOf } from '../../parts/identity/identity.js';
 import { entityTable, overview, withTile } from '../../parts/identity/lists.js';
 import { SELF_SERVICE_NEEDS, selfServiceItems } from '../../parts/identity/self-service.js';
 import { menu } from '../../parts/menu.js';
@@ -17,6 +20,7 @@ import { addColleague } from '../../parts/people/add-colleague.js';
 import { filteredTable } from '../../parts/policies/holders.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
+import { applications } from '../../texts/applications.js';
 import { identity } from '../../texts/identity.js';
 import { people } from '../../texts/people.js';
 
@@ -41,7 +45,7 @@ export const load = (_place, signal) => loadDirectory(signal);
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: import('../../parts/identity/directory.js').Directory, can: Record<string, boolean> }} shown */
 export function render({ place, data: directory, can }) {
-  const [entities, { groups }] = [everybody(directory), directory];
+  const [entities, { groups }] = [everybody(directory)?.filter((one) => !isProgram(one)), directory];
   const primary = () => ({ kind: 'primary', icon: icon('plus') });
   const add = () => addColleague().then(refresh);
   if (can.addEntity && place.query.has('add')) {
@@ -58,7 +62,8 @@ export function render({ place, data: directory, can }) {
           entities && can.addEntity && button(people.add.title, add, primary()),
           rare.length > 0 && menu({ name: t.more, items: () => rare }),
         ]
-      : groups &&
+      : selected.value === 'groups' &&
+        groups &&
         can.addGroup && [
           button(t.newGroup.external, () => newGroup('external', directory)),
           button(t.newGroup.internal, () => newGroup('internal', directory), primary()),
@@ -90,11 +95,20 @@ export function render({ place, data: directory, can }) {
               : forbidden,
         },
         { id: 'groups', label: t.groups, content: () => (groups ? groupTable(groups) : forbidden) },
+        { id: 'roles', label: applications.forPeople.tab, content: () => loaded(loadRoles, rolesForPeople) },
       ],
       { selected },
     ),
   );
 }
+
+/** @param {import('../../parts/applications/roles.js').Listing} listing */
+const rolesForPeople = (listing) =>
+  roleTable(listing, {
+    shows: isForPeople,
+    doubt: applications.maybePrograms,
+    none: empty({ icon: 'people', title: applications.forPeople.none, text: applications.forPeople.noneHint }),
+  });
 
 /** @param {import('../../parts/identity/identity.js').Group[]} rows */
 const groupTable = (rows) =>

@@ -1,0 +1,149 @@
+// The texts of applications, which are the roles of auth methods.
+
+/** @param {number} count */
+const tokens = (count) => (count === 1 ? '1 live token' : `${count} live tokens`);
+
+export const applications = {
+  title: 'Applications',
+  about: 'The roles with which pods, pipelines and other programs log in.',
+  tabs: { roles: 'Applications', identities: 'Identities' },
+  connect: 'Connect Kubernetes',
+  methods: 'Auth methods',
+  none: 'No application can log in yet',
+  noneHint: 'An application is a role of an auth method, such as Kubernetes, JWT or AppRole.',
+  noneVisible: 'You see no application',
+  name: 'Name',
+  policies: 'Policies',
+  filter: 'Filter roles',
+  maybePeople: 'perhaps people',
+  maybePrograms: 'perhaps programs',
+  refused: 'Refused',
+  /** @param {number} count */
+  hidden: (count) => `Your policies hide ${count === 1 ? '1 more role' : `${count} more roles`}.`,
+  /** @param {string} mount */
+  plugin: (mount) => `${mount} is a plugin, so only it knows its roles.`,
+  /** @param {string} mount */
+  unlisted: (mount) => `You may not list the roles of ${mount}.`,
+  /** @param {string} path */
+  withoutReport: (path) =>
+    `You may not see logins and refusals, nor which roles are for people. That needs list and sudo on ${path}/.`,
+  since: 'Logins and refusals are known since this node became active',
+  otherRefusals: 'Activity also has the logins that name no existing role.',
+  identities: {
+    about:
+      'A program gets an identity at its first login, and often a new one when it is installed again. So give access ' +
+      'to its application.',
+    none: 'No program has logged in yet',
+    one: 'This is one identity of a program. A new ServiceAccount or role can get another one, so give access to its',
+    link: 'application',
+    hint: 'Identity of a program',
+  },
+  forPeople: {
+    tab: 'Roles',
+    none: 'There is no role for people',
+    noneHint: 'Single sign-on has roles. Users with a password need none.',
+  },
+
+  page: {
+    kinds: { programs: 'An application', people: 'A role for people', unknown: 'A role for programs or people' },
+    /** @param {string} kind @param {string} mount */
+    about: (kind, mount) => `${kind} that logs in at ${mount}`,
+    edit: 'Edit the role',
+    absent: 'There is no such role',
+    /** @param {string} path */
+    needs: (path) => `That needs read and sudo on ${path}.`,
+    access: 'What it can read',
+    accessForbidden: 'You may not see what its policies allow.',
+    noPolicies: 'You may not see its policies.',
+  },
+
+  admitted: {
+    title: 'Who may log in',
+    /** @param {string} name */
+    gets: (name) => `Everybody who can log in as ${name} gets this access`,
+    wildcard: 'wildcard',
+    any: 'any',
+    partial: 'You may not read the role, so it can have further conditions.',
+    forbidden: 'You may not read the role.',
+    labels: /** @type {Record<string, string>} */ ({
+      audience: 'Audience',
+      token_bound_cidrs: 'From addresses',
+      secret_id_bound_cidrs: 'Secret IDs from addresses',
+      allowed_common_names: 'Common names',
+      allowed_dns_sans: 'DNS names',
+      allowed_email_sans: 'Mail addresses',
+      allowed_uri_sans: 'URIs',
+      bound_iam_principal_arn: 'IAM principals',
+    }),
+    kubernetes: 'Pods with these ServiceAccounts, and whoever may create such a pod or a token for it.',
+    sharedAccount: 'Everybody who has a token of these ServiceAccounts.',
+    jwt: 'Whoever has a token of the method’s issuer with these values.',
+    anySubject: 'The role names no subject and no claim. It admits everybody who gets such a token from the issuer.',
+    approle: 'Whoever has its role ID and one of its secret IDs.',
+    withoutSecretId: 'The role needs no secret ID. It admits everybody who has its role ID.',
+    cert: 'Whoever has the role’s certificate or one that it has signed, with these values.',
+    anyCertificate: 'The role limits no names. It admits its own certificate, and every one that this has signed.',
+    cloud: 'Every machine or account that fits these values.',
+  },
+
+  logins: {
+    title: 'Logins',
+    last: 'Last login',
+    lastRefusal: 'Last refusal',
+    tokens: 'Live tokens',
+    forbidden: 'You may not see its logins, refusals and leases.',
+    refusalsForbidden: 'You may not see refusals. That needs list and sudo on sys/policies/explain/.',
+    noneSince: 'None since this node became active',
+    newestToken: 'Its newest live token was issued',
+    /** @param {string} address */
+    from: (address) => `from ${address}`,
+    notVerified: 'not verified',
+    explain: 'Explain this refusal',
+    revoke: 'Revoke its tokens',
+    /** @param {number} count @param {string} name */
+    revokeQuestion: (count, name) => ({
+      title: `Revoke ${tokens(count)} of ${name}`,
+      text:
+        'Their leases end with them, such as the database logins that running pods use. Coffer’s operator and agent ' +
+        'log in again by themselves. Other programs may need a restart.',
+      action: 'Revoke',
+    }),
+    revoked: 'Checked: the tokens are revoked. Each new login gets the role’s present policies.',
+    notRevoked: 'Not all tokens are known to be revoked. Look at the application’s page, and try again.',
+  },
+
+  leases: {
+    title: 'Live leases',
+    none: 'Its tokens have no leases.',
+    forbidden: 'You may not see its leases. That needs list and sudo on sys/leases/detailed/.',
+  },
+
+  cluster: {
+    title: 'Secrets and pods in Kubernetes',
+    forbidden: 'You may not see the state of the cluster. That needs read and sudo on sys/kubernetes/status.',
+    none: 'No resource of the operator and no pod with an agent names this role.',
+    /** @param {number} count */
+    unattributed: (count) =>
+      `${count === 1 ? '1 more resource does' : `${count} more resources do`} not name a role, and may use this one.`,
+    all: 'Show all resources',
+  },
+
+  timing: {
+    give: 'Running pods and programs get it at their next login, because a token keeps the policies of its login.',
+    remove: 'Running pods and programs keep it while their token lasts, because that has the policies of its login.',
+    periodic: 'Its tokens can be renewed without end.',
+    /** @param {string} length */
+    limited: (length) => `Its tokens last up to ${length}.`,
+    unlimited: 'Its tokens last up to the auth method’s maximum TTL.',
+    atOnce: 'For a login at once, restart the pods. The operator keeps its token until that ends or is revoked.',
+    renewalsWork: 'Their renewals keep working.',
+    renewalsFail: 'Their renewals will fail, because the policies have changed. They have to log in again.',
+    /** @param {number} count */
+    earlier: (count) => `${tokens(count)} ${count === 1 ? 'is' : 'are'} from before this change.`,
+  },
+
+  files: {
+    summary: 'If files or Terraform manage this role, they will undo this. Show the lines to add',
+    about: 'No files have announced that they manage it. For those of coffer config apply, the blocks are now:',
+  },
+};

@@ -1,0 +1,84 @@
+// One application: who may log in as it, what it can read, and what has become of its logins.
+
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { forgetRights, may, readIfAllowed, rights } from '../../lib/rights.js';
+import { refresh } from '../../lib/router.js';
+import { admitted } from '../../parts/applications/admitted.js';
+import { deliveries } from '../../parts/applications/deliveries.js';
+import { mayRevoke } from '../../parts/applications/live-tokens.js';
+import { leases, logins } from '../../parts/applications/logins.js';
+import { isApplication, readReport, reportPath, roleAt } from '../../parts/applications/roles.js';
+import { button, linkButton } from '../../parts/fields.js';
+import { loaded } from '../../parts/forms/loaded.js';
+import { facts, page, section } from '../../parts/page.js';
+import { giveAccessTo } from '../../parts/people/give-access.js';
+import { roleRecipient } from '../../parts/people/recipients.js';
+import { removePolicies } from '../../parts/people/remove-policies.js';
+import { accessMap } from '../../parts/policies/access-map.js';
+import { MAP, mapOf } from '../../parts/policies/access-paths.js';
+import { policyBadges } from '../../parts/policies/holders.js';
+import { empty, message } from '../../parts/states.js';
+import { applications as t } from '../../texts/applications.js';
+import { people } from '../../texts/people.js';
+
+/** @typedef {import('../../lib/paths.js').Place} Place */
+
+export const path = 'access/applications/**';
+
+/** @param {Place} place */
+export const title = ({ segments }) => segments.at(-1) ?? t.title;
+
+/** @param {Place} place @param {AbortSignal} signal */
+export async function load({ rest }, signal) {
+  const named = await roleAt(rest, signal);
+  if (!named) return null;
+  const [stored, report, can, mayReport, mayMap] = await Promise.all([
+    /** @type {Promise<Record<string, any> | null>} */ (readIfAllowed(named.path, signal)),
+    readReport(named, signal),
+    rights({ read: [named.path, 'read'], edit: [named.path, 'update'] }),
+    may(reportPath(named), true, 'read'),
+    may(MAP, true, 'read'),
+  ]);
+  if (!stored && !report && (can.read || mayReport)) return null;
+  const mayChange = can.read && can.edit;
+  return { role: report ?? named, stored, report, mayChange, mayMap, mayRevoke: await mayRevoke(report) };
+}
+
+/** @param {{ data: Awaited<ReturnType<typeof load>> }} shown */
+export function render({ data }) {
+  if (!data) {
+    const action = linkButton(t.title, href('access/applications'));
+    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.page.absent, action }));
+  }
+  const { role, stored, report, mayChange, mayMap } = data;
+  const policies = report?.policies ?? stored?.token_policies;
+  const task = (/** @type {typeof removePolicies} */ open) => () =>
+    open(roleRecipient(role)).then(forgetRights).then(refresh);
+  return page(
+    {
+      title: role.name,
+      about: t.page.about(t.page.kinds[role.used_by], role.mount),
+      above: [isApplication(role) ? [t.title, 'access/applications'] : [people.title, 'access/people']],
+      actions: [
+        mayChange && button(people.give.action, task(giveAccessTo), { kind: 'primary' }),
+        mayChange && button(people.remove.action, task(removePolicies)),
+        mayChange && linkButton(t.page.edit, href(`access/logins/${role.path.slice('auth/'.length)}`)),
+      ],
+    },
+    section(t.admitted.title, admitted(role, stored)),
+    section(
+      t.logins.title,
+      report ? logins(report, data.mayRevoke) : message('info', t.logins.forbidden, ' ', t.page.needs(reportPath(role))),
+    ),
+    section(
+      t.page.access,
+      facts([[t.policies, policies ? policyBadges(policies) : t.page.noPolicies]]),
+      mayMap
+        ? loaded(() => mapOf({ holder: role.path }), accessMap)
+        : message('info', t.page.accessForbidden, ' ', t.page.needs(MAP)),
+    ),
+    report && section(t.leases.title, leases(report)),
+    deliveries(role),
+  );
+}

@@ -233,7 +233,7 @@ function columns(can, engines) {
       label: t.what,
       content: (entry) =>
         h(
-          'div',
+          'span',
           { class: 'sentence', title: `${entry.operation} ${entry.path}` },
           who(entry),
           ' ',

@@ -26,8 +26,8 @@ def test_the_menu_has_at_most_20_entries(site, person):
         person.act("click", area, ".nav a")
         person.await_quiet()
         entries.update(person.run(MENU))
-    assert {"Activity", "Map"} <= entries and not {"Explain", "Refusals", "Old secrets"} & entries
-    assert len(entries | {"Applications"}) <= 20, entries
+    assert {"Activity", "Applications", "Map"} <= entries and not {"Explain", "Refusals", "Old secrets"} & entries
+    assert len(entries) <= 20, entries
 
 
 def test_old_addresses_lead_to_the_same_content(site, person):

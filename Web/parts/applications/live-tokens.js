@@ -1,8 +1,8 @@
 // What a change of a role's policies means for the tokens that its logins have issued.
 
-import { write } from '../../lib/api.js';
+import { request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { may } from '../../lib/rights.js';
+import { may, readIfAllowed } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { applications } from '../../texts/applications.js';
 import { inBatches } from '../batches.js';
@@ -17,6 +17,9 @@ import { readReport } from './roles.js';
 /** @typedef {import('./roles.js').Report} Report */
 
 const t = applications.timing;
+const ACCESSORS = 'auth/token/accessors';
+/** @type {Record<string, string>} */
+const ROLE_KEYS = { approle: 'role_name', cert: 'cert_name' };
 const REVOKE = 'auth/token/revoke-accessor';
 /** The other methods renew a token whatever policies its role has now. */
 const COMPARES_POLICIES = ['cert'];
@@ -44,17 +47,36 @@ export function timing({ mount_type: type }, fields, change) {
 }
 
 /** @param {Report | null} report */
-export const mayRevoke = async (report) => !!report?.tokens.accessors?.length && may(REVOKE, false, 'update');
+export const mayRevoke = async (report) =>
+  !!report?.tokens.count && (await may(`${ACCESSORS}/`, true, 'list')) && may(REVOKE, false, 'update');
+
+/** Each method has its own name for the role in a token's metadata. @param {Role} role @returns {Promise<string[]>} */
+async function accessorsOf({ name, path, mount, mount_type: type }) {
+  const id = type === 'aws' && (await readIfAllowed(path))?.role_id;
+  const isOwn = (/** @type {import('../identity/token-dialogs.js').Token} */ { path: origin, meta }) =>
+    origin.startsWith(`auth/${mount}`) &&
+    (meta?.[ROLE_KEYS[type] ?? 'role']?.toLowerCase() === name || (id && meta?.role_id === id));
+  const found = [];
+  let page;
+  do {
+    /** @type {import('../../lib/api.js').Answer} */
+    const { data } = await request('LIST', ACCESSORS, { query: { detailed: 'true', page } });
+    found.push(...Object.values(data.key_info).filter(isOwn));
+    page = data.next;
+  } while (page);
+  return found.map(({ accessor }) => accessor);
+}
 
 /** @param {Report} report @returns {Promise<boolean | null>} whether all are gone; null if the person has cancelled */
 export async function revokeTokens(report) {
-  const { count, accessors = [] } = report.tokens;
-  if (!(await confirm(applications.logins.revokeQuestion(count, report.name)))) return null;
-  // A child is gone with its parent. The check afterwards finds a token that has stayed.
+  if (!(await confirm(applications.logins.revokeQuestion(report.tokens.count, report.name)))) return null;
+  const accessors = await accessorsOf(report);
+  // A token can end meanwhile. The check afterwards finds one that has stayed.
   await inBatches(accessors, (accessor) => write(REVOKE, { accessor }, { accept: [400], showsWarnings: true }));
+  // Programs log in again at once, so the server may count new tokens, but no others.
   const after = await readReport(report);
-  const left = after?.tokens.accessors ?? accessors;
-  return accessors.length === count && after?.gaps.length === 0 && !left.some((one) => accessors.includes(one));
+  const recent = (await accessorsOf(report)).filter((one) => !accessors.includes(one));
+  return after?.gaps.length === 0 && after.tokens.count <= recent.length;
 }
 
 /** @param {boolean} areGone */

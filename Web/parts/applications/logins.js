@@ -48,7 +48,7 @@ function lastRefusal(report) {
     null,
     h('div', null, h('b', { class: isRefusedLately(report) && 'problem' }, refusal.reason)),
     h('div', null, whoAndWhen(refusal)),
-    refusal.explained && h('a', { href: href(`access/refusals/${refusal.request_id}`) }, t.explain),
+    refusal.explained && h('a', { href: href(`inventory/audit/${refusal.request_id}`) }, t.explain),
   );
 }
 

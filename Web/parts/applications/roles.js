@@ -27,7 +27,7 @@ import { mountType } from '../mounts/mounts.js';
  */
 /** @typedef {{ since: string, withheld: ('refusals' | 'leases')[], gaps: string[] }} Coverage */
 /**
- * @typedef {Role & Coverage & { tokens: { count: number, newest_issue_time: string | null, accessors?: string[] },
+ * @typedef {Role & Coverage & { tokens: { count: number, newest_issue_time: string | null },
  *   leases: import('../inventories/leases.js').Lease[] | null }} Report
  * @typedef {{ roles: Role[], omissions: string[], coverage: Coverage | null }} Listing
  */

@@ -36,7 +36,6 @@ export const applications = {
     none: 'No program has logged in yet',
     one: 'This is one identity of a program. A new ServiceAccount or role can get another one, so give access to its',
     link: 'application',
-    hint: 'Identity of a program',
   },
   forPeople: {
     tab: 'Roles',
@@ -97,7 +96,6 @@ export const applications = {
     newestToken: 'Its newest live token was issued',
     /** @param {string} address */
     from: (address) => `from ${address}`,
-    notVerified: 'not verified',
     explain: 'Explain this refusal',
     revoke: 'Revoke its tokens',
     /** @param {number} count @param {string} name */

@@ -199,7 +199,8 @@ export const people = {
     /** @param {string[]} names */
     mayRemain: (names) => `Access has not ended: tokens that were issued keep ${policies(names)}. See its “Holders”.`,
     /** @param {string} name */
-    aboutPolicies: (name) => `The ticked policies are taken from ${name}, with all that they give. Their other holders keep them.`,
+    aboutPolicies: (name) =>
+      `The ticked policies are taken from ${name}, with all that they give. Their other holders keep them.`,
     /** @param {string} name */
     policy: (name) => `The policy ${name}`,
     /** @param {string} name */

@@ -28,9 +28,12 @@ export const admissionIn = (fields) => [
 /** @param {string} type of the auth method @param {Fields} fields @returns {{ text: string, isWide?: boolean }} */
 function summaryOf(type, fields) {
   if (type === 'kubernetes') return { text: fields.shared_account ? t.sharedAccount : t.kubernetes };
-  if (type === 'approle') return fields.bind_secret_id ? { text: t.approle } : { text: t.withoutSecretId, isWide: true };
+  if (type === 'approle')
+    return fields.bind_secret_id ? { text: t.approle } : { text: t.withoutSecretId, isWide: true };
   if (type === 'jwt' || type === 'oidc')
-    return fields.bound_subject || !isEmpty(fields.bound_claims) ? { text: t.jwt } : { text: t.anySubject, isWide: true };
+    return fields.bound_subject || !isEmpty(fields.bound_claims)
+      ? { text: t.jwt }
+      : { text: t.anySubject, isWide: true };
   if (type !== 'cert') return { text: t.cloud };
   const hasNames = boundsIn(fields).some(([name]) => name.startsWith('allowed_'));
   return hasNames ? { text: t.cert } : { text: t.anyCertificate, isWide: true };
@@ -45,7 +48,13 @@ function valuesOf(name, fields) {
   const value = fields[name];
   const items =
     typeof value === 'object' && !Array.isArray(value)
-      ? Object.entries(value).map(([key, one]) => `${key} = ${[one].flat().map((item) => asText(item, 0)).join(', ')}`)
+      ? Object.entries(value).map(
+          ([key, one]) =>
+            `${key} = ${[one]
+              .flat()
+              .map((item) => asText(item, 0))
+              .join(', ')}`,
+        )
       : [value].flat().map((one) => asText(one, 0));
   const draw = (/** @type {string} */ text) =>
     h(

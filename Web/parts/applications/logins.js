@@ -7,6 +7,7 @@ import { applications } from '../../texts/applications.js';
 import { inventories } from '../../texts/inventories.js';
 import { button } from '../fields.js';
 import { textColumn, timeColumn, withDetail } from '../inventories/inventory-table.js';
+import { claimedSubject } from '../inventories/refused-login.js';
 import { bullets, facts } from '../page.js';
 import { message } from '../states.js';
 import { table } from '../table.js';
@@ -20,12 +21,11 @@ import { isRefusedLately } from './role-table.js';
 
 const t = applications.logins;
 
-/** @param {import('./roles.js').Login & Partial<import('./roles.js').Refusal>} attempt */
-const whoAndWhen = ({ time: moment, subject, subject_kind: kind, subject_verified: isVerified, remote_address: from }) => [
+/** @param {import('./roles.js').Login} attempt @param {import('../../lib/dom.js').Child} who */
+const whoAndWhen = ({ time: moment, remote_address: address }, who) => [
   time(moment),
-  subject && [', ', kind && `${kind} `, h('code', null, subject)],
-  subject && isVerified === false && [' ', h('span', { class: 'badge warning' }, t.notVerified)],
-  from && ` ${t.from(from)}`,
+  who && [', ', who],
+  address && ` ${t.from(address)}`,
 ];
 
 /** @param {Report} report */
@@ -33,7 +33,8 @@ const noneSince = ({ since }) => h('span', { class: 'muted' }, t.noneSince, ', '
 
 /** @param {Report} report */
 function lastLogin(report) {
-  if (report.last_login) return h('span', null, whoAndWhen(report.last_login));
+  const login = report.last_login;
+  if (login) return h('span', null, whoAndWhen(login, login.subject && h('code', null, login.subject)));
   const newest = report.tokens.newest_issue_time;
   return h('span', null, noneSince(report), newest && [' ', t.newestToken, ' ', time(newest), '.']);
 }
@@ -47,7 +48,7 @@ function lastRefusal(report) {
     'div',
     null,
     h('div', null, h('b', { class: isRefusedLately(report) && 'problem' }, refusal.reason)),
-    h('div', null, whoAndWhen(refusal)),
+    h('div', null, whoAndWhen(refusal, claimedSubject(refusal))),
     refusal.explained && h('a', { href: href(`inventory/audit/${refusal.request_id}`) }, t.explain),
   );
 }
@@ -65,7 +66,15 @@ export function logins(report, mayRevoke) {
     facts([
       [t.last, lastLogin(report)],
       [t.lastRefusal, lastRefusal(report)],
-      [t.tokens, h('span', { class: 'row' }, String(report.tokens.count), mayRevoke && button(t.revoke, revoke, { kind: 'link' }))],
+      [
+        t.tokens,
+        h(
+          'span',
+          { class: 'row' },
+          String(report.tokens.count),
+          mayRevoke && button(t.revoke, revoke, { kind: 'link' }),
+        ),
+      ],
     ]),
     report.gaps.length > 0 && message('warning', bullets(report.gaps)),
   ];

@@ -54,7 +54,13 @@ const reportedColumns = ({ withheld }) => [
   },
   ...(withheld.includes('refusals')
     ? []
-    : [{ label: t.logins.lastRefusal, sort: (/** @type {Role} */ role) => momentOf(role.last_refusal), content: refusalCell }]),
+    : [
+        {
+          label: t.logins.lastRefusal,
+          sort: (/** @type {Role} */ role) => momentOf(role.last_refusal),
+          content: refusalCell,
+        },
+      ]),
 ];
 
 /**
@@ -80,6 +86,8 @@ export function roleTable({ roles, omissions, coverage }, { shows, doubt, none }
     rows.length
       ? filteredTable(rows, [first, ...(coverage ? reportedColumns(coverage) : [])], { label: t.filter, textsOf })
       : none,
-    coverage && rows.length > 0 && h('p', { class: 'hint' }, t.since, ', ', time(coverage.since), '. ', t.otherRefusals),
+    coverage &&
+      rows.length > 0 &&
+      h('p', { class: 'hint' }, t.since, ', ', time(coverage.since), '. ', t.otherRefusals),
   );
 }

@@ -8,8 +8,8 @@ import { mountType } from '../mounts/mounts.js';
 
 /** @typedef {{ time: string, remote_address: string, subject: string }} Login */
 /**
- * @typedef {Login & { request_id: string, explained: boolean, reason: string, subject_kind: string,
- *   subject_verified: boolean }} Refusal
+ * @typedef {Login & import('../inventories/refused-login.js').RefusedLogin & { request_id: string,
+ *   explained: boolean }} Refusal
  */
 /**
  * @typedef {object} Role Without the server's report, it has only what its path tells.

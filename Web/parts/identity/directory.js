@@ -97,7 +97,13 @@ export function resolved(ids, all) {
 
 /** For a field of a generated form that takes IDs. @param {Entity[] | null | undefined} items @param {string} [help] */
 export const pickedFrom = (items, help) =>
-  items ? { among: choicesOf(items), unoffered: new Set(items.filter(isProgram).map(({ id }) => id)), ...(help && { help }) } : {};
+  items
+    ? {
+        among: choicesOf(items),
+        unoffered: new Set(items.filter(isProgram).map(({ id }) => id)),
+        ...(help && { help }),
+      }
+    : {};
 
 /** @param {Entity} entity */
 export function entityLink(entity) {

@@ -29,7 +29,9 @@ export const mergeInto = (target, directory) =>
     t.title(nameOf(target)),
     (close) => {
       const chosen = signal('');
-      const others = choicesOf(directory.entities?.filter((one) => isProgram(target) || !isProgram(one)) ?? []).filter(([id]) => id !== target.id);
+      const others = choicesOf(directory.entities?.filter((one) => isProgram(target) || !isProgram(one)) ?? []).filter(
+        ([id]) => id !== target.id,
+      );
       const onchange = (/** @type {{ target: HTMLSelectElement }} */ event) => (chosen.value = event.target.value);
       return [
         field(t.duplicate, { control: select([['', t.choose], ...others], { onchange }), hint: t.hint }),

@@ -56,7 +56,8 @@ export const entityTable = (rows, none, more = []) =>
           {
             label: t.name,
             sort: nameOf,
-            content: (entity) => withTile(icon(isProgram(entity) ? 'cube' : 'person'), entityLink(entity), ' ', stateOf(entity)),
+            content: (entity) =>
+              withTile(icon(isProgram(entity) ? 'cube' : 'person'), entityLink(entity), ' ', stateOf(entity)),
           },
           {
             label: identity.aliases.title,

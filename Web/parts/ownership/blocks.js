@@ -16,7 +16,9 @@ const POLICIES = 'sys/policies/acl/';
  * @returns {Promise<string | null>} null if the person cannot see all that the blocks need
  */
 export async function blocksAfter(change) {
-  const blocks = await Promise.all([...(change.needs ?? []), change].map(({ path, body }) => blockAfter(path, body ?? {})));
+  const blocks = await Promise.all(
+    [...(change.needs ?? []), change].map(({ path, body }) => blockAfter(path, body ?? {})),
+  );
   return blocks.includes(null) ? null : blocks.join('\n\n');
 }
 

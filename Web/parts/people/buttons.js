@@ -14,14 +14,25 @@ const ENTITIES = 'identity/entity/id/*';
 
 /** A grant changes a person, or creates a policy for a group or a role. */
 export const mayGive = async () =>
-  Object.values(await rights({ people: [ENTITIES, 'update'], policies: ['sys/policies/acl/*', 'create', 'update'] })).includes(true);
+  Object.values(
+    await rights({ people: [ENTITIES, 'update'], policies: ['sys/policies/acl/*', 'create', 'update'] }),
+  ).includes(true);
 
 /** @param {string} path of the API */
 export const giveAccessAt = async (path) => (await import('./give-access.js')).giveAccess(undefined, path);
 
 /** @param {string} path of the API @param {() => unknown} done */
 export const giveButton = (path, done) =>
-  loaded(mayGive, (isAllowed) => isAllowed && h('div', null, button(t.give, () => giveAccessAt(path).then(done))));
+  loaded(
+    mayGive,
+    (isAllowed) =>
+      isAllowed &&
+      h(
+        'div',
+        null,
+        button(t.give, () => giveAccessAt(path).then(done)),
+      ),
+  );
 
 /** @param {import('./sources.js').Scope} scope @param {() => unknown} done @returns {import('../table.js').Column<Holder>} */
 export const removalColumn = (scope, done) => ({

@@ -64,7 +64,12 @@ export async function applyEdit(edit) {
   if (changed.length === 0) return () => applyEdit(inverse);
   // The other fields stay as they are, because somebody else may have changed them.
   await write(edit.path, (await writeFor(inverse)).body);
-  throw new Error(t.sideEffects(edit.path, changed.map((name) => [name, asText(stored[name] ?? null, 0)])));
+  throw new Error(
+    t.sideEffects(
+      edit.path,
+      changed.map((name) => [name, asText(stored[name] ?? null, 0)]),
+    ),
+  );
 }
 
 /** Makes all steps, or none. @param {Step[]} steps */

@@ -159,7 +159,11 @@ async function giveSecrets(recipient, target, level) {
   const ask = () => previewOf({ ...(entityId ? { entity_id: entityId } : { holder: list.path }), give: wanted });
   const plan = await ask();
   if (plan?.policy === '')
-    return () => [verdict(plan, who, t.already(who, what)), h('p', null, t.unchanged), recipient.before && h('p', null, t.olderTokens)];
+    return () => [
+      verdict(plan, who, t.already(who, what)),
+      h('p', null, t.unchanged),
+      recipient.before && h('p', null, t.olderTokens),
+    ];
   const { name, policy, isNew } = await policyFor(target, level, plan?.policy ?? wanted);
   const creation = { path: `sys/policies/acl/${name}`, body: { policy } };
   const inApplication = level === 'read' && target.key ? applicationLines(target) : undefined;

@@ -64,7 +64,12 @@ export function roleRecipient(role) {
       admission = admissionIn(stored);
       showAgain = reload;
       return [
-        h('div', { class: 'card stack tight' }, h('h3', null, applications.admitted.gets(role.name)), admitted(role, stored)),
+        h(
+          'div',
+          { class: 'card stack tight' },
+          h('h3', null, applications.admitted.gets(role.name)),
+          admitted(role, stored),
+        ),
         timing(role, stored, change),
       ];
     });
@@ -90,7 +95,10 @@ function picker(label, prompt, items, names) {
   const options = names.map((name, index) => /** @type {[string, string]} */ ([String(index), name]));
   const onchange = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
     (chosen.value = target.value ? items[Number(target.value)] : undefined);
-  return { element: field(label, { control: select([['', prompt], ...options], { required: true, onchange }) }), chosen };
+  return {
+    element: field(label, { control: select([['', prompt], ...options], { required: true, onchange }) }),
+    chosen,
+  };
 }
 
 /** @param {Entity[]} items */

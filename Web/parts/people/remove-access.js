@@ -39,7 +39,10 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
   // Leaving a group is out of proportion to one secret, so it has to be chosen.
   const chosen = new Set(endable.filter(({ isMembership }) => !(scope.path && isMembership)));
   const box = (/** @type {Source} */ source) =>
-    check(sourceText(source), { checked: chosen.has(source), onchange: () => chosen.delete(source) || chosen.add(source) });
+    check(sourceText(source), {
+      checked: chosen.has(source),
+      onchange: () => chosen.delete(source) || chosen.add(source),
+    });
   return taskDialog(t.title(name), () => ({
     label: t.action,
     kind: 'primary danger',

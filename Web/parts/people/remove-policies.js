@@ -25,7 +25,9 @@ const t = people.remove;
  */
 async function sourcesIn({ path, field }, scope) {
   /** @type {string[]} */
-  const held = ((await read(path, { quiet: true })).data[field] ?? []).map((/** @type {string} */ name) => name.toLowerCase());
+  const held = ((await read(path, { quiet: true })).data[field] ?? []).map((/** @type {string} */ name) =>
+    name.toLowerCase(),
+  );
   if (!scope.path && !scope.policies) return { own: held.filter((name) => name !== 'default'), others: [], gaps: [] };
   /** @type {import('../policies/path-access.js').Answer | null} */
   const answer = await (scope.path

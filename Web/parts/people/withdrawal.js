@@ -17,7 +17,8 @@ const t = people.remove;
 export async function removeAccessOf(holder, scope) {
   const { kind, id = '', name = '', person, path = '' } = holder;
   if (kind === 'group') return removePolicies(groupRecipient({ id, name }), scope);
-  if (kind === 'role') return removePolicies(roleRecipient(/** @type {import('../applications/roles.js').Role} */ (holder)), scope);
+  if (kind === 'role')
+    return removePolicies(roleRecipient(/** @type {import('../applications/roles.js').Role} */ (holder)), scope);
   const someone = id ? { id, name, person } : personAt(await loadDirectory(), path);
   if (!someone) throw new Error(people.noDirectory);
   await removeAccess(someone, scope);

@@ -128,7 +128,8 @@ export const boundsOf = ({ details = {} }) =>
 export function holderCell(holder, { isLinked = true } = {}) {
   const { kind, id, mount_type: type = '', details } = holder;
   const isProgram = kind === 'entity' && holder.used_by === 'programs';
-  const about = kind === 'token' && id ? id : isProgram ? t.program : !holder.person && kindOf(holder) + placeOf(holder);
+  const about =
+    kind === 'token' && id ? id : isProgram ? t.program : !holder.person && kindOf(holder) + placeOf(holder);
   return h(
     'div',
     { class: 'holder' },

@@ -60,7 +60,9 @@ async function readers(secret, can, link) {
   /** @type {import('../policies/path-access.js').Answer | null} */
   const answer = await readReview('sys/policies/who-can', { path: apiPath(secret, 'data'), quick: 'true' });
   if (!answer) return null;
-  const all = oneRowForEachApplication(oneRowForEachPerson(answer.holders)).filter((row) => [...row.allowed, ...row.possible].includes('read'));
+  const all = oneRowForEachApplication(oneRowForEachPerson(answer.holders)).filter((row) =>
+    [...row.allowed, ...row.possible].includes('read'),
+  );
   // A group reads nothing itself. Its members name it.
   const named = inOrder(all.filter(({ kind }) => kind !== 'token' && kind !== 'group')).slice(0, MOST_LINES);
   const rest = all.filter((row) => row.kind !== 'group' && !named.includes(row));

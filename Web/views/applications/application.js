@@ -69,7 +69,9 @@ export function render({ data }) {
     section(t.admitted.title, admitted(role, stored)),
     section(
       t.logins.title,
-      report ? logins(report, data.mayRevoke) : message('info', t.logins.forbidden, ' ', t.page.needs(reportPath(role))),
+      report
+        ? logins(report, data.mayRevoke)
+        : message('info', t.logins.forbidden, ' ', t.page.needs(reportPath(role))),
     ),
     section(
       t.page.access,

@@ -52,7 +52,9 @@ export function render({ data, can }) {
 
 /** One that has logged in, and of which the server cannot tell, is also among the people. @param {import('../../parts/identity/directory.js').Directory} directory */
 function identities(directory) {
-  const rows = directory.entities?.filter((one) => isProgram(one) || (one.used_by === 'unknown' && one.aliases?.length));
+  const rows = directory.entities?.filter(
+    (one) => isProgram(one) || (one.used_by === 'unknown' && one.aliases?.length),
+  );
   if (!rows) return message('info', identity.people.forbidden);
   return [
     h('p', { class: 'muted' }, t.identities.about),

@@ -108,7 +108,14 @@ export function render({ data, can }) {
       above: directory.entities ? [isProgram(entity) ? IDENTITIES : [t.title, 'access/people']] : [],
       actions: actions(data, can),
     },
-    isProgram(entity) && message('info', applications.identities.one, ' ', h('a', { href: href('access/applications') }, applications.identities.link), '.'),
+    isProgram(entity) &&
+      message(
+        'info',
+        applications.identities.one,
+        ' ',
+        h('a', { href: href('access/applications') }, applications.identities.link),
+        '.',
+      ),
     entity.disabled && message('warning', h('b', null, t.disabled), h('div', null, t.disabledHint)),
     can.audit
       ? tabs(

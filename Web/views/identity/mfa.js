@@ -93,7 +93,11 @@ export function render({ data, can }) {
       t.enrolments,
       rowMenu(t.enrolments, selfServiceItems(names, can)),
       names.entities
-        ? entityTable(everybody(names)?.filter(isConcerned) ?? [], h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
+        ? entityTable(
+            everybody(names)?.filter(isConcerned) ?? [],
+            h('p', { class: 'muted' }, identity.people.noEntitiesHint),
+            columns,
+          )
         : forbidden(),
     ),
   );

@@ -36,6 +36,8 @@ export function render({ data: [status, engines] }) {
     },
     gapOf(status),
     resources &&
-      (resources.length ? resourceTable(resources, engines, { isFiltered: true }) : empty({ icon: 'cube', title: t.none, text: t.noneHint })),
+      (resources.length
+        ? resourceTable(resources, engines, { isFiltered: true })
+        : empty({ icon: 'cube', title: t.none, text: t.noneHint })),
   );
 }

@@ -11,6 +11,7 @@ from harness.client import Client
 
 from . import contents, kubernetes_cluster
 from .site import UNSEAL_KEYS
+from .workloads import Workloads
 
 SECRET = "/ui/secrets/secret/billing/production/database"
 # Each width visits a scene again.
@@ -100,6 +101,25 @@ def kubernetes_role(site):
         site.root.write("sys/auth/kubernetes", type="kubernetes")
     site.root.write("auth/kubernetes/role/shop", bound_service_account_names="*", bound_service_account_namespaces="shop")
     return "/ui/access/logins/kubernetes/role/shop"
+
+
+def applications(site):
+    if "app-wiki" not in site.root.request("LIST", "sys/policies/acl")["data"]["keys"]:
+        workloads = Workloads(site.root, ["billing", "web", "wiki"])
+        workloads.add("billing", bound_service_account_names="billing,job-*")
+        workloads.fail_login("billing", "default")
+    return "/ui/access/applications"
+
+
+def application(site):
+    return applications(site) + "/kubernetes/billing"
+
+
+def granted(_, person):
+    person.fill("Secret or folder", f"secret/{next(NAMES)}/")
+    person.confirm("Give access")
+    person.confirm("Give access anyway")
+    person.await_text("Checked")
 
 
 def as_approver(site, person):
@@ -332,6 +352,16 @@ WITH_DATA = [
     ("people-consequences", group, ["Edit", "billing", "lea", "Save"]),
     ("people-owned", owned, ["Remove access", lambda _, person: person.confirm("Remove access")]),
     ("access-kubernetes-role", kubernetes_role, []),
+    ("applications", applications, []),
+    ("applications-identities", applications, ["Identities"]),
+    ("application", application, []),
+    ("application-absent", lambda site: applications(site) + "/kubernetes/nothing", []),
+    ("application-cluster", "/ui/access/applications", [kubernetes_cluster.visit_application]),
+    ("application-remove", application, ["Remove access", "The policy app-billing"]),
+    ("application-given", lambda site: applications(site) + "/kubernetes/web", ["Give access", granted]),
+    ("application-give", lambda site: applications(site) and SECRET,
+     ["Access", "Give access", lambda _, person: person.choose("Application", "billing (kubernetes/)")]),
+    ("people-roles", "/ui/access/people", ["Roles"]),
     ("access-group", group, []),
     ("access-group-edit", group, ["Edit"]),
     ("access-mfa", second_factors, []),
@@ -392,6 +422,7 @@ WITHOUT_DATA = [
     ("empty-secrets", "/ui/secrets/secret/", []),
     ("empty-credentials", "/ui/credentials/", []),
     ("empty-refusals", "/ui/inventory/audit", []),
+    ("empty-applications", "/ui/access/applications", []),
     ("empty-people", "/ui/access/people", []),
     ("empty-groups", "/ui/access/people", ["Groups"]),
     ("empty-leases", "/ui/inventory/leases", []),

@@ -308,8 +308,8 @@ def test_the_lines_for_an_app_block_give_the_access(used, workloads, person, tar
 
 
 def test_an_application_shows_only_its_own_secrets_and_pods(site, person):
-    kubernetes_cluster.visit(site, person, to=f"{LIST}/kubernetes/shop")
-    for text in ("Secrets and pods in Kubernetes", "there is no such secret", "Deployment/web", "shop-store", "shop-api"):
+    kubernetes_cluster.visit_application(site, person)
+    for text in ("there is no such secret", "Deployment/web", "shop-store", "shop-api", "shop-worker"):
         person.await_text(text)
     assert "blog-" not in person.text
     person.await_text("1 more resource does not name a role")

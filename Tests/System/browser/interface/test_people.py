@@ -81,7 +81,7 @@ def test_adds_a_colleague_gives_access_and_offboards(site, root, person):
 
 def test_removes_every_source_and_says_what_is_left(root, person):
     _, bob = contents.add_on_call(root)
-    root.write("auth/staff/users/ann", token_policies="db-admin,other")
+    root.write("auth/staff/users/ann", token_policies="db-admin,other", alias_metadata={"desk": "4"})
     ann = log_in(root)
     inner = root.write("identity/group", name="inner", member_entity_ids=[entity_of(ann), entity_of(bob)])["id"]
     root.write("identity/group", name="outer", policies=["db-admin"], member_group_ids=[inner])
@@ -95,6 +95,12 @@ def test_removes_every_source_and_says_what_is_left(root, person):
     person.press("Remove access: ann")
     for source in ("assigned directly", "user in staff/", "in inner", "in on-call", "Temporary access", "1 live token"):
         person.await_text(source)
+    person.await_text("Leaving the group also ends all other access that it gives")
+    boxes = "[...document.querySelectorAll('dialog input:not(:checked)')]"
+    unticked = person.run(f"return {boxes}.map(box => box.labels[0].innerText.split(':')[0].trim())")
+    assert sorted(unticked) == ["Membership in inner", "Membership in on-call"]
+    for membership in unticked:
+        person.press(membership)
     with person.cut_off("auth/token/revoke-accessor"):
         person.confirm("Remove access")
         person.await_text("ann still has access")
@@ -107,6 +113,7 @@ def test_removes_every_source_and_says_what_is_left(root, person):
         client.is_refused("GET", SECRET)
     assert Client(root.server, unused).answer("POST", "sys/wrapping/unwrap").status >= 400
     assert bob.read(SECRET) and root.read("auth/staff/users/ann")["token_policies"] == ["other"]
+    assert root.read("auth/staff/users/ann")["alias_metadata"] == {"desk": "4"}
 
 
 def test_saving_a_user_does_not_pass_for_the_end_of_access(root, person):

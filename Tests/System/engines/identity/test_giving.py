@@ -117,6 +117,21 @@ def test_giving_warns_of_hidden_temporary_access_and_outlasts_other_sources(root
     assert "kv/c/*" in plan["policy"]
 
 
+@pytest.mark.parametrize("kind", ["group", "role"])
+def test_giving_to_a_group_or_role_keeps_its_denials(root, kind):
+    root.write("sys/policies/acl/never", policy=rule("kv/+/key", "deny"))
+    root.write("sys/auth/approle", type="approle")
+    root.write("auth/approle/role/job", token_policies="never")
+    group = root.write("identity/group", name="team", policies=["never"])["id"]
+    holder = {"group": f"identity/group/id/{group}", "role": "auth/approle/role/job"}[kind]
+    plan = root.write("sys/policies/preview", holder=holder, give=rule("kv/a/*", "read"))
+    (row,) = plan["holders"]
+    assert (row["path"], row["gains"][0]["path"], row["lifted_denials"]) == (holder, "kv/a/*", [])
+    assert [one["path"] for one in plan["repeated"]] == ["kv/a/key"]
+    for fields in ({"holder": holder + "x", "give": rule("kv/a", "read")}, {"holder": holder}):
+        assert root.answer("POST", "sys/policies/preview", fields).status == 400
+
+
 def test_a_preview_names_no_path_of_a_policy_that_the_caller_may_not_read(root):
     root.write("sys/policies/acl/private", policy=rule("kv/merger-with-acme", "read"))
     root.write("sys/policies/acl/asks", policy=rule("sys/policies/preview", "update", "sudo"))

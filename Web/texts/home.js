@@ -48,7 +48,7 @@ export const home = {
     accessor: 'Accessor',
     limits:
       'Scripts that use it stop working, and its cubbyhole and batch tokens end with it. Make sure that you still ' +
-      'have the unseal or recovery keys: only they can make another root token.',
+      'have the unseal or recovery keys: you need them to generate another root token.',
     kept: 'The root token was not revoked.',
     missing: /** @type {Record<string, string>} */ ({
       login: 'You are not logged in as an administrator with a login of your own.',

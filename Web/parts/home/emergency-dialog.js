@@ -11,7 +11,7 @@ import { taskDialog } from '../people/task-dialog.js';
 import { message } from '../states.js';
 import { exactTime } from '../time.js';
 import { valueRow } from '../value-row.js';
-import { EMERGENCY, safeguardsOfRevocation } from './root-token.js';
+import { EMERGENCY, isWayBackIn } from './root-token.js';
 
 const t = home.emergency;
 
@@ -36,9 +36,9 @@ export async function setUpEmergencyAccess() {
         if ((await stored(EMERGENCY + name))?.state === 'ready') throw new Error(t.taken(name));
         const { code, expires } = (await write(EMERGENCY + name, { policies })).data;
         // The code is shown even if this check fails, because there is no second chance.
-        const found = await safeguardsOfRevocation().catch(() => null);
+        const isReady = await isWayBackIn(name).catch(() => false);
         return () => [
-          found?.emergency ? message('good', t.done(exactTime(expires))) : message('warning', t.unchecked),
+          isReady ? message('good', t.done(exactTime(expires))) : message('warning', t.unchecked),
           h('p', null, t.keep),
           h('div', { 'data-shown-once': '' }, valueRow(t.code, code).element),
           h('p', null, t.use),

@@ -56,14 +56,16 @@ async function administers(policies) {
   return (await Promise.all(ADMINISTRATION.map(ask))).every(({ data }) => data.allowed);
 }
 
-/** A code that is used up, or whose token could repair nothing, is no way back in. */
+/** A code that is used up, or whose token could repair nothing, is no way back in. @param {string} name */
+export async function isWayBackIn(name) {
+  const { data } = await read(EMERGENCY + name, { quiet: true, accept: [404] });
+  return data?.state === 'ready' && administers(data.policies);
+}
+
 async function hasEmergencyAccess() {
   const can = await rights({ list: [EMERGENCY, 'sudo'], explain: ['sys/policies/explain', 'sudo'] });
   if (!can.list || !can.explain) return false;
-  for (const name of await list(EMERGENCY, { quiet: true })) {
-    const { data } = await read(EMERGENCY + name, { quiet: true, accept: [404] });
-    if (data?.state === 'ready' && (await administers(data.policies))) return true;
-  }
+  for (const name of await list(EMERGENCY, { quiet: true })) if (await isWayBackIn(name)) return true;
   return false;
 }
 

@@ -87,7 +87,7 @@ async function inspect() {
  */
 async function admit({ id, isAbove }) {
   const [{ lacksPolicy, groupId }, policy] = [await inspect(), administratorPolicy()];
-  const body = { name: ADMINISTRATORS, policies: [ADMINISTRATOR], member_entity_ids: [id] };
+  const body = { policies: [ADMINISTRATOR], member_entity_ids: [id] };
   const edits = groupId ? [{ ...membersOf(groupId), add: [id] }] : [];
   const creations = [
     ...(lacksPolicy ? [await policy.change()] : []),

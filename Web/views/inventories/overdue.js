@@ -56,6 +56,7 @@ export const render = ({ data: listing }) =>
         listing.rows.value.length > 0 && !listing.rows.value.some(({ due }) => due) && message('info', t.noInterval)
       );
     },
+    loaded(acceptableWarning, drawWarning),
     inventoryTable({
       listing,
       rows: () => byAge(listing.rows.value, Date.now()),
@@ -79,5 +80,4 @@ export const render = ({ data: listing }) =>
         timeColumn(t.due, (secret) => secret.due),
       ],
     }),
-    loaded(acceptableWarning, drawWarning),
   );

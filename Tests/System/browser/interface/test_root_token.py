@@ -53,6 +53,7 @@ def test_leads_from_the_root_token_to_its_revocation(site, person, look):
     password = person.value("Password")
     person.confirm("Close")
     person.await_text("Checked: olga administers this server")
+    assert person.run("return document.querySelector('.toast.warning')") is None
     person.confirm("Close")
     person.press("Set up emergency access")
     person.confirm("Create the code")

@@ -99,8 +99,7 @@ def test_removes_every_source_and_says_what_is_left(root, person):
     boxes = "[...document.querySelectorAll('dialog input:not(:checked)')]"
     unticked = person.run(f"return {boxes}.map(box => box.labels[0].innerText.split(':')[0].trim())")
     assert sorted(unticked) == ["Membership in inner", "Membership in on-call"]
-    for membership in unticked:
-        person.press(membership)
+    person.run(f"{boxes}.forEach(box => box.click())")
     with person.cut_off("auth/token/revoke-accessor"):
         person.confirm("Remove access")
         person.await_text("ann still has access")

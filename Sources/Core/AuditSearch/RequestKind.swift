@@ -15,7 +15,7 @@ package enum RequestKind: String {
     "sys/capabilities-accessor", "sys/capabilities-self", "sys/control-group/request", "sys/internal/find-values",
     "sys/internal/specs/openapi", "sys/internal/ui/search", "sys/internal/ui/secret-summaries", "sys/kubernetes/check",
     "sys/leases/lookup", "sys/policies/check", "sys/policies/explain", "sys/policies/explain-self",
-    "sys/policies/preview", "sys/problems/check", "sys/tools/", "sys/wrapping/lookup",
+    "sys/policies/preview", "sys/problems/check", "sys/token-dependents", "sys/tools/", "sys/wrapping/lookup",
   ]
   private static let sessionUpkeep: [String] = [
     "auth/token/renew", "auth/token/renew-accessor", "auth/token/renew-self", "auth/token/revoke-self",

@@ -57,7 +57,7 @@ def test_a_refused_request_leads_to_its_explanation(site, person):
     person.await_text("Not allowed to read secret/data/payroll")
     site.root.write("sys/policies/acl/auditor", policy='path "sys/audit-entries" { capabilities = ["update", "sudo"] }')
     person.log_in(site.root.login("auth/token/create", policies=["auditor"]).token, to="/ui/inventory/audit")
-    person.await_text("tried to read secret/payroll")
+    person.await_text("tried to read secret/data/payroll")
     assert not person.has("Why?")
 
 

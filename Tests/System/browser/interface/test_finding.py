@@ -35,7 +35,7 @@ def test_the_search_finds_all_kinds_of_names_by_several_words(site, person):
     assert search(person, "manager release") == ["Release Manager"]
     assert search(person, "deploy role") == ["nightly-deploy"]
     person.keys("\n")
-    person.await_path("/ui/access/logins/approle/role/nightly-deploy")
+    person.await_path("/ui/access/applications/approle/nightly-deploy")
 
 
 def test_no_page_of_the_navigation_and_no_search_is_refused(site, person):

@@ -108,7 +108,7 @@ function writesFor(edits) {
 
 /** What the edits would do. @param {string} id of a person, or empty for everybody @param {Edit[]} edits @param {Write[]} [others] */
 export const previewEdits = async (id, edits, others = []) =>
-  previewOf({ entity_id: id, changes: changesOf([...others, ...(await writesFor(edits))]) });
+  previewOf({ entity_id: id, omit_empty_lists: true, changes: changesOf([...others, ...(await writesFor(edits))]) });
 
 /**
  * Fails unless the changes last, or the person wants them anyway.

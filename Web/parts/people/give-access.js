@@ -156,7 +156,12 @@ const applicationLines = ({ key, isFolder }) =>
 async function giveSecrets(recipient, target, level) {
   const [{ list, entityId }, who, wanted] = [await recipient.prepare(), recipient.name, policyText(target, level)];
   const what = t.access(t.levels[level], target.mount.path + target.key);
-  const ask = () => previewOf({ ...(entityId ? { entity_id: entityId } : { holder: list.path }), give: wanted });
+  const ask = () =>
+    previewOf({
+      ...(entityId ? { entity_id: entityId } : { holder: list.path }),
+      give: wanted,
+      omit_empty_lists: true,
+    });
   const plan = await ask();
   if (plan?.policy === '')
     return () => [

@@ -3,11 +3,13 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
+import { access } from '../../texts/access.js';
 import { people } from '../../texts/people.js';
+import { confirm } from '../confirm.js';
 import { check } from '../fields.js';
 import { loaded } from '../forms/loaded.js';
 import { bullets } from '../page.js';
-import { confirmSurprises, consequences } from '../policies/consequences.js';
+import { confirmSurprises, consequences, costsOwnAccess } from '../policies/consequences.js';
 import { holdersPath, readReview } from '../policies/review.js';
 import { message } from '../states.js';
 import { applyEdit, previewEdits, requireLasting, requireRights } from './edits.js';
@@ -71,7 +73,12 @@ export async function removePolicies(recipient, scope = {}) {
         const change = edit();
         if (change.remove.length === 0) throw new Error(t.nothingChosen);
         await requireRights([change]);
-        if (!(await confirmSurprises(await previewEdits('', [change]), 'remove'))) return;
+        const preview = await previewEdits('', [change]);
+        // People who take their own access could not undo it.
+        if (
+          !(await (preview && costsOwnAccess(preview) ? confirmOwnLoss(preview) : confirmSurprises(preview, 'remove')))
+        )
+          return;
         const isUndone = await requireLasting([change]);
         await applyEdit(change);
         const checked = isNarrow ? scope : { policies: change.remove };
@@ -85,6 +92,12 @@ export async function removePolicies(recipient, scope = {}) {
       },
     };
   });
+}
+
+/** @param {import('../policies/consequences.js').Preview} preview */
+function confirmOwnLoss(preview) {
+  const { title, anyway: action } = access.consequences;
+  return confirm({ title, text: consequences(preview), action, isWide: true, isDoubt: true });
 }
 
 /** @param {import('./recipients.js').Recipient} recipient @param {Scope} scope @param {Sources} sources */

@@ -39,17 +39,20 @@ export const changesOf = (writes) => writes.map(({ path, body }) => ({ path, dat
 /** @param {Preview | null} preview */
 export const concernsNobody = (preview) => !namespace && preview?.holders.length === 0 && preview.gaps.length === 0;
 
+/** @param {Preview} preview */
+export const costsOwnAccess = ({ holders }) =>
+  holders.some(({ id, loses }) => id && [person.peek()?.entity, person.peek()?.accessor].includes(id) && loses.length);
+
 /** Those with the same outcome share a paragraph. @param {Preview | null} preview */
 export function consequences(preview) {
   if (!preview) return message('info', t.unknown(PREVIEW));
   const rows = inOrder(oneRowForEachPerson(preview.holders));
   const alike = [...Map.groupBy(rows, (row) => JSON.stringify(EFFECTS.map((effect) => row[effect]))).values()];
-  const own = [person.peek()?.entity, person.peek()?.accessor];
   return h(
     'div',
     { class: 'stack' },
     gapsOf(preview),
-    rows.some(({ id, loses }) => id && own.includes(id) && loses.length) && message('warning', t.yourself),
+    costsOwnAccess(preview) && message('warning', t.yourself),
     rows.length === 0 && preview.gaps.length === 0 && h('p', null, t.nobody),
     alike.map(outcome),
     caveatsOf(preview),

@@ -269,6 +269,15 @@ def test_a_group_gets_a_folder_without_a_question_about_lists(used, workloads, p
     sami.is_refused("GET", "secret/data/wiki/config")
 
 
+def test_taking_a_policy_from_ones_own_group_needs_a_confirmation(used, person):
+    person.log_in(used.people["olga"].token, to="/ui/secrets/secret/gitea/credentials")
+    person.act("click", "Access", "[role=tab]")
+    person.press("Remove access: operations")
+    person.confirm("Remove access")
+    person.element("Change it anyway")
+    assert used.root.read("identity/group/name/operations")["policies"] == ["operations"]
+
+
 def test_the_lines_for_files_make_a_grant_last(used, workloads, person):
     root = used.root
     person.log_in(to=f"{LIST}/kubernetes/velero")

@@ -17,9 +17,11 @@ private enum Fields {
     """
     With `entity_id` or `holder`: rules to give it. The response has a `policy` that adds them. It repeats the \
     denials and approvals that these rules would hide, but never a right. `exceptions` lists where the access is \
-    still lacking. A hidden `list` is no loss where a KV engine has nothing to list.
+    still lacking.
     """
   ).asFreeText
+  static let omitsEmptyLists: Field<Bool> = .bool(
+    "omit_empty_lists", "Leaves out `list` and `scan` where a KV engine has nothing to list, as below `data/`.")
   static let paths: Field<[String]> = .strings(
     "paths", "With `entity_id`: up to 100 paths for which the row has the `outcomes`.")
   static let name: Field<String> = .string("name", "The name of a policy that would change.")
@@ -31,7 +33,7 @@ private enum Fields {
   static let subgroups: Field<[String]> = .strings("member_group_ids", "Its new subgroups.")
 
   static let all: [FieldDescription] =
-    [changes.description] + [entity, holder, give, name, policy, group].map(\.description)
+    [changes.description, omitsEmptyLists.description] + [entity, holder, give, name, policy, group].map(\.description)
     + [paths, policies, members, subgroups].map(\.description)
 }
 
@@ -80,8 +82,7 @@ enum AccessPreview {
     var change = try ProposedChange(writes, directory, call)
     let person = try entity.map { try holder(of: $0, report, call) }
     var data: JSONObject = [:]
-    let given = try call[Fields.give]
-    if let text = given {
+    if let text = try call[Fields.give] {
       guard let receiver = try person ?? namedHolder(directory, report, call) else {
         throw EngineError.invalid("give needs an entity_id or a holder")
       }
@@ -91,7 +92,8 @@ enum AccessPreview {
       data = try fields(of: policy, comparison, report)
       if !policy.text.isEmpty { change.add(try Policy(name: AdditivePolicy.name, text: policy.text), to: receiver) }
     }
-    let comparison = try HolderComparison(change, directory, call, emptyLists: given.map { _ in EmptyLists(call) })
+    let emptyLists = try call[Fields.omitsEmptyLists] == true ? EmptyLists(call) : nil
+    let comparison = try HolderComparison(change, directory, call, emptyLists: emptyLists)
     let judge: HolderReport.Judge = { [change] holder in
       guard let fields = comparison.fields(of: holder, paths: paths) else { return nil }
       return {

@@ -36,7 +36,7 @@ final class HolderComparison {
   private var readable: StringMap<Bool> = [:]
   private(set) var isCut: Bool = false
 
-  /// - Parameter emptyLists: where a lost `list` does not count.
+  /// - Parameter emptyLists: where `list` does not count.
   init(_ change: ProposedChange, _ directory: HolderDirectory, _ call: Call, emptyLists: EmptyLists? = nil) throws {
     self.emptyLists = emptyLists
     self.change = change
@@ -74,16 +74,16 @@ final class HolderComparison {
     var fields: JSONObject = [:]
     for effect in AccessDifference.Effect.allCases {
       // A new rule can hide the rights of a role that the holder will request in an emergency.
-      let found = try effect == .loses ? (certain + possible).map(loss) : certain.map { ($0, $0.capabilities(effect)) }
-      fields[effect.rawValue] = .array(try rules(found))
+      let found = effect == .loses ? certain + possible : certain
+      fields[effect.rawValue] = .array(try rules(found.map { ($0, try capabilities(effect, of: $0)) }))
     }
     return fields
   }
 
-  private func loss(by difference: AccessDifference) throws -> (AccessDifference, StringSet) {
-    let lost = difference.capabilities(.loses)
-    let others = lost.subtracting(["list", "scan"])
-    return (difference, try others != lost && emptyLists?.contains(difference.path) == true ? others : lost)
+  private func capabilities(_ effect: AccessDifference.Effect, of difference: AccessDifference) throws -> StringSet {
+    let all = difference.capabilities(effect)
+    let others = all.subtracting(["list", "scan"])
+    return try others != all && emptyLists?.contains(difference.path) == true ? others : all
   }
 
   /// The policy that gives an entity, a group or a role more access.

@@ -127,14 +127,14 @@ export const applications = {
   },
 
   timing: {
-    give: 'Running pods and programs get it at their next login, because a token keeps the policies of its login.',
-    remove: 'Running pods and programs keep it while their token lasts, because that has the policies of its login.',
-    periodic: 'Its tokens can be renewed without end.',
+    give: 'Running pods and programs get the access at their next login.',
+    remove: 'Running pods and programs keep the access until their tokens end.',
+    periodic: 'Their tokens can be renewed without end.',
     /** @param {string} length */
-    limited: (length) => `Its tokens last up to ${length}.`,
-    unlimited: 'Its tokens last up to the auth method’s maximum TTL.',
-    atOnce: 'For a login at once, restart the pods. The operator keeps its token until that ends or is revoked.',
-    renewalsWork: 'Their renewals keep working.',
+    limited: (length) => `Their tokens last up to ${length}.`,
+    unlimited: 'Their tokens last up to the auth method’s maximum TTL.',
+    atOnce: 'A restarted pod logs in at once. The operator keeps its token until that ends or is revoked.',
+    renewalsWork: 'Renewals keep working.',
     renewalsFail: 'Their renewals will fail, because the policies have changed. They have to log in again.',
     /** @param {number} count */
     earlier: (count) => `${tokens(count)} ${count === 1 ? 'is' : 'are'} from before this change.`,

@@ -58,13 +58,13 @@ function valuesOf(name, fields) {
       : [value].flat().map((one) => asText(one, 0));
   const draw = (/** @type {string} */ text) =>
     h(
-      'span',
+      'div',
       null,
       h('code', null, text),
       text.includes('*') &&
         takesWildcards(name, fields) && [' ', h('span', { class: 'badge warning' }, text === '*' ? t.any : t.wildcard)],
     );
-  return h('span', { class: 'row' }, items.map(draw));
+  return items.map(draw);
 }
 
 /** @param {string} name */
@@ -81,7 +81,8 @@ export function admitted({ mount_type: type, details }, stored) {
   const fields = stored ?? details;
   if (!fields) return message('info', t.forbidden);
   const summary = stored && summaryOf(type, stored);
-  const bounds = boundsIn(fields);
+  const isAudience = (/** @type {[string, unknown]} */ [name]) => Number(name.includes('audience'));
+  const bounds = boundsIn(fields).sort((one, other) => isAudience(one) - isAudience(other));
   return [
     summary && (summary.isWide ? message('warning', summary.text) : h('p', null, summary.text)),
     bounds.length > 0 && facts(bounds.map(([name]) => [labelOf(name), valuesOf(name, fields)])),

@@ -38,6 +38,7 @@ function resourcesOf(role, resources, engines) {
   const open = resources.filter((one) => !own.includes(one) && isOpen(one)).length;
   return [
     own.length ? resourceTable(own, engines) : h('p', { class: 'muted' }, t.none),
-    open > 0 && h('p', null, t.unattributed(open), ' ', h('a', { href: href('inventory/kubernetes') }, t.all)),
+    open > 0 &&
+      h('p', { class: 'sentence' }, t.unattributed(open), ' ', h('a', { href: href('inventory/kubernetes') }, t.all)),
   ];
 }

@@ -9,6 +9,7 @@ import { inBatches } from '../batches.js';
 import { confirm } from '../confirm.js';
 import { button } from '../fields.js';
 import { loaded } from '../operations/loaded.js';
+import { bullets } from '../page.js';
 import { message } from '../states.js';
 import { duration } from '../time.js';
 import { readReport } from './roles.js';
@@ -34,16 +35,12 @@ function lifetimeOf({ token_period: period, token_max_ttl: max, token_explicit_m
 /** @param {Role} role @param {Record<string, any>} fields of the role @param {'give' | 'remove'} change */
 export function timing({ mount_type: type }, fields, change) {
   const failsRenewals = COMPARES_POLICIES.includes(type);
-  return [
-    h(
-      'p',
-      null,
-      [t[change], !failsRenewals && lifetimeOf(fields), !failsRenewals && t.renewalsWork, change === 'give' && t.atOnce]
-        .filter(Boolean)
-        .join(' '),
-    ),
-    failsRenewals && message('warning', t.renewalsFail),
+  const points = [
+    t[change],
+    !failsRenewals && `${lifetimeOf(fields)} ${t.renewalsWork}`,
+    change === 'give' && t.atOnce,
   ];
+  return [bullets(points.filter(Boolean)), failsRenewals && message('warning', t.renewalsFail)];
 }
 
 /** @param {Report | null} report */

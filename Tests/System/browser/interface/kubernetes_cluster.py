@@ -35,7 +35,9 @@ def with_roles(role):
     data = [{"secretKey": "key", "remoteRef": {"key": "api"}}]
     agent = {"vault.hashicorp.com/agent-inject": "true", "vault.hashicorp.com/role": role}
     return {
-        "vaultauths": named(f"{role}-auth", {"method": "kubernetes", "mount": "kubernetes", "kubernetes": {"role": role}}),
+        "vaultauths": named(
+            f"{role}-auth", {"method": "kubernetes", "mount": "kubernetes", "kubernetes": {"role": role}}
+        ),
         "secretstores": named(f"{role}-store", {"provider": {"vault": store}}),
         "externalsecrets": named(f"{role}-api", {"secretStoreRef": {"name": f"{role}-store"}, "data": data}),
         "pods": named(f"{role}-worker", {"containers": [{"name": "main"}]}, annotations=agent),

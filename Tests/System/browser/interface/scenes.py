@@ -115,6 +115,11 @@ def application(site):
     return applications(site) + "/kubernetes/billing"
 
 
+def to_the_end(_, person):
+    person.await_quiet()
+    person.run("scrollTo(0, document.body.scrollHeight)")
+
+
 def granted(_, person):
     person.fill("Secret or folder", f"secret/{next(NAMES)}/")
     person.confirm("Give access")
@@ -356,7 +361,7 @@ WITH_DATA = [
     ("applications-identities", applications, ["Identities"]),
     ("application", application, []),
     ("application-absent", lambda site: applications(site) + "/kubernetes/nothing", []),
-    ("application-cluster", "/ui/access/applications", [kubernetes_cluster.visit_application]),
+    ("application-cluster", "/ui/access/applications", [kubernetes_cluster.visit_application, to_the_end]),
     ("application-remove", application, ["Remove access", "The policy app-billing"]),
     ("application-given", lambda site: applications(site) + "/kubernetes/web", ["Give access", granted]),
     ("application-give", lambda site: applications(site) and SECRET,

@@ -14,7 +14,12 @@ from .workloads import Workloads
 SHARED = "secret/data/mail/credentials"
 GRANT = "read-secret-mail-credentials"
 LIST = "/ui/access/applications"
-TOKENS = {"alias_metadata": {"team": "web"}, "token_ttl": 600, "token_max_ttl": 7200, "token_bound_cidrs": "127.0.0.0/8"}
+TOKENS = {
+    "alias_metadata": {"team": "web"},
+    "token_ttl": 600,
+    "token_max_ttl": 7200,
+    "token_bound_cidrs": "127.0.0.0/8",
+}
 KUBERNETES = {"bound_service_account_names": "job-*", "bound_service_account_namespaces": "ci", "audience": "coffer"}
 JWT = {"role_type": "jwt", "user_claim": "sub", "bound_audiences": "coffer"}
 # For each method: the fields of a role, and a text about whom it admits.
@@ -69,7 +74,7 @@ def test_a_grant_outlasts_the_service_account_and_can_be_removed(used, workloads
     assert "dana" in options(person, "Person") and "shop/shop" not in options(person, "Person")
     person.press("An application")
     person.choose("Application", "shop (kubernetes/)")
-    for text in ("Everybody who can log in as shop", "at their next login", "Their renewals keep working"):
+    for text in ("Everybody who can log in as shop", "at their next login", "Renewals keep working"):
         person.await_text(text)
     person.confirm("Give access")
     person.await_text("Checked: from its next login, shop can read secret/mail/credentials")
@@ -124,11 +129,13 @@ def test_a_grant_and_its_removal_change_only_the_policies_of_a_role(used, worklo
 
     person.log_in(to=f"{LIST}/{mount}/job")
     person.press("Give access")
-    person.await_text("Their renewals will fail" if method == "cert" else "last up to 2 hours. Their renewals keep working")
+    person.await_text("Their renewals will fail" if method == "cert" else "last up to 2 hours. Renewals keep working")
     assert admitted in person.run("return document.querySelector('dialog').innerText")
     give_shared(person)
     person.await_text("Checked: from its next login, job can read")
-    assert root.read(path) == before | {name: ["app-wiki", GRANT] for name in ("token_policies", "policies") if name in before}
+    assert root.read(path) == before | {
+        name: ["app-wiki", GRANT] for name in ("token_policies", "policies") if name in before
+    }
     if running:
         running.write("auth/token/renew-self")
         assert Client(root.server).login(f"auth/{mount}/login", **logins[method]).read(SHARED)

@@ -124,7 +124,7 @@ export const people = {
     unchecked: 'It is not certain that they have this access.',
     /** @param {string} name */
     ineffective: (name) =>
-      `It is saved, but ${name} still lacks the access. “Explain” shows which policy restricts it.`,
+      `It is saved, but ${name} still lacks the access. The map can explain which policy restricts it.`,
   },
 
   sources: {
@@ -183,7 +183,7 @@ export const people = {
     unknownShares: 'You may not list their share links. That needs read and sudo on sys/wrapping/shares/entity/.',
     /** @param {number} count */
     unknownOrphans: (count) => `Older orphan tokens (${count}) do not name their creator. Review them under “Tokens”.`,
-    unknown: { text: 'A source that cannot be named here', note: 'The page “Explain” shows which rule decides.' },
+    unknown: { text: 'A source that cannot be named here', note: 'The map can explain which rule decides.' },
   },
 
   remove: {

@@ -263,5 +263,6 @@ def test_shows_only_the_allowed_pages_of_access(site, person):
     person.press("team")
     person.await_text("You may read this policy, but not change it.")
     assert not any(
-        person.has(name) for name in ("New policy", "Save", "Delete", "Tokens", "Operations", "Credentials", "Map", "Explain")
+        person.has(name)
+        for name in ("New policy", "Save", "Delete", "Tokens", "Operations", "Credentials", "Map", "Explain")
     )

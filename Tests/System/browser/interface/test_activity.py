@@ -24,10 +24,14 @@ def refuse_a_pod(site):
     issuer.close()
     site.root.write("sys/auth/kubernetes", type="kubernetes")
     site.root.write("auth/kubernetes/config", kubernetes_host=site.server.url, disable_local_ca_jwt=True)
-    site.root.write("auth/kubernetes/role/shop", bound_service_account_names="shop", bound_service_account_namespaces="shop")
+    site.root.write(
+        "auth/kubernetes/role/shop", bound_service_account_names="shop", bound_service_account_namespaces="shop"
+    )
     claims = {"kubernetes.io": {"namespace": "shop", "serviceaccount": {"name": "intern", "uid": "1"}}}
     token = issuer.token(sub="system:serviceaccount:shop:intern", **claims)
-    Client(site.server).is_refused("POST", "auth/kubernetes/login", {"role": "shop", "jwt": token}, error="not authorized")
+    Client(site.server).is_refused(
+        "POST", "auth/kubernetes/login", {"role": "shop", "jwt": token}, error="not authorized"
+    )
 
 
 @pytest.mark.parametrize("has_log", [True, False], ids=["with-a-log", "without-a-log"])

@@ -39,7 +39,11 @@ def test_old_addresses_lead_to_the_same_content(site, person):
     person.log_in()
     for old, new, text in (
         (f"access/explain?{question}", f"access/map?explain&{question}", "Not allowed to delete secret/data/a b"),
-        ("access/explain?everybody&path=secret/data/wifi", "access/map?explain&everybody&path=secret/data/wifi", "Who can use"),
+        (
+            "access/explain?everybody&path=secret/data/wifi",
+            "access/map?explain&everybody&path=secret/data/wifi",
+            "Who can use",
+        ),
         ("access/explain", "access/map?explain", "As in the API"),
         (f"access/refusals/{request}", f"inventory/audit/{request}", "Not allowed to read secret/data/payroll"),
         ("access/refusals?namespace=team", "inventory/audit?show=refusals&namespace=team", "Nothing was refused"),
@@ -92,7 +96,9 @@ def test_activity_has_the_refusals_that_no_audit_log_has(site, person):
 
 def test_a_large_map_begins_with_its_warnings_and_search(site, person):
     rules = [f"secret/data/team{number}/*" for number in range(41)] + ["secret/wiki/*"]
-    site.root.write("sys/policies/acl/all", policy="".join(f'path "{one}" {{ capabilities = ["read"] }}\n' for one in rules))
+    site.root.write(
+        "sys/policies/acl/all", policy="".join(f'path "{one}" {{ capabilities = ["read"] }}\n' for one in rules)
+    )
     site.root.write("identity/group", name="staff", policies=["all"])
     person.log_in(to="/ui/access/map")
     person.await_text("secret/wiki/ in the policy all")

@@ -1,4 +1,4 @@
-"""The checklist leads from the root token to an administrator's own login, and revokes that token only if nothing is lost."""
+"""The checklist leads from the root token to an administrator's login, and revokes it only if nothing is lost."""
 
 import time
 
@@ -102,7 +102,9 @@ def test_offers_no_revocation_without_an_administrator_and_a_way_back_in(site, p
         person.log_in(client.token)
         person.await_text("Open work")
         assert REVOKE not in person.text
-    Client(site.server).login("sys/emergency-login", code=root.write("sys/emergency-access/safe", policies=["admin"])["code"])
+    Client(site.server).login(
+        "sys/emergency-login", code=root.write("sys/emergency-access/safe", policies=["admin"])["code"]
+    )
     root.write("sys/emergency-access/weak", policies=["default"])
     person.log_in(olga.token)
     await_no_offer(person)

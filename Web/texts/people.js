@@ -5,6 +5,7 @@ const policies = (names) => `the ${names.length === 1 ? 'policy' : 'policies'} $
 const ALL_OF_IT = 'Removing this also ends all other access that it gives.';
 
 export const people = {
+  title: 'People',
   /** @param {string} name */
   actionsFor: (name) => `Actions for ${name}`,
   noDirectory: 'This needs the right to list entities, auth methods and their users.',
@@ -13,13 +14,19 @@ export const people = {
   edits: {
     /** @param {string} path */
     needs: (path) => `Your policies do not let you change ${path}`,
+    /** @param {string} path */
+    deleted: (path) => `${path} does not exist any more.`,
+    /** @param {string} path @param {string[][]} fields with their earlier values */
+    sideEffects: (path, fields) =>
+      `More than the policies of ${path} changed while it was saved, so they were put back. Check these fields: ` +
+      `${fields.map(([name, value]) => `${name} (it was ${value})`).join(', ')}.`,
     ownEntry:
       'You cannot change your own entry: the default policy lets you only read it, and its rule is more specific than ' +
       'your others. Join a group, or ask another administrator. Nothing was changed.',
     /** @param {string} reason */
     undone: (reason) => `${reason} The steps before were undone.`,
     /** @param {string} reason */
-    halfDone: (reason) => `${reason} Not all steps before could be undone. Look at the person’s policies and groups.`,
+    halfDone: (reason) => `${reason} Not all steps before could be undone. Look at their policies and groups.`,
   },
 
   add: {
@@ -54,7 +61,19 @@ export const people = {
     /** @param {string} name */
     title: (name) => `Give ${name} access`,
     person: 'Person',
-    choose: 'Choose a person',
+    group: 'Group',
+    application: 'Application',
+    who: 'Give it to',
+    kinds: { application: 'An application', group: 'A group', person: 'A person' },
+    choose: { application: 'Choose an application', group: 'Choose a group', person: 'Choose a person' },
+    /** @param {string} name */
+    theGroup: (name) => `the group ${name}`,
+    members: {
+      give: 'Its members have this without a new login, unless a policy of their own restricts it.',
+      remove: 'This applies to its members at once. They can still have the access in other ways.',
+    },
+    admitsOthers: 'The role does not admit the same logins as were shown. Look at them again. Nothing was changed.',
+    olderTokens: 'A token from an earlier login can have other policies.',
     what: 'Access to',
     ways: { secrets: 'A secret or folder', existing: 'Groups and policies' },
     path: 'Secret or folder',
@@ -84,12 +103,16 @@ export const people = {
     /** @param {string} name @param {string} access */
     works: (name, access) => `Checked: ${name} can now ${access}`,
     /** @param {string} name @param {string} access */
+    worksAfterLogin: (name, access) => `Checked: from its next login, ${name} can ${access}`,
+    /** @param {string} name @param {string} access */
     already: (name, access) => `Checked: ${name} can already ${access}`,
     unchanged: 'Nothing was changed, because another rule would add nothing.',
     repeated: 'The policy repeats these restrictions, which it would lift otherwise. They stay if their source ends:',
-    newcomer: 'A person without other access',
+    newcomer: 'Somebody without other access',
     /** @param {string} name */
     assigned: (name) => `${name} has these groups and policies now, without a new login.`,
+    /** @param {string} name */
+    attached: (name) => `Checked: ${name} has these policies now.`,
     /** @param {string} name */
     through: (name) => `The access comes from the policy ${name}.`,
     except: /** @type {Record<string, (name: string) => string>} */ ({
@@ -101,7 +124,7 @@ export const people = {
     unchecked: 'It is not certain that they have this access.',
     /** @param {string} name */
     ineffective: (name) =>
-      `It is saved, but ${name} still lacks the access. “Explain” shows which policy restricts it.`,
+      `It is saved, but ${name} still lacks the access. The map can explain which policy restricts it.`,
   },
 
   sources: {
@@ -114,7 +137,8 @@ export const people = {
       text: `Membership in ${name}`,
       note:
         (names.length ? `It gives ${policies(names)}.` : 'It gives no policy.') +
-        (roles.length ? ` Members can request temporary access: ${roles.join(', ')}.` : ''),
+        (roles.length ? ` Members can request temporary access: ${roles.join(', ')}.` : '') +
+        ' Leaving the group also ends all other access that it gives.',
     }),
     /** @param {string} name */
     external: (name) => ({
@@ -159,7 +183,7 @@ export const people = {
     unknownShares: 'You may not list their share links. That needs read and sudo on sys/wrapping/shares/entity/.',
     /** @param {number} count */
     unknownOrphans: (count) => `Older orphan tokens (${count}) do not name their creator. Review them under “Tokens”.`,
-    unknown: { text: 'A source that cannot be named here', note: 'The page “Explain” shows which rule decides.' },
+    unknown: { text: 'A source that cannot be named here', note: 'The map can explain which rule decides.' },
   },
 
   remove: {
@@ -174,6 +198,17 @@ export const people = {
     savedBut: (name, what) => `Your change is saved, but ${name} still has ${what}. The ticked sources will end.`,
     /** @param {string[]} names */
     mayRemain: (names) => `Access has not ended: tokens that were issued keep ${policies(names)}. See its “Holders”.`,
+    /** @param {string} name */
+    aboutPolicies: (name) =>
+      `The ticked policies are taken from ${name}, with all that they give. Their other holders keep them.`,
+    /** @param {string} name */
+    policy: (name) => `The policy ${name}`,
+    /** @param {string} name */
+    otherPolicy: (name) => `The policy ${name}, which comes from a parent group or the auth method`,
+    /** @param {string} name */
+    noPolicies: (name) => `No policy is assigned to ${name}, apart from the default one.`,
+    /** @param {string} name @param {string} what */
+    endedForLogins: (name, what) => `Checked: new logins of ${name} no longer have ${what}.`,
     elsewhere: 'These cannot be ended here:',
     nothingChosen: 'Tick what should end.',
     /** @param {string} name @param {string} what */
@@ -240,19 +275,39 @@ export const people = {
     forbidden: 'Unknown, because you may not search the audit log. Ask an operator of the server to run:',
   },
 
+  own: {
+    title: 'Get a login of your own',
+    newColleague: 'A new login with a password…',
+    /** @param {string} group @param {string} policy */
+    how: (group, policy) =>
+      `Choose yourself, or a new login. You join the group ${group}, which has the policy ${policy}.`,
+    next: 'You become an administrator when you close this.',
+    /** @param {string} group @param {string} policy */
+    after: (group, policy) =>
+      `The rights come from the group ${group}, which has the policy ${policy}. Next, set up emergency access.`,
+    add: {
+      title: 'Get a login of your own',
+      about: 'You get a password, and become an administrator.',
+      handOver: 'Save these now, for example in your password manager. The password is not shown again.',
+    },
+  },
+
   appoint: {
     title: 'Appoint an administrator',
     action: 'Appoint',
     newColleague: 'A new colleague…',
     /** @param {string} path */
-    about: (path) => `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`,
+    about: (path) =>
+      path
+        ? `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`
+        : 'An administrator may do everything on this server.',
     /** @param {string} group @param {string} policy */
     how: (group, policy) =>
       `They join the group ${group}, which has the policy ${policy}. You name a new colleague in the next step.`,
     next: 'They become an administrator when you close this.',
     fromAbove: 'They log in as usual, and then choose this namespace in the top bar.',
     /** @param {string} name @param {string} path */
-    done: (name, path) => `Checked: ${name} administers ${path}`,
+    done: (name, path) => `Checked: ${name} administers ${path || 'this server'}`,
     /** @param {string} name */
     otherPolicy: (name) => `The policy ${name} exists with other rules. Assign a policy with “Give access” instead.`,
     /** @param {string} name */

@@ -121,7 +121,6 @@ export const secrets = {
     everyWay: 'The map shows every group and policy that leads here, and the denials',
     written: 'Written',
     due: 'Rotation is due',
-    notTracked: 'No rotation is planned.',
     /** @param {string[]} fields */
     known: (fields) => `Somebody may still know: ${fields.join(', ')}.`,
     markDone: 'Mark as done',

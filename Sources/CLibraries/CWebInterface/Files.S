@@ -22,6 +22,13 @@
   FILE("lib/svg.js") \
   FILE("lib/window.js") \
   FILE("parts/api-path.js") \
+  FILE("parts/applications/address.js") \
+  FILE("parts/applications/admitted.js") \
+  FILE("parts/applications/deliveries.js") \
+  FILE("parts/applications/live-tokens.js") \
+  FILE("parts/applications/logins.js") \
+  FILE("parts/applications/role-table.js") \
+  FILE("parts/applications/roles.js") \
   FILE("parts/approvals/held.js") \
   FILE("parts/approvals/requests.js") \
   FILE("parts/approvals/waiting.js") \
@@ -101,8 +108,13 @@
   FILE("parts/guides/wizard.js") \
   FILE("parts/handed-over.js") \
   FILE("parts/home/checklist.js") \
+  FILE("parts/home/emergency-dialog.js") \
+  FILE("parts/home/first-token.js") \
   FILE("parts/home/health-line.js") \
   FILE("parts/home/open-work.js") \
+  FILE("parts/home/revocation-dialog.js") \
+  FILE("parts/home/root-steps.js") \
+  FILE("parts/home/root-token.js") \
   FILE("parts/identity/aliases.js") \
   FILE("parts/identity/directory.js") \
   FILE("parts/identity/editing.js") \
@@ -121,10 +133,13 @@
   FILE("parts/inventories/certificate-actions.js") \
   FILE("parts/inventories/certificate-states.js") \
   FILE("parts/inventories/certificates.js") \
+  FILE("parts/inventories/identity-changes.js") \
   FILE("parts/inventories/inventory-table.js") \
   FILE("parts/inventories/leases.js") \
   FILE("parts/inventories/listing.js") \
   FILE("parts/inventories/old-secrets.js") \
+  FILE("parts/inventories/refusals.js") \
+  FILE("parts/inventories/refused-login.js") \
   FILE("parts/inventories/share.js") \
   FILE("parts/menu.js") \
   FILE("parts/mounts/approle.js") \
@@ -152,6 +167,7 @@
   FILE("parts/operations/nodes.js") \
   FILE("parts/operations/pgp-key.js") \
   FILE("parts/operations/problems.js") \
+  FILE("parts/operations/resources.js") \
   FILE("parts/operations/restore.js") \
   FILE("parts/operations/schedule-table.js") \
   FILE("parts/operations/schedules.js") \
@@ -170,7 +186,9 @@
   FILE("parts/people/groups.js") \
   FILE("parts/people/known-secrets.js") \
   FILE("parts/people/offboard.js") \
+  FILE("parts/people/recipients.js") \
   FILE("parts/people/remove-access.js") \
+  FILE("parts/people/remove-policies.js") \
   FILE("parts/people/secret-policy.js") \
   FILE("parts/people/sources.js") \
   FILE("parts/people/task-dialog.js") \
@@ -180,6 +198,7 @@
   FILE("parts/policies/add-rule.js") \
   FILE("parts/policies/consequences.js") \
   FILE("parts/policies/entity-access.js") \
+  FILE("parts/policies/explain-form.js") \
   FILE("parts/policies/explanation.js") \
   FILE("parts/policies/hcl-colours.js") \
   FILE("parts/policies/holders.js") \
@@ -255,6 +274,7 @@
   FILE("texts/access-map.js") \
   FILE("texts/access.js") \
   FILE("texts/activity.js") \
+  FILE("texts/applications.js") \
   FILE("texts/approvals.js") \
   FILE("texts/credentials.js") \
   FILE("texts/designs.js") \
@@ -273,6 +293,8 @@
   FILE("texts/tools.js") \
   FILE("views.css") \
   FILE("views/absent.js") \
+  FILE("views/applications/application.js") \
+  FILE("views/applications/applications.js") \
   FILE("views/approvals/inbox.js") \
   FILE("views/approvals/request.js") \
   FILE("views/area.js") \
@@ -293,6 +315,7 @@
   FILE("views/inventories/certificates.js") \
   FILE("views/inventories/leases.js") \
   FILE("views/inventories/overdue.js") \
+  FILE("views/inventories/refusal.js") \
   FILE("views/inventories/shares.js") \
   FILE("views/mounts/audit.js") \
   FILE("views/mounts/engine-object.js") \
@@ -310,13 +333,10 @@
   FILE("views/operations/seals.js") \
   FILE("views/operations/snapshots.js") \
   FILE("views/operations/start.js") \
-  FILE("views/policies/explain.js") \
   FILE("views/policies/map.js") \
   FILE("views/policies/policies.js") \
   FILE("views/policies/policy-new.js") \
   FILE("views/policies/policy.js") \
-  FILE("views/policies/refusal.js") \
-  FILE("views/policies/refusals.js") \
   FILE("views/secrets/compare.js") \
   FILE("views/secrets/folder.js") \
   FILE("views/secrets/grid.js") \

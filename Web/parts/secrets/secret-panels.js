@@ -10,7 +10,7 @@ import { changesOf } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { button, errorText } from '../fields.js';
 import { drawUses, readUses } from '../operations/workloads.js';
-import { holderName, inOrder, oneRowForEachPerson } from '../policies/holders.js';
+import { holderName, inOrder, oneRowForEachApplication, oneRowForEachPerson } from '../policies/holders.js';
 import { gapsOf, readReview } from '../policies/review.js';
 import { time } from '../time.js';
 import { describeChanges, readChanges } from './field-changes.js';
@@ -64,7 +64,9 @@ async function readers(secret, can, link) {
   /** @type {import('../policies/path-access.js').Answer | null} */
   const answer = await readReview('sys/policies/who-can', { path: apiPath(secret, 'data'), quick: 'true' });
   if (!answer) return null;
-  const all = oneRowForEachPerson(answer.holders).filter((row) => [...row.allowed, ...row.possible].includes('read'));
+  const all = oneRowForEachApplication(oneRowForEachPerson(answer.holders)).filter((row) =>
+    [...row.allowed, ...row.possible].includes('read'),
+  );
   // A group reads nothing itself. Its members name it.
   const named = inOrder(all.filter(({ kind }) => kind !== 'token' && kind !== 'group')).slice(0, MOST_LINES);
   const rest = all.filter((row) => row.kind !== 'group' && !named.includes(row));
@@ -102,9 +104,10 @@ async function age(secret, can, { custom, updated, versions }) {
   const rotation = isTracked ? await rotationStatus(secret) : {};
   const due = dueTime(rotation);
   const known = rotation.known_fields;
+  if (!due && !known && !rotation.last_error) return null;
   return () => [
     h('p', null, t.written, ' ', time(rotation.rotated ?? versions[0]?.created ?? updated)),
-    h('p', { class: !due && 'muted' }, due ? [t.due, ' ', due] : t.notTracked),
+    due && h('p', null, t.due, ' ', due),
     known && h('p', null, t.known(known)),
     known &&
       can.editMetadata &&

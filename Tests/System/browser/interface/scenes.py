@@ -11,6 +11,7 @@ from harness.client import Client
 
 from . import contents, kubernetes_cluster
 from .site import UNSEAL_KEYS
+from .workloads import Workloads
 
 SECRET = "/ui/secrets/secret/billing/production/database"
 # Each width visits a scene again.
@@ -39,6 +40,15 @@ def audited(site):
     return "/ui/inventory/audit"
 
 
+def active(site):
+    """A log without entries would show none of the sentences and their links."""
+    address = audited(site)
+    mona = site.root.login("auth/userpass/login/mona", password="pa55")
+    mona.is_refused("GET", "secret/data/payroll")
+    site.root.write("secret/data/web/logged", data={"a": "1"})
+    return address
+
+
 def used(site):
     link = shared(site)
     Client(site.server, link.partition("#")[2]).write("sys/wrapping/unwrap")
@@ -55,7 +65,7 @@ def transit(site):
 
 def refusal(site):
     keys = site.root.request("LIST", "sys/policies/explain")["data"]["key_info"]
-    return "/ui/access/refusals/" + next(id for id, one in keys.items() if one["path"] == "secret/data/team/database")
+    return "/ui/inventory/audit/" + next(id for id, one in keys.items() if one["path"] == "secret/data/team/database")
 
 
 def entity(site):
@@ -91,6 +101,30 @@ def kubernetes_role(site):
         site.root.write("sys/auth/kubernetes", type="kubernetes")
     site.root.write("auth/kubernetes/role/shop", bound_service_account_names="*", bound_service_account_namespaces="shop")
     return "/ui/access/logins/kubernetes/role/shop"
+
+
+def applications(site):
+    if "app-wiki" not in site.root.request("LIST", "sys/policies/acl")["data"]["keys"]:
+        workloads = Workloads(site.root, ["billing", "web", "wiki"])
+        workloads.add("billing", bound_service_account_names="billing,job-*")
+        workloads.fail_login("billing", "default")
+    return "/ui/access/applications"
+
+
+def application(site):
+    return applications(site) + "/kubernetes/billing"
+
+
+def to_the_end(_, person):
+    person.await_quiet()
+    person.run("scrollTo(0, document.body.scrollHeight)")
+
+
+def granted(_, person):
+    person.fill("Secret or folder", f"secret/{next(NAMES)}/")
+    person.confirm("Give access")
+    person.confirm("Give access anyway")
+    person.await_text("Checked")
 
 
 def as_approver(site, person):
@@ -294,12 +328,12 @@ WITH_DATA = [
     ("access-policy-new", "/ui/access/policies?new", []),
     ("access-policy-wrong", "/ui/access/policies/team",
      [typing("Text of team", 'path "secret/data/team/*" {\n  capabilities = ["reed"]\n}', "invalid capability")]),
-    ("access-explain", "/ui/access/explain?policies=team&operation=delete&path=secret/data/team/database", []),
+    ("access-explain", "/ui/access/map?explain&policies=team&operation=delete&path=secret/data/team/database", []),
     ("access-policy-holders", "/ui/access/policies/team", ["Holders"]),
     ("access-policy-rule", "/ui/access/policies/team", ["Add a rule", typing("Path", "secret/data/web/*", "web/*")]),
     ("access-policy-delete", "/ui/access/policies/team", ["Delete"]),
-    ("access-who-can", "/ui/access/explain?everybody&path=secret/data/team/database", []),
-    ("access-refusals", "/ui/access/refusals", []),
+    ("access-who-can", "/ui/access/map?explain&everybody&path=secret/data/team/database", []),
+    ("access-refusals", "/ui/inventory/audit?show=refusals", []),
     ("access-refusal", refusal, []),
     ("access-refusal-rule", refusal, ["Add to a policy"]),
     ("setup-engines", "/ui/setup/engines", []),
@@ -323,6 +357,16 @@ WITH_DATA = [
     ("people-consequences", group, ["Edit", "billing", "lea", "Save"]),
     ("people-owned", owned, ["Remove access", lambda _, person: person.confirm("Remove access")]),
     ("access-kubernetes-role", kubernetes_role, []),
+    ("applications", applications, []),
+    ("applications-identities", applications, ["Identities"]),
+    ("application", application, []),
+    ("application-absent", lambda site: applications(site) + "/kubernetes/nothing", []),
+    ("application-cluster", "/ui/access/applications", [kubernetes_cluster.visit_application, to_the_end]),
+    ("application-remove", application, ["Remove access", "The policy app-billing"]),
+    ("application-given", lambda site: applications(site) + "/kubernetes/web", ["Give access", granted]),
+    ("application-give", lambda site: applications(site) and SECRET,
+     ["Access", "Give access", lambda _, person: person.choose("Application", "billing (kubernetes/)")]),
+    ("people-roles", "/ui/access/people", ["Roles"]),
     ("access-group", group, []),
     ("access-group-edit", group, ["Edit"]),
     ("access-mfa", second_factors, []),
@@ -336,7 +380,7 @@ WITH_DATA = [
     ("inventory-certificates", certified, []),
     ("inventory-authority", "/ui/inventory/certificates", ["Example CA"]),
     ("inventory-shares", tracked, []),
-    ("inventory-audit", audited, []),
+    ("inventory-audit", active, [lambda _, person: person.await_text("mona tried to read")]),
     ("access-leases", "/ui/inventory/leases", []),
     ("access-leases-folder", "/ui/inventory/leases?in=auth/userpass/login/lea/", []),
     ("guides", "/ui/setup/guides", []),
@@ -357,6 +401,7 @@ WITH_DATA = [
     ("credentials-aws-role", "/ui/credentials/aws/audit", []),
     ("credentials-absent", "/ui/credentials/pki/nothing", []),
     ("home", "/ui/home", [lambda site, person: person.await_text("Open work")]),
+    ("home-own-login", "/ui/home", ["Get a login of your own"]),
     ("health-accept", "/ui/operations/health", ["Accept"]),
     ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
@@ -381,7 +426,8 @@ WITH_DATABASE = [
 WITHOUT_DATA = [
     ("empty-secrets", "/ui/secrets/secret/", []),
     ("empty-credentials", "/ui/credentials/", []),
-    ("empty-refusals", "/ui/access/refusals", []),
+    ("empty-refusals", "/ui/inventory/audit", []),
+    ("empty-applications", "/ui/access/applications", []),
     ("empty-people", "/ui/access/people", []),
     ("empty-groups", "/ui/access/people", ["Groups"]),
     ("empty-leases", "/ui/inventory/leases", []),

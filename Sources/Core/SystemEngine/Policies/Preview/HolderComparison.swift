@@ -29,13 +29,16 @@ final class HolderComparison {
   private let directory: HolderDirectory
   private let namespace: Namespace
   private let session: Session
+  private let emptyLists: EmptyLists?
   private let groupsAfter: ([String], [String]) -> [Group]
   private var known: [Key: [AccessDifference]] = [:]
   private var hasTemplates: [Login: Bool] = [:]
   private var readable: StringMap<Bool> = [:]
   private(set) var isCut: Bool = false
 
-  init(_ change: ProposedChange, _ directory: HolderDirectory, _ call: Call) throws {
+  /// - Parameter emptyLists: where `list` does not count.
+  init(_ change: ProposedChange, _ directory: HolderDirectory, _ call: Call, emptyLists: EmptyLists? = nil) throws {
+    self.emptyLists = emptyLists
     self.change = change
     self.directory = directory
     namespace = try call.namespace
@@ -72,12 +75,18 @@ final class HolderComparison {
     for effect in AccessDifference.Effect.allCases {
       // A new rule can hide the rights of a role that the holder will request in an emergency.
       let found = effect == .loses ? certain + possible : certain
-      fields[effect.rawValue] = .array(try rules(found.map { ($0, $0.capabilities(effect)) }))
+      fields[effect.rawValue] = .array(try rules(found.map { ($0, try capabilities(effect, of: $0)) }))
     }
     return fields
   }
 
-  /// The policy that gives an entity more access.
+  private func capabilities(_ effect: AccessDifference.Effect, of difference: AccessDifference) throws -> StringSet {
+    let all = difference.capabilities(effect)
+    let others = all.subtracting(["list", "scan"])
+    return try others != all && emptyLists?.contains(difference.path) == true ? others : all
+  }
+
+  /// The policy that gives an entity, a group or a role more access.
   func policy(giving wanted: Policy, to holder: PolicyHolder) throws -> AdditivePolicy {
     try AdditivePolicy(
       giving: wanted,

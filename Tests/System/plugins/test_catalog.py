@@ -169,7 +169,9 @@ class TestVersions:
 
     def test_a_file_that_has_changed_under_another_entry_gets_a_warning(self, site, puppet):
         puppet.register(version="v1.0.0", command="replaced", sha256=site.install("replaced"))
-        answer = puppet.try_to_register(version="v2.0.0", command="replaced", sha256=site.install("replaced", tail=b"2"))
+        answer = puppet.try_to_register(
+            version="v2.0.0", command="replaced", sha256=site.install("replaced", tail=b"2")
+        )
         assert "set plugin_version=v2.0.0" in f"{answer.json} {answer.headers}"
 
     def test_a_version_that_contradicts_the_program_is_refused(self, puppet):

@@ -112,7 +112,7 @@ export const applications = {
 
   leases: {
     title: 'Live leases',
-    none: 'Its tokens have no leases.',
+    none: 'No lease of its tokens was found.',
     forbidden: 'You may not see its leases. That needs list and sudo on sys/leases/detailed/.',
   },
 

@@ -80,6 +80,10 @@ struct CommandProgram {
     }
     do { try command.arity.check(parsed.arguments.count) } catch { throw error.caused(by: .wrongArguments) }
     try (command as? any RequiresSelection)?.checkSelection(parsed)
+    // An unset variable in one of these makes a command print the secrets that the flag was to hold back.
+    for name in [ClientFlags.wrapTTL.name, OutputFlags.field.name] where showsHints && parsed.empty.contains(name) {
+      environment.writeError("WARNING! -\(name) is empty, so it has no effect.", color: .yellow)
+    }
     try EnvironmentVariables.check(environment, for: command.allFlags.filter { parsed.texts[$0.name] == nil })
   }
 
@@ -111,11 +115,11 @@ struct CommandProgram {
       return print(text)
     }
     if let unknown = line.nextWord {
-      let nearest = tree.nearest(to: unknown, after: line.words)
+      let nearest = CommandGuess(Array(line.rest.drop { $0 != unknown }), after: line.words, in: tree)
       if nearest == nil, !line.words.isEmpty { environment.writeError(text + "\n") }
       environment.writeError("Unknown command: \((line.words + [unknown]).joined(separator: " "))", color: .red)
       if let nearest {
-        show(Hint(text: "The nearest command is:", words: (line.hasHelpWord ? ["help"] : []) + nearest))
+        show(nearest.hint(forHelp: line.hasHelpWord))
       } else if line.words.isEmpty {
         show(Hint(text: "See all commands:", words: ["help"]))
       }

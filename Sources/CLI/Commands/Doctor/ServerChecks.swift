@@ -23,6 +23,10 @@ struct ServerChecks {
     var ownToken: JSONObject?
     do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
       if let outage = outage(error) { return findings + warnings + [outage] }
+      if error.code == .invalidToken, !client.configuration.token.isEmpty {
+        let text = "it has expired or is not valid, so most checks were left out"
+        return findings + warnings + [DoctorFinding(.warning, "token", text, advice: "coffer login")]
+      }
     }
     guard let token = ownToken else {
       return findings + warnings + [
@@ -161,7 +165,7 @@ struct ServerChecks {
       let policy = PlainText.oneLine(rule["policy"].cell)
       let message = PlainText.oneLine(
         "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
-      if rule["kind"] == "ineffective_deny" {
+      if rule["kind"] == "ineffective_deny" || rule["kind"] == "ineffective_grant" {
         return DoctorFinding(
           .warning, "policies", message, advice: "correct the rule's path: " + advised.text("policy read", policy))
       }
@@ -218,7 +222,9 @@ struct ServerChecks {
     return [
       DoctorFinding(
         .warning, "snapshots", "the server takes no regular snapshots",
-        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: "with a folder that the server may write, on another disk than its data: "
+          + "coffer write sys/storage/raft/snapshot-auto/config/nightly interval=24h retain=14 storage_type=local "
+          + "path_prefix=/var/lib/coffer-snapshots")
     ]
   }
 
@@ -242,7 +248,7 @@ struct ServerChecks {
     guard let last else {
       return DoctorFinding(
         .warning, "snapshots", "there is no good one yet",
-        advice: "coffer path-help sys/storage/raft/snapshot-auto/config/NAME")
+        advice: advised.text("read", "sys/storage/raft/snapshot-auto/status/" + (schedules.first ?? "")))
     }
     return DoctorFinding(
       .ok, "snapshots", "the last good one is \((now - last).seconds / 3600) hours old")

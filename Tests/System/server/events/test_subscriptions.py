@@ -11,7 +11,7 @@ from harness.client import Client
 from harness.program import NO_SHUTDOWN_TIMEOUT, Silence
 from harness.speed import speed_limit
 from harness.subscribers import Lines, WebSocket
-from harness.waiting import HANG_LIMIT
+from harness.waiting import HANG_LIMIT, eventually
 
 pytestmark = [pytest.mark.independent, pytest.mark.usefixtures("many_descriptors")]
 
@@ -103,6 +103,8 @@ def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
 
 @speed_limit(5)
 def test_idle_streams_need_little_and_end_when_the_server_is_sealed(server, subscribe, limit):
+    # The server responds to requests before it has started its own threads.
+    eventually(lambda: "server started!" in server.log_tail(1000), "the start is complete")
     before, threads = server.resident(), server.threads()
     clients = subscribe_many(server, subscribe)
     each = (server.resident() - before) / IDLE

@@ -126,7 +126,7 @@ def test_the_new_method_confirms_a_member(company):
     bob = company.log_in("old", "admins", name="bob")
     second_alias(company)
     assert company.is_admin_at("new", "admins") and company.is_admin_at("old")
-    assert company.members == [company.ann, bob["entity_id"]]
+    assert company.members == sorted([company.ann, bob["entity_id"]])
     assert not company.is_admin_at("new")
 
 

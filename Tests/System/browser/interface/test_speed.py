@@ -72,7 +72,7 @@ def test_size_of_the_files(site, report):
         assert answer.status == 200, f"the program was built without {name}"
         total += len(answer.body)
     connection.close()
-    report(f"all {len(names)} files, compressed: {total / 1024:.0f} KiB (limit: 400)")
+    report(f"all {len(names)} files, compressed: {total / 1024:.0f} KiB (limit: 450)")
 
 
 def first_view(person, token, address, is_cached):

@@ -49,6 +49,7 @@ export const applications = {
     about: (kind, mount) => `${kind} that logs in at ${mount}`,
     edit: 'Edit the role',
     absent: 'There is no such role',
+    unseen: 'This role does not exist, or you may not see it',
     /** @param {string} path */
     needs: (path) => `That needs read and sudo on ${path}.`,
     access: 'What it can read',

@@ -16,7 +16,10 @@ export const home = {
       title: 'Create recovery keys',
       about: 'Without them, nobody can make another root token. Run: coffer operator recovery-keys create',
     },
-    change: { title: 'Log in as the administrator', about: 'The root token stays valid until your login has worked.' },
+    change: {
+      title: 'Log in as the administrator',
+      about: 'This logs you out, so get your login first. The root token stays valid until that login has worked.',
+    },
     revoke: { title: 'Revoke the root token', about: 'Whoever finds it can do everything.' },
     revokeLater: { title: 'Revoke the root token', about: 'This is offered when the steps above are done.' },
   },
@@ -59,6 +62,7 @@ export const home = {
       'These would end with it. Give their users other credentials, and revoke them or wait until they expire. Then ' +
       'take this step again.',
     children: 'Child tokens',
+    command: 'the command',
     leases: 'Leases',
     /** @param {string} name @param {string[]} policies */
     child: (name, policies) => `${name}, with the policies ${policies.join(', ')}`,

@@ -1,8 +1,10 @@
 // Revokes the root token that has begun the checklist, or says why it stays.
 
+import { quoted } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { forgetRights } from '../../lib/rights.js';
 import { home } from '../../texts/home.js';
+import { command } from '../command.js';
 import { bullets, facts, section } from '../page.js';
 import { resultDialog, taskDialog } from '../people/task-dialog.js';
 import { message } from '../states.js';
@@ -17,6 +19,10 @@ const t = home.revocation;
 /** @param {string} namespace */
 const inNamespace = (namespace) => namespace && ` ${t.inNamespace(namespace)}`;
 
+/** @param {import('./root-token.js').Token} token */
+const revocation = ({ namespace_path: path, accessor }) =>
+  `coffer token revoke ${path && `-namespace=${quoted(path)} `}-accessor ${quoted(accessor)}`;
+
 /** @param {Inspection} inspection */
 function obstacles({ safeguards, dependents }) {
   const missing = Object.entries(safeguards).flatMap(([name, isMet]) => (isMet ? [] : t.missing[name]));
@@ -24,7 +30,7 @@ function obstacles({ safeguards, dependents }) {
   const child = (/** @type {import('./root-token.js').Token} */ token) => [
     t.child(token.display_name, token.policies),
     inNamespace(token.namespace_path),
-    h('div', { class: 'small muted' }, t.accessor, ' ', h('code', null, token.accessor)),
+    command(revocation(token), t.command),
   ];
   return [
     message('warning', h('b', null, t.kept), missing.length > 0 && bullets(missing)),

@@ -32,7 +32,8 @@ export const title = ({ segments }) => segments.at(-1) ?? t.title;
 /** @param {Place} place @param {AbortSignal} signal */
 export async function load({ rest }, signal) {
   const named = await roleAt(rest, signal);
-  if (!named) return null;
+  // Without the list of auth methods, the role can be in one that the person does not see.
+  if (!named) return (await may('sys/auth', false, 'read')) ? t.page.absent : t.page.unseen;
   const [stored, report, can, mayReport, mayMap] = await Promise.all([
     /** @type {Promise<Record<string, any> | null>} */ (readIfAllowed(named.path, signal)),
     readReport(named, signal),
@@ -40,16 +41,16 @@ export async function load({ rest }, signal) {
     may(reportPath(named), true, 'read'),
     may(MAP, true, 'read'),
   ]);
-  if (!stored && !report && (can.read || mayReport)) return null;
+  if (!stored && !report && (can.read || mayReport)) return t.page.absent;
   const mayChange = can.read && can.edit;
   return { role: report ?? named, stored, report, mayChange, mayMap, mayRevoke: await mayRevoke(report) };
 }
 
 /** @param {{ data: Awaited<ReturnType<typeof load>> }} shown */
 export function render({ data }) {
-  if (!data) {
+  if (typeof data === 'string') {
     const action = linkButton(t.title, href('access/applications'));
-    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.page.absent, action }));
+    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: data, action }));
   }
   const { role, stored, report, mayChange, mayMap } = data;
   const policies = report?.policies ?? stored?.token_policies;

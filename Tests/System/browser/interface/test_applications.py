@@ -244,6 +244,11 @@ def test_a_viewer_is_told_what_they_may_not_see(used, workloads, person):
     person.await_text("There is no such role")
 
 
+def test_a_role_that_the_viewer_cannot_see_is_not_called_absent(used, workloads, person):
+    person.log_in(used.root.login("auth/token/create", policies=["default"]).token, to=f"{LIST}/kubernetes/wiki")
+    person.await_text("does not exist, or you may not see it")
+
+
 def test_a_group_gets_a_folder_without_a_question_about_lists(used, workloads, person):
     root, sami = used.root, used.people["sami"]
     root.write("sys/policies/acl/names", policy='path "secret/*" { capabilities = ["list"] }')

@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from harness import people
 from harness.client import Client
 from harness.waiting import HANG_LIMIT
 
@@ -166,3 +167,12 @@ def test_backups_name_their_next_step(servers, terminal, tmp_path):
     [advice] = [finding["advice"] for finding in findings if finding["check"] == "snapshots"]
     terminal.run(*advice.partition(" coffer ")[2].replace("/var/lib", str(tmp_path)).split(), **there)
     assert Client(server, server.root).read("sys/storage/raft/snapshot-auto/config/nightly")["retain"] == 14
+
+
+def test_a_token_that_inherits_more_than_its_policies_gets_a_warning(root, terminal):
+    root.write("sys/policies/acl/owner", policy=rule("*", "read", "update", "sudo"))
+    owner = people.person(root, "olga")
+    root.write(f"identity/entity/id/{owner.entity}", policies=["owner"])
+    create = ["token", "create", "-policy=narrow", "-field=token"]
+    assert "of its entity: owner." in terminal.run(*create, who=owner).stderr
+    assert "entity" not in terminal.run(*create, "-orphan", who=owner).stderr

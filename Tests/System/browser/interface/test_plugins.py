@@ -31,4 +31,4 @@ def test_enables_a_plugin_and_shows_how_to_use_it(site, person, servers):
     assert person.run("return arguments[0].value", {ELEMENT: person.element("Path")}) == "team/"
     person.fill("Path", "team/process")
     person.press("Send")
-    person.await_text("pid")
+    person.await_text("Status 200")

@@ -201,7 +201,6 @@ final class Connection: @unchecked Sendable {
     guard let session = HTTP2Session(connection: self) else { return .close }
     self.session = session
     stage = .http2
-    transport.readAhead()
     return serveHTTP2(worker)
   }
 

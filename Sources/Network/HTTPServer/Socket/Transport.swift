@@ -63,15 +63,12 @@ struct Transport {
   /// Whether OpenSSL has read more from the socket than `read` has returned.
   var hasBufferedInput: Bool { tls.map { SSL_has_pending($0) == 1 } ?? false }
 
-  /// OpenSSL reads a record with one system call instead of two. It may then buffer input that epoll does not report.
-  func readAhead() { if let tls { SSL_set_read_ahead(tls, 1) } }
-
-  /// For many small messages: OpenSSL keeps its buffers, and reads ahead.
+  /// For many small messages: OpenSSL keeps its buffers, and reads a record with one system call instead of two.
   func prepareForMessages() {
     guard let tls else { return }
     SSL_ctrl(tls, SSL_CTRL_MODE, Int(SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER), nil)
     SSL_ctrl(tls, SSL_CTRL_CLEAR_MODE, Int(SSL_MODE_RELEASE_BUFFERS), nil)
-    readAhead()
+    SSL_set_read_ahead(tls, 1)
   }
 
   /// Sends with a new key from now on. Call it directly after a successful write.

@@ -194,13 +194,13 @@ final class HTTP2Session: @unchecked Sendable {
 
   // MARK: Responses
 
-  /// Any thread can call it, and must wake the connection afterwards.
-  /// - Returns: false if that is not necessary, because the sender of an earlier, uncollected delivery does it.
+  /// Any thread can call it. Whoever makes the first of the uncollected deliveries must wake the connection afterwards.
+  /// - Returns: the number of uncollected deliveries.
   @discardableResult
-  func deliver(_ delivery: Delivery) -> Bool {
+  func deliver(_ delivery: Delivery) -> Int {
     mailbox.withLock { mailbox in
       mailbox.append(delivery)
-      return mailbox.count == 1
+      return mailbox.count
     }
   }
 

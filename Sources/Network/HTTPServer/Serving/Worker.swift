@@ -63,6 +63,9 @@ final class Worker: FiberWorker {
 }
 
 extension Reactor {
+  /// With more, an HTTP/2 client sends its next requests too late, and the server is idle meanwhile.
+  private static let responsesPerWrite: Int = 8
+
   /// Starts the carriers. False if the system cannot start a thread.
   func startCarriers() -> Bool {
     let count = max(1, limits.carriers)
@@ -162,9 +165,12 @@ extension Reactor {
   /// Calls the handler. Returns the connection, claimed, if this worker is to send the response.
   private func run(_ job: HTTP2Job, _ worker: Worker) -> Connection? {
     let response = respond(to: job.request, for: .http2(job), worker)
-    guard job.session.deliver(.response(job.stream, response)) else { return nil }
-    // Responses that are ready together then share one TLS record and one system call. No handler is waited for.
-    if job.hasSiblings { Fiber.yield() }
+    // Responses that are ready together share one TLS record and one system call. No handler is waited for.
+    switch job.session.deliver(.response(job.stream, response)) {
+    case 1: if job.hasSiblings { Fiber.yield() }
+    case ..<Self.responsesPerWrite: return nil
+    default: break
+    }
     return registry.claim(job.token, events: Self.wake)
   }
 }

@@ -38,6 +38,9 @@ package struct Deadline: Sendable, Comparable {
 }
 
 extension WallClock {
+  /// The monotonic clock as a time, for state machines that a step of the wall clock must not disturb. It is no date.
+  package static func monotonicTime() -> Timestamp { Timestamp(nanoseconds: Int64(clamping: monotonicNanoseconds())) }
+
   /// - Parameter start: a value of `monotonicNanoseconds()`.
   package static func elapsed(since start: UInt64) -> TimeSpan {
     TimeSpan(nanoseconds: Int64(clamping: monotonicNanoseconds() &- start))

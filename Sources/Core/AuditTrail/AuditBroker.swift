@@ -117,9 +117,7 @@ package final class AuditBroker: Sendable {
     let path = Self.normalised(path)
     try checkFree(path)
     let (deviceType, parsed) = try check(type: type, options: options)
-    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory) {
-      [log] in log.warn($0, [("path", path)])
-    }
+    let context = deviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory)
     let device: any AuditDevice
     do throws(AuditDeviceError) {
       device = try deviceType.make(context)
@@ -161,9 +159,7 @@ package final class AuditBroker: Sendable {
     let path = Self.normalised(path)
     try checkFree(path)
     let (deviceType, parsed) = try check(type: type, options: options)
-    let context = AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory) {
-      [log] in log.warn($0, [("path", path)])
-    }
+    let context = deviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory)
     let device: any AuditDevice
     var failure: AuditDeviceError?
     do throws(AuditDeviceError) {
@@ -375,6 +371,14 @@ package final class AuditBroker: Sendable {
     handle.writer.close()
     for name in ["queue", "failing", "free_bytes", "seconds_until_full"] {
       metrics.removeGauge("vault.audit.device." + name, [("device", handle.path)])
+    }
+  }
+
+  private func deviceContext(
+    path: String, options: StringMap<String>, isDeclared: Bool, memory: AuditDeviceState?
+  ) -> AuditDeviceContext {
+    AuditDeviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory) { [log] in
+      log.warn($0, [("path", path)])
     }
   }
 

@@ -8,11 +8,18 @@ private enum Runtimes {
   static let type: Flag<String> = Flag("type", "Type of the runtime. The only type is \"container\".")
   static let details: String = "Coffer runs plugins in a sandbox, and not in containers, so only Vault has runtimes."
 
+  /// Empty if the command names none.
+  static func selectedType(_ call: Invocation) throws(CommandFailure) -> String {
+    let selected = Invocation.trimmed(call[type])
+    guard ["", "container"].contains(selected) else {
+      throw .remote("\"\(selected)\" is not a supported plugin runtime type")
+    }
+    return selected
+  }
+
   /// The path of the runtime that the command names.
   static func path(_ call: Invocation, for purpose: String) throws(CommandFailure) -> String {
-    let selected = Invocation.trimmed(call[type])
-    if selected.isEmpty { throw .local("-type is required for plugin runtime \(purpose)") }
-    guard selected == "container" else { throw .remote("\"\(selected)\" is not a supported plugin runtime type") }
+    if try selectedType(call).isEmpty { throw .local("-type is required for plugin runtime \(purpose)") }
     return "sys/plugins/runtimes/catalog/container/" + call.path()
   }
 }
@@ -26,10 +33,7 @@ struct PluginRuntimeListCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
-    let selected = Invocation.trimmed(call[Runtimes.type])
-    guard ["", "container"].contains(selected) else {
-      throw .remote("\"\(selected)\" is not a supported plugin runtime type")
-    }
+    _ = try Runtimes.selectedType(call)
     let client = try call.client()
     let secret = try call.attempt("Error listing available plugin runtimes") { () throws(APIError) in
       try client.secret(APIRequest("GET", "sys/plugins/runtimes/catalog"))

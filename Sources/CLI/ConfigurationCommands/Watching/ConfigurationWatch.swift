@@ -120,10 +120,7 @@ struct ConfigurationWatch {
 
   // MARK: The loop
 
-  /// A step of the wall clock must not delay the runs.
-  private static var now: Timestamp { Timestamp(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds())) }
-
-  private var pause: TimeSpan { min(Self.pauseBetweenLooks, state.due - Self.now) }
+  private var pause: TimeSpan { min(Self.pauseBetweenLooks, state.due - WallClock.monotonicTime()) }
 
   private var problem: String { ([failure, rotations.failure] + copyFailures).first { !$0.isEmpty } ?? "" }
 
@@ -146,11 +143,11 @@ struct ConfigurationWatch {
     do throws(CommandFailure) {
       files = .success(try source.read(known: state.files, call.environment, subject: &reporter.subject))
     } catch { files = .failure(error) }
-    guard state.begin(try? files.get(), now: Self.now) else { return }
+    guard state.begin(try? files.get(), now: WallClock.monotonicTime()) else { return }
     let log = reporter.log
     // From before the comparison, so that no change can slip between the two.
     let revision = contact.report(error: problem) { log.warn($0) }
-    if case .success = files, state.rests(at: revision, now: Self.now) {
+    if case .success = files, state.rests(at: revision, now: WallClock.monotonicTime()) {
       return reporter.recordRest(now: call.environment.clock.now())
     }
     var current: [String] = []
@@ -166,6 +163,7 @@ struct ConfigurationWatch {
     }
     if outcome.failures.isEmpty { isReady.withLock { $0 = true } }
     reporter.record(
-      outcome, state.finish(outcome, revision: revision, now: Self.now), now: call.environment.clock.now())
+      outcome, state.finish(outcome, revision: revision, now: WallClock.monotonicTime()),
+      now: call.environment.clock.now())
   }
 }

@@ -62,13 +62,13 @@ final class InitializationThread: Sendable {
     var hasLoggedShares = false
     var hasStoredKeys = false
     repeat {
-      bootstrap.run(log: log, now: Self.now, found)
-      unsealing.run(log: log, now: Self.now) {
+      bootstrap.run(log: log, now: WallClock.monotonicTime, found)
+      unsealing.run(log: log, now: WallClock.monotonicTime) {
         do { try local.unsealAfterInitialization() } catch { return Self.failure("cannot unseal this node", error) }
         return .done(nextAfter: .zero)
       }
-      recording.run(log: log, now: Self.now) { record(hasStoredKeys: &hasStoredKeys) }
-      configuring.run(log: log, now: Self.now) { configure(hasLoggedShares: &hasLoggedShares) }
+      recording.run(log: log, now: WallClock.monotonicTime) { record(hasStoredKeys: &hasStoredKeys) }
+      configuring.run(log: log, now: WallClock.monotonicTime) { configure(hasLoggedShares: &hasLoggedShares) }
       node.initializer.report(
         warning: configuring.warning ?? unsealing.warning ?? bootstrap.warning ?? recording.warning)
     } while isStopped.wait(atMost: Self.tick, until: { $0 ? true : nil }) == nil
@@ -126,8 +126,6 @@ final class InitializationThread: Sendable {
       log.info("encrypted recovery key", [("pgp_key", entry.fingerprint), ("message", Base64.encode(entry.message))])
     }
   }
-
-  static func now() -> Timestamp { Timestamp(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds())) }
 
   private static func failure(_ summary: String, _ error: any Error) -> RepeatedTask.Outcome {
     .failed(summary, cause: (error as? CommandFailure)?.message ?? "\(error)")

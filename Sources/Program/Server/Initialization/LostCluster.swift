@@ -112,7 +112,7 @@ final class LostCluster: DisasterRecovery {
 
   func restore() throws {
     if let last = failedRestore.withLock({ $0 }), !last.until.hasPassed { throw last.failure }
-    let start = InitializationThread.now()
+    let start = WallClock.monotonicTime()
     var source = try source()
     let nextReport = Locked(Deadline(after: .zero))
     source.progress = { [self] step in
@@ -146,7 +146,7 @@ final class LostCluster: DisasterRecovery {
         "the bucket has snapshots, but this node cannot restore them"
           + (hasOtherKey ? " (the seal key is not theirs: apply the saved one)" : choice),
         cause: "\(error). Only to give up the earlier data, set begin_anew (in the chart: preset.beginAnew) to \(code)")
-      let spent = InitializationThread.now() - start
+      let spent = WallClock.monotonicTime() - start
       failedRestore.withLock {
         $0 = (Deadline(after: TimeSpan(nanoseconds: Self.pause.nanoseconds + 2 * spent.nanoseconds)), failure)
       }

@@ -40,8 +40,6 @@ final class Supervisor: Sendable {
     self.log = log
   }
 
-  private static var now: Timestamp { Timestamp(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds())) }
-
   var isRunning: Bool { state.withLock { $0.machine.takesCalls } }
   /// Why the plugin does not run, or has crashed a moment ago.
   var failure: PluginFailure? { state.withLock { $0.machine.failure } }
@@ -54,7 +52,7 @@ final class Supervisor: Sendable {
   /// Replaces the process, and waits for the new one.
   func reload() throws(PluginFailure) {
     let awaited = change { machine in
-      machine.reload(now: Self.now)
+      machine.reload(now: WallClock.monotonicTime())
       return machine.begunStarts + 1
     }
     let result = state.wait(atMost: .seconds(80)) { state -> Result<Void, PluginFailure>? in
@@ -112,7 +110,9 @@ final class Supervisor: Sendable {
     let responses = state.withLock { $0.machine.responses }
     var hasResponse = false
     defer {
-      if state.withLock({ $0.machine.endCall(now: Self.now, hasResponse: hasResponse) }) { change { _ in } }
+      if state.withLock({ $0.machine.endCall(now: WallClock.monotonicTime(), hasResponse: hasResponse) }) {
+        change { _ in }
+      }
     }
     let request = try request()
     defer {
@@ -143,13 +143,13 @@ final class Supervisor: Sendable {
   /// Starts the plugin unless it runs.
   func awaitStart() throws(PluginFailure) {
     _ = try beginCall()
-    change { _ = $0.endCall(now: Self.now, hasResponse: false) }
+    change { _ = $0.endCall(now: WallClock.monotonicTime(), hasResponse: false) }
   }
 
   private func beginCall() throws(PluginFailure) -> PluginConnection {
     func admit(_ state: inout State) -> PluginConnection? {
       guard state.machine.takesCalls, let connection = state.connection else { return nil }
-      state.machine.beginCall(now: Self.now)
+      state.machine.beginCall(now: WallClock.monotonicTime())
       return connection
     }
     if let connection = state.withLock(admit) { return connection }
@@ -158,7 +158,7 @@ final class Supervisor: Sendable {
       return machine
     }
     defer { state.withLock { $0.machine.waiting -= 1 } }
-    if let failure = before.failure, before.notBefore - Self.now > Self.retryWait { throw failure }
+    if let failure = before.failure, before.notBefore - WallClock.monotonicTime() > Self.retryWait { throw failure }
     let result = state.wait(atMost: before.hasFailedToStart ? Self.retryWait : Self.startWait) {
       state -> Result<PluginConnection, PluginFailure>? in
       if let connection = admit(&state) { return .success(connection) }
@@ -180,7 +180,7 @@ final class Supervisor: Sendable {
 
   private func lose(_ connection: PluginConnection, _ failure: PluginFailure) {
     state.update { state in
-      if state.connection === connection { state.machine.lost(failure, now: Self.now) }
+      if state.connection === connection { state.machine.lost(failure, now: WallClock.monotonicTime()) }
       state.wakeUps += 1
     }
   }
@@ -191,7 +191,7 @@ final class Supervisor: Sendable {
     while true {
       let isWithheld = withholdsWork()
       let (action, connection, wakeUps) = state.withLock {
-        ($0.machine.next(now: Self.now, isWithheld: isWithheld), $0.connection, $0.wakeUps)
+        ($0.machine.next(now: WallClock.monotonicTime(), isWithheld: isWithheld), $0.connection, $0.wakeUps)
       }
       switch action {
       case .start: launch()
@@ -200,7 +200,7 @@ final class Supervisor: Sendable {
         if let connection, !connection.isAlive(within: Supervision.silenceLimit) {
           lose(connection, PluginFailure("it hangs"))
         }
-        state.withLock { $0.machine.responded(now: Self.now) }
+        state.withLock { $0.machine.responded(now: WallClock.monotonicTime()) }
       case .wait(let time):
         let isWoken = state.wait(atMost: time) { $0.wakeUps != wakeUps ? true : nil } != nil
         if !isWoken, let connection, !connection.isOpen { _ = failure(of: connection, "") }
@@ -221,7 +221,9 @@ final class Supervisor: Sendable {
       },
       exited: { [weak state] how in
         state?.update { state in
-          if state.machine.begunStarts == number { state.machine.lost(PluginFailure(how), now: Self.now) }
+          if state.machine.begunStarts == number {
+            state.machine.lost(PluginFailure(how), now: WallClock.monotonicTime())
+          }
           state.wakeUps += 1
         }
       },
@@ -230,11 +232,11 @@ final class Supervisor: Sendable {
       let connection = try start(watcher)
       state.update { state in
         state.connection = connection
-        state.machine.started(now: Self.now)
+        state.machine.started(now: WallClock.monotonicTime())
       }
       log("started a plugin", ["name": connection.entry.name, "version": connection.entry.versionText])
     } catch {
-      state.update { $0.machine.failedToStart(error, now: Self.now) }
+      state.update { $0.machine.failedToStart(error, now: WallClock.monotonicTime()) }
       if error != previous { log("cannot start a plugin; will retry", ["error": error.description]) }
     }
   }

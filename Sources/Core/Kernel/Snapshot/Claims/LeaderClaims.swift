@@ -50,7 +50,7 @@ package final class LeaderClaims: NodePart {
     let stored = try storage.get()
     var standing = restore.flatMap { $0.id == stored.restoreID ? nil : stored.after($0) } ?? stored
     if context.settings.isDrill { standing.role = .owner }
-    let machine = ClaimProtocol(standing, now: ClaimProtocol.now())
+    let machine = ClaimProtocol(standing, now: WallClock.monotonicTime())
     state = FiberMutex(State(machine: machine, stored: stored, restore: restore))
     view = Locked(View(machine: machine, restore: restore))
   }
@@ -68,7 +68,7 @@ package final class LeaderClaims: NodePart {
       }
       state.machine = ClaimProtocol(
         standing, buckets: Array(buckets.keys), local: storages.keys.filter { buckets[$0] == nil },
-        isStart: !context.hasHadLeader.withLock { $0 }, now: ClaimProtocol.now())
+        isStart: !context.hasHadLeader.withLock { $0 }, now: WallClock.monotonicTime())
       publish(state)
     }
   }
@@ -87,14 +87,14 @@ package final class LeaderClaims: NodePart {
   var restore: RestoreRecord? { view.withLock { $0.restore } }
 
   /// Whether the server must not change other systems in the background: it is paused, or waits for an objection.
-  var withholdsWork: Bool { view.withLock { $0.machine.withholdsWork(now: ClaimProtocol.now()) } }
+  var withholdsWork: Bool { view.withLock { $0.machine.withholdsWork(now: WallClock.monotonicTime()) } }
 
   /// See `ClaimProtocol.awaitsFirstLook`.
-  var awaitsFirstLook: Bool { view.withLock { $0.machine.awaitsFirstLook(now: ClaimProtocol.now()) } }
+  var awaitsFirstLook: Bool { view.withLock { $0.machine.awaitsFirstLook(now: WallClock.monotonicTime()) } }
 
   /// Whether expiries, clean-ups and scheduled rotations wait.
   package var delaysTimedWork: Bool {
-    let now = ClaimProtocol.now()
+    let now = WallClock.monotonicTime()
     return view.withLock { $0.machine.withholdsWork(now: now) || $0.machine.awaitsFirstLook(now: now) }
   }
 
@@ -122,7 +122,7 @@ package final class LeaderClaims: NodePart {
     let id = ServerID(at: composition.clock.now(), random: composition.random)
     try state.withLock { (state) throws in
       var resumed = state
-      resumed.machine.resume(as: id, force: force, now: ClaimProtocol.now())
+      resumed.machine.resume(as: id, force: force, now: WallClock.monotonicTime())
       try store(&resumed)
       if resumed.machine.standing.id != state.machine.standing.id {
         log.warn("this server is resumed, and takes over " + (force ? "from all others" : "unless another one objects"))
@@ -155,14 +155,14 @@ package final class LeaderClaims: NodePart {
         view.ofSuccessor = (lacking + [view.ofSuccessor].compactMap(\.self)).newest(after: id)
         return view.ofSuccessor
       }
-      if let evidence = next.machine.examine(lacking, in: id, now: ClaimProtocol.now()) {
+      if let evidence = next.machine.examine(lacking, in: id, now: WallClock.monotonicTime()) {
         let restore = RestoreRecord(
           id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), lacking: evidence,
           ofSuccessor: ofSuccessor)
         // The standing follows from this record, so a crash after it loses nothing.
         try RestoreRecord.stored(in: barrier).put(restore)
         next.restore = restore
-        next.machine.noteRollback(restore, now: ClaimProtocol.now())
+        next.machine.noteRollback(restore, now: WallClock.monotonicTime())
         log.warn("this disk was rolled back or cloned, which counts as a restore", [("newer_snapshot", evidence.url)])
       } else if next.machine.standing != state.machine.standing {
         try store(&next)
@@ -203,7 +203,7 @@ package final class LeaderClaims: NodePart {
   /// Looks into a schedule's folder, and returns the time until the next look.
   func look(_ id: FolderID, in storage: any SnapshotStorage) -> TimeSpan {
     guard let actions = try? lookAndReport(id, storage) else {
-      return view.withLock { $0.machine.pauseAfterFailure(now: ClaimProtocol.now()) }
+      return view.withLock { $0.machine.pauseAfterFailure(now: WallClock.monotonicTime()) }
     }
     return view.withLock { $0.machine.pause(after: actions) }
   }
@@ -211,7 +211,7 @@ package final class LeaderClaims: NodePart {
   /// Looks unless the last look is recent. A server that was cut off must not overwrite what happened meanwhile.
   /// - Throws: if the bucket is unreachable. Snapshots do not depend on claims that it merely refuses.
   func refresh(_ id: FolderID, in storage: any SnapshotStorage) throws {
-    if view.withLock({ $0.machine.isCurrent(id, now: ClaimProtocol.now()) }) { return }
+    if view.withLock({ $0.machine.isCurrent(id, now: WallClock.monotonicTime()) }) { return }
     do { _ = try lookAndReport(id, storage) } catch is SnapshotStorageError {} catch is StoreError {}
   }
 
@@ -245,7 +245,7 @@ package final class LeaderClaims: NodePart {
     if view.withLock({ $0.isStopped }) { return [] }
     let actions = try state.withLock { (state) throws -> [ClaimProtocol.Action] in
       let before = state.machine.standing.role
-      let actions = state.machine.observe(listing, in: id, now: ClaimProtocol.now())
+      let actions = state.machine.observe(listing, in: id, now: WallClock.monotonicTime())
       publish(state)
       if state.machine.standing.role != before { announce(state.machine.standing.role, id.schedule) }
       try store(&state)

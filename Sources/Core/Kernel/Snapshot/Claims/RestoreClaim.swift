@@ -23,7 +23,7 @@ package struct RestoreClaim: Sendable {
   package init(ofCluster tag: String, clock: WallClock, random: RandomSource) {
     id = ServerID(at: clock.now(), random: random)
     self.tag = tag
-    machine = ClaimProtocol(ServerStanding(id: id, role: .waiting, watchesMarker: true), now: ClaimProtocol.now())
+    machine = ClaimProtocol(ServerStanding(id: id, role: .waiting, watchesMarker: true), now: WallClock.monotonicTime())
   }
 
   /// Call it every `interval`, and once more right before the restore.
@@ -34,7 +34,7 @@ package struct RestoreClaim: Sendable {
       var listing = try folder.list()
       marker = try LeaderMarker.read(ofCluster: tag, in: storage)
       listing.marker = marker?.time
-      let actions = machine.observe(listing, in: FolderID(""), now: ClaimProtocol.now())
+      let actions = machine.observe(listing, in: FolderID(""), now: WallClock.monotonicTime())
       if machine.standing.role == .paused { return .opposed }
       for action in actions {
         do { try folder.perform(action) } catch let error as SnapshotStorageError
@@ -57,9 +57,4 @@ package struct RestoreClaim: Sendable {
     let folder = ClaimFolder(storage: storage, tag: tag)
     for kind in [ClaimObject.Kind.claim, .objection] { try? folder.perform(.delete(ClaimObject(kind, id))) }
   }
-}
-
-extension ClaimProtocol {
-  /// The monotonic time, for those who run the machine.
-  static func now() -> Timestamp { Timestamp(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds())) }
 }

@@ -61,7 +61,11 @@ def test_usual_searches_find_their_page(site, browser):
 def test_the_copy_button_leaves_out_prompts_and_output(site, browser):
     browser.open((site / "docs/start/one-machine.html").as_uri())
     browser.run("addEventListener('copy', event => window.copied = event.clipboardData.getData('text/plain'))")
-    browser.run("document.querySelectorAll('.buttons').forEach(each => each.style.visibility = 'visible')")
+    # With the theme's transition, the buttons would stay hidden until the browser draws its next frame.
+    browser.run(
+        "document.querySelectorAll('.buttons').forEach(each => each.style.cssText = arguments[0])",
+        "visibility: visible; transition: none",
+    )
     browser.click("#initialize-and-unseal + pre .clip-button")
     assert [line.split()[0] for line in browser.run("return window.copied").splitlines()] == ["(umask", "sed", "export"]
 

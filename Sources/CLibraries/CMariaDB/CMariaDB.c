@@ -1,12 +1,18 @@
+#define _GNU_SOURCE
 #include "CMariaDB.h"
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <limits.h>
 #include <mariadb/errmsg.h>
 #include <mariadb/mysql.h>
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <time.h>
+#include <unistd.h>
 
 #define FUNCTIONS(F)                                                                                                  \
   F(mysql_server_init)                                                                                                \
@@ -35,12 +41,27 @@ static struct {
   FUNCTIONS(DECLARE)
 } lib;
 
+// The folder with the library's ways to log in. Empty if the library is to look for them itself.
+static char login_plugins[PATH_MAX];
+
+// The library looks in the folder of the machine's own package, even if it was loaded from another release of Debian.
+static void find_login_plugins(void) {
+  Dl_info library;
+  if (getenv("MARIADB_PLUGIN_DIR") || !dladdr((void *)lib.mysql_init, &library) || !library.dli_fname) return;
+  const char *name = strrchr(library.dli_fname, '/');
+  if (!name) return;
+  int folder_length = (int)(name - library.dli_fname);
+  snprintf(login_plugins, sizeof login_plugins, "%.*s/libmariadb3/plugin", folder_length, library.dli_fname);
+  if (access(login_plugins, X_OK) != 0) login_plugins[0] = 0;
+}
+
 const char *coffer_mariadb_load(void) {
   void *library = dlopen("libmariadb.so.3", RTLD_NOW | RTLD_LOCAL);
   if (!library) return dlerror();
 #define FIND(name) \
   if (!(lib.name = (__typeof__(name) *)dlsym(library, #name))) return "libmariadb.so.3 lacks " #name;
   FUNCTIONS(FIND)
+  find_login_plugins();
   return lib.mysql_server_init(0, NULL, NULL) == 0 ? NULL : "libmariadb cannot be initialised";
 }
 
@@ -90,6 +111,7 @@ static void set_options(MYSQL *connection, const struct coffer_mariadb_server *s
   lib.mysql_options(connection, MYSQL_OPT_WRITE_TIMEOUT, &seconds);
   lib.mysql_options(connection, MYSQL_OPT_PROTOCOL, &protocol);
   lib.mysql_options(connection, MYSQL_OPT_RECONNECT, &no);
+  if (login_plugins[0]) lib.mysql_options(connection, MYSQL_PLUGIN_DIR, login_plugins);
   // Otherwise a server could ask for files of this machine.
   const unsigned int none = 0;
   lib.mysql_options(connection, MYSQL_OPT_LOCAL_INFILE, &none);

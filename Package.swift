@@ -445,7 +445,7 @@ let cli = Folder(
         "HTTPClientAPI", "KubernetesClient", "KVRotation", "ProbeEndpoints", "Rotations", "ServerLogging",
         "ServerMetrics", "WorkloadAccess", "YAML",
       ],
-      tests: []),
+      tests: ["CheckoutFixture"]),
     Module(
       "EmergencyCommands",
       imports: ["AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies", "KVRotation"]),
@@ -490,7 +490,8 @@ let program = Folder(
         "LDAPMethod", "LocalSnapshotStorage", "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal",
         "PKIEngine", "PluginAPI", "PluginHost", "PluginPrograms", "PodCertificates", "ProbeEndpoints",
         "RabbitMQEngine", "RaftStore", "Reconciliation",
-        "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "SelfInitialization",
+        "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "Schedules", "SealAPI", "SealEnvelope",
+        "SelfInitialization",
         "ServerConfiguration", "ServerLogging", "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal",
         "SnapshotStorageAPI", "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI",
         "SyslogAuditDevice", "SystemEngine", "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal",

@@ -6,9 +6,11 @@ internal import YAML
 
 /// The configuration files and variables that the Helm chart makes of its values.
 struct ChartValues {
-  /// The chart's `preset/secret.hcl`, which is the only file of the preset that affects applications.
-  private static let presetSecrets: String = """
+  /// The chart's `preset/secret.hcl`, which is the only file of the preset that affects applications. The command
+  /// line has no chart to read it from, so a test compares the two.
+  static let presetSecrets: String = """
     mount "secret" { type = "kv-v2" }
+
     app_defaults { kv_mount = "secret" }
     secret_versions {
       mount = "secret"

@@ -44,14 +44,17 @@ package struct AuditDeviceState: Sendable {
 package struct AuditDeviceType: Sendable {
   /// The `type` of `sys/audit`, such as `file`.
   package let name: String
+  /// Reads from the options where the device writes, without opening anything. Nil for a type with a fixed target.
+  package let target: (@Sendable (StringMap<String>) throws(AuditDeviceError) -> String)?
   /// Validates the options and opens the device.
   package let make: @Sendable (AuditDeviceContext) throws(AuditDeviceError) -> any AuditDevice
 
   package init(
-    name: String,
+    name: String, target: (@Sendable (StringMap<String>) throws(AuditDeviceError) -> String)? = nil,
     make: @escaping @Sendable (AuditDeviceContext) throws(AuditDeviceError) -> any AuditDevice
   ) {
     self.name = name
+    self.target = target
     self.make = make
   }
 }

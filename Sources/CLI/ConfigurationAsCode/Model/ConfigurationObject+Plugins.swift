@@ -13,7 +13,7 @@ extension ConfigurationObject {
   }
 
   /// For a mount or a database connection: the name of the `plugin` block that would declare its type.
-  var usedPlugin: String? {
+  package var usedPlugin: String? {
     switch kind.name {
     case "mount": "secret/" + text("type")
     case "auth_method": "auth/" + text("type")

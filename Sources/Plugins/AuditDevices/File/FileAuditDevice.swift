@@ -11,10 +11,16 @@ package final class FileAuditDevice: AuditDevice {
   package static let type = type(files: AuditFileSettings())
 
   package static func type(files settings: AuditFileSettings, clock: WallClock = .system) -> AuditDeviceType {
-    AuditDeviceType(name: "file") { context throws(AuditDeviceError) in
+    AuditDeviceType(name: "file", target: fileName) { context throws(AuditDeviceError) in
       try FileAuditDevice(
         options: context.options, memory: context.memory, files: settings, clock: clock, warn: context.warn)
     }
+  }
+
+  private static func fileName(in options: StringMap<String>) throws(AuditDeviceError) -> String {
+    let name = (options["file_path"] ?? options["path"] ?? "").trimmingWhitespace()
+    if name.isEmpty { throw .configuration("\"file_path\" is required") }
+    return name
   }
 
   private enum Target {
@@ -43,8 +49,7 @@ package final class FileAuditDevice: AuditDevice {
     files settings: AuditFileSettings = AuditFileSettings(), clock: WallClock = .system,
     warn: @escaping @Sendable (String) -> Void = { _ in }
   ) throws(AuditDeviceError) {
-    let name = (options["file_path"] ?? options["path"] ?? "").trimmingWhitespace()
-    if name.isEmpty { throw .configuration("\"file_path\" is required") }
+    let name = try Self.fileName(in: options)
     let mode = try Self.mode(options["mode"] ?? "")
     let chainKey = try ChainOptions.key(options)
     let opened: AppendedFile?

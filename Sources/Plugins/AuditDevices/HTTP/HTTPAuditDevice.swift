@@ -7,7 +7,9 @@ package final class HTTPAuditDevice: AuditDevice {
   /// Options: `uri`, `headers` (a JSON object with arrays of strings), `timeout` (for each request, default `5s`), and
   /// for HTTPS `tls_ca_cert`, `tls_client_cert`, `tls_client_key` (PEM files) and `tls_server_name`.
   package static func type(http: any HTTPClient) -> AuditDeviceType {
-    AuditDeviceType(name: "http") { context throws(AuditDeviceError) in try HTTPAuditDevice(context, http: http) }
+    AuditDeviceType(name: "http", target: HTTPDeviceOptions.uri) { context throws(AuditDeviceError) in
+      try HTTPAuditDevice(context, http: http)
+    }
   }
 
   private let options: HTTPDeviceOptions

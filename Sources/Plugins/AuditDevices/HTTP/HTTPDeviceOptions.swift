@@ -10,11 +10,16 @@ struct HTTPDeviceOptions: Sendable {
   /// Without a body.
   let request: OutboundRequest
 
+  /// The URL, or a reference to it.
+  static func uri(in options: StringMap<String>) throws(AuditDeviceError) -> String {
+    guard let uri = options["uri"], !uri.isEmpty else { throw .configuration("\"uri\" is required") }
+    return uri
+  }
+
   init(_ context: AuditDeviceContext) throws(AuditDeviceError) {
     let options = context.options
     let reference = Reference(isAllowed: context.isDeclared)
-    let uri = try reference.value(of: options["uri"] ?? "", "uri")
-    if uri.isEmpty { throw .configuration("\"uri\" is required") }
+    let uri = try reference.value(of: try Self.uri(in: options), "uri")
     guard ParsedURL(uri).isHTTP, uri.utf8.allSatisfy({ $0.isASCIIGraphic }),
       (try? ServerAddress(uri)) != nil
     else { throw .configuration("\"uri\" must be an http or https URL") }

@@ -8,7 +8,7 @@ internal import SocketStream
 package final class SocketAuditDevice: AuditDevice {
   /// Options: `address` (`HOST:PORT` or the path of a Unix socket), `socket_type` (`tcp`, `udp`, `unix`, or another
   /// network name of Go's `net.Dial`; default `tcp`) and `write_timeout` (default `2s`; 0 means no timeout).
-  package static let type = AuditDeviceType(name: "socket") { context throws(AuditDeviceError) in
+  package static let type = AuditDeviceType(name: "socket", target: address) { context throws(AuditDeviceError) in
     try SocketAuditDevice(options: context.options)
   }
 
@@ -16,8 +16,7 @@ package final class SocketAuditDevice: AuditDevice {
   package let isPrompt = false
 
   package init(options: StringMap<String>) throws(AuditDeviceError) {
-    let address = options["address"] ?? ""
-    if address.isEmpty { throw .configuration("\"address\" is required") }
+    let address = try Self.address(in: options)
     let type = options["socket_type"].flatMap { $0.isEmpty ? nil : $0.lowercased() } ?? "tcp"
     let endpoint = try Self.endpoint(type, address)
     let timeoutText = options["write_timeout"].flatMap { $0.isEmpty ? nil : $0 } ?? "2s"
@@ -26,6 +25,11 @@ package final class SocketAuditDevice: AuditDevice {
     }
     let timeout = writeTimeout == .zero ? nil : writeTimeout
     connection = PersistentConnection { () throws(AuditDeviceError) in try endpoint.connect(within: timeout) }
+  }
+
+  private static func address(in options: StringMap<String>) throws(AuditDeviceError) -> String {
+    guard let address = options["address"], !address.isEmpty else { throw .configuration("\"address\" is required") }
+    return address
   }
 
   package func write(_ entries: [UInt8]) throws(AuditDeviceError) {

@@ -1,6 +1,6 @@
+internal import AuditAPI
 internal import CommandFramework
-internal import ConfigurationAsCode
-internal import HCL
+internal import FileAuditDevice
 internal import HTTPClientAPI
 internal import Primitives
 internal import ServerConfiguration
@@ -18,17 +18,11 @@ struct ChartDiagnosis {
   private static let injected: [String] = ["AWS_ROLE_ARN", "AZURE_CLIENT_ID", "AZURE_TENANT_ID"]
   /// No other setting depends on these variables.
   private static let independent: StringSet = ["VAULT_LOG_LEVEL", "VAULT_LOG_FORMAT", "VAULT_UI"]
-  /// Each type of audit device needs one of these options. Only a server can ask the device, because that opens it.
-  private static let auditTargets: StringMap<[String]> = [
-    "file": ["file_path", "path"], "socket": ["address"], "http": ["uri"],
-  ]
 
   let settings: ChartSettings
   let http: any HTTPClient
 
-  func findings() -> [Diagnosis.Finding] { serverFindings() + declaredFindings() }
-
-  // MARK: The server's configuration
+  func findings() -> [Diagnosis.Finding] { serverFindings() + DeclaredFilesDiagnosis(settings: settings).findings() }
 
   private func serverFindings() -> [Diagnosis.Finding] {
     func finding(_ status: Diagnosis.Status, _ message: String) -> Diagnosis.Finding {
@@ -45,7 +39,7 @@ struct ChartDiagnosis {
       + Self.injected.filter { settings.environment[$0] == nil }
     switch read(assuming: unknown.filter(Self.credentials.contains)) {
     case .success(let configuration):
-      if let problem = configuration.auditDevices.lazy.compactMap(Self.missingTarget).first {
+      if let problem = configuration.auditDevices.lazy.compactMap(missingTarget).first {
         return [finding(.failure, problem)]
       }
       return [finding(.ok, "the settings are valid; the files and variables that they name were not checked")]
@@ -85,11 +79,12 @@ struct ChartDiagnosis {
   }
 
   /// Such a device would keep the server sealed.
-  private static func missingTarget(of device: AuditDeviceConfiguration) -> String? {
-    guard let names = auditTargets[device.type], let first = names.first,
-      names.allSatisfy({ device.options[$0]?.isEmpty != false })
-    else { return nil }
-    return "audit \"\(device.type)\" \"\(device.path)\": the option \"\(first)\" is required"
+  private func missingTarget(of device: AuditDeviceConfiguration) -> String? {
+    let type = Parts.auditDevices(http: http, files: AuditFileSettings()).first { $0.name == device.type }
+    do throws(AuditDeviceError) {
+      _ = try type?.target?(device.options)
+      return nil
+    } catch { return "audit \"\(device.type)\" \"\(device.path)\": \(error.message)" }
   }
 
   /// Whether the seal can be made without a file, a variable or another system.
@@ -102,27 +97,5 @@ struct ChartDiagnosis {
   private func withOrigin(_ message: String) -> String {
     let word = message.utf8.prefix { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: ":") }
     return settings.origins[String(decoding: word, as: UTF8.self)].map { "\($0): \(message)" } ?? message
-  }
-
-  // MARK: The files that `config apply` applies
-
-  private func declaredFindings() -> [Diagnosis.Finding] {
-    func finding(_ status: Diagnosis.Status, _ message: String) -> Diagnosis.Finding {
-      Diagnosis.Finding(name: "configuration.files", status: status, message: message)
-    }
-    let files = settings.declaredFiles.map { SourceFile(path: $0.value, text: $0.text) }
-    if files.isEmpty { return [] }
-    guard let variables = settings.variables else {
-      for file in files {
-        do throws(HCLError) { _ = try HCLParser.parse(hcl: file.text) } catch {
-          return [finding(.failure, "\(file.path):\(error.line): \(error.message)")]
-        }
-      }
-      return [finding(.skipped, "only the syntax was checked, because some variables are not in the values")]
-    }
-    do throws(ConfigurationFileError) {
-      let declared = try DeclaredConfiguration(files, variables: variables)
-      return [finding(.ok, "the files are valid")] + declared.warnings.map { finding(.warning, $0) }
-    } catch { return [finding(.failure, "\(error)")] }
   }
 }

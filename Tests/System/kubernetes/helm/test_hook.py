@@ -111,6 +111,16 @@ def install(chart):
         ({"server": {"extraConfig": "a = b", "extraArgs": "-config=/vault/userconfig/a"}}, "server.extraConfig:1: "),
         ({"configuration": {"files": {"a.hcl": '\napp "a" {'}}}, "configuration.files: a.hcl:2: "),
         ({"configuration": {"files": {"a.hcl": 'ap "a" {}'}}}, "configuration.files: a.hcl:1: "),
+        ({"server": {"extraConfig": 'audit "socket" "a" {}'}}, '"address" is required'),
+        ({"server": {"extraConfig": 'audit "http" "a" {}'}}, '"uri" is required'),
+        (
+            {"configuration": {"files": {"a.hcl": 'snapshot_schedule "a" { schedule = "0 25 * * *" }'}}},
+            'a.hcl:1: snapshot_schedule "a": invalid schedule: ',
+        ),
+        (
+            {"configuration": {"files": {"a.hcl": 'database_static_role "db" "a" { rotation_schedule = "daily" }'}}},
+            "invalid rotation_schedule: ",
+        ),
         ({"configuration": {"files": {"a.hcl": "{"}, "extraArgs": ["-var=a=b"]}}, "configuration.files: a.hcl:1: "),
     ],
 )
@@ -153,6 +163,19 @@ def test_a_mistake_is_refused_with_its_value_and_line(chart, values, message):
 def test_values_that_work_pass_without_volumes_and_secrets(chart, values):
     status, log = chart.check("pre-install", **values)
     assert status == 0 and "too old" not in log, log
+
+
+def test_an_unknown_type_of_a_mount_gets_a_warning(chart):
+    text = f"""
+        mount "a" {{ type = "kv2" }}
+        auth_method "b" {{ type = "transit" }}
+        mount "c" {{ type = "kv-v2" }}
+        mount "d" {{ type = "shop" }}
+        plugin "secret/shop" {{ command = "shop" sha256 = "{"0" * 64}" }}
+    """
+    status, log = chart.check("pre-install", preset=PRESET, configuration={"files": {"a.hcl": text}})
+    assert status == 0, log
+    assert re.findall(r'the type "(.*)" is neither', log) == ["kv2", "transit"]
 
 
 def test_an_older_image_skips_the_checks_that_it_lacks(chart, tmp_path):

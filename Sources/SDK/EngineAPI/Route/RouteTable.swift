@@ -47,8 +47,14 @@ final class RouteTable: Sendable {
       hasExistenceCheck = route.exists != nil
       permits = route.permits
       hasOtherPaths = route.otherPaths != nil
+      // `as?` would look the generic type up for each request, which costs about 1,100 instructions.
+      let mountType = ObjectIdentifier(TypedHandlers<E>.self)
       handlers = route.handlers.map { operation, handler -> (Operation, Handler) in
-        (operation, { mount, call in try handler(unsafeDowncast(mount, to: TypedHandlers<E>.self).engine, call) })
+        let run: Handler = { mount, call in
+          guard ObjectIdentifier(type(of: mount)) == mountType else { throw EngineError.unsupportedOperation }
+          return try handler(unsafeDowncast(mount, to: TypedHandlers<E>.self).engine, call)
+        }
+        return (operation, run)
       }
     }
 

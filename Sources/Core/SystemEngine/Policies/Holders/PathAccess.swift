@@ -159,7 +159,7 @@ struct PathAccess {
   ) throws -> Verdict {
     var key = CacheKey(
       policies: policies.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
-      approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token.map { $0.entity == nil } ?? false)
+      approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token?.token?.lacksEntity == true)
     // A verdict without a subject exists only if these policies have no templates, so they need no second look.
     if let known = verdicts[key] { return known }
     let names = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
@@ -222,7 +222,7 @@ struct PathAccess {
       case .allowed(let policies): for policy in policies { result.add(policy, home: home) }
       case .needsApproval(_, let policies):
         // Only a token with an entity can ask for one.
-        if granted.token?.entityID.isEmpty == true { continue }
+        if granted.token?.lacksEntity == true { continue }
         for policy in policies { result.add(policy, home: home) }
         result.conditions.insert(.approval)
       }
@@ -249,4 +249,8 @@ struct PathAccess {
     templatesByPolicy[policy] = found
     return found
   }
+}
+
+extension TokenEntry {
+  fileprivate var lacksEntity: Bool { entityID.isEmpty }
 }

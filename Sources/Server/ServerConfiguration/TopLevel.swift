@@ -142,7 +142,7 @@ struct TopLevel {
   ) throws(ConfigurationError) -> String? {
     func completed(_ text: String) -> String { text.contains("://") ? text : defaultScheme + text }
     for name in variables {
-      if let value = variable(name).map(completed) {
+      if let value = variable(name).map(completed).map(withBracketedPodAddress) {
         if let reason = Self.urlError(value) { throw ConfigurationError(message: "\(name) \(reason)") }
         return value
       }
@@ -154,6 +154,12 @@ struct TopLevel {
       }
     }
     return nil
+  }
+
+  /// Charts write `$(POD_IP):8200`, because they cannot know whether that is an IPv6 address, which needs brackets.
+  private func withBracketedPodAddress(_ url: String) -> String {
+    guard let address = variable("POD_IP"), address.contains(":") else { return url }
+    return url.replacing("://\(address):", with: "://[\(address)]:")
   }
 
   static func urlError(_ text: String) -> String? {

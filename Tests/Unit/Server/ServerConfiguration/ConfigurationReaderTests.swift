@@ -282,6 +282,9 @@ struct ValidConfigurationTests {
     #expect(configuration.userLockout["all"]?.isDisabled == true)
     let empty = try read(text, ["VAULT_API_ADDR": "", "VAULT_RAFT_PATH": ""])
     #expect(empty.apiAddress == "https://file:1")
+    for address in ["https://fd00::5:8200", "https://[fd00::5]:8200"] {
+      #expect(try read(text, ["VAULT_API_ADDR": address, "POD_IP": "fd00::5"]).apiAddress == "https://[fd00::5]:8200")
+    }
   }
 
   @Test(arguments: [

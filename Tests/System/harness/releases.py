@@ -14,9 +14,9 @@ BEFORE_MARKER = "a1c33878"
 WITH_MARKER = "42dc0df2"
 # Coffer 0.5.0, in which variables override each of several seals of one type.
 OVERRIDES_SEALS = "9ea345a9"
-LATEST = WITH_MARKER
+LATEST = OVERRIDES_SEALS
 # The protocol versions of the recent releases, which docs/operate/upgrading.md lists.
-PROTOCOLS = {LATEST: 6, BEFORE_MARKER: 5}
+PROTOCOLS = {LATEST: 6, WITH_MARKER: 6, BEFORE_MARKER: 5}
 RECENT = list(PROTOCOLS)
 RELEASES = [*RECENT, "e5b7f8f2", BEFORE_NAMESPACES]
 # The first test of a release waits for the compiler.

@@ -2,6 +2,8 @@
 
 import shutil
 
+import pytest
+
 from harness.client import Client
 from harness.releases import BEFORE_NAMESPACES, LATEST, MARKS, WITH_MARKER, program_of, replace_program
 from harness.waiting import eventually
@@ -24,10 +26,11 @@ def test_an_earlier_release_does_not_open_data_with_namespaces(servers, binary):
     assert operator(server).read("a/kv/x") == {"owner": "a"}
 
 
-def test_a_release_with_the_same_formats_runs_on_the_data_in_place(servers, binary):
+@pytest.mark.parametrize("release", [LATEST, WITH_MARKER])
+def test_a_release_with_the_same_formats_runs_on_the_data_in_place(servers, binary, release):
     server = servers.start()
     create(operator(server), "a")
-    replace_program(server, program_of(WITH_MARKER))
+    replace_program(server, program_of(release))
     assert operator(server).read("a/kv/x") == {"owner": "a"}
     operator(server).write("a/kv/x", owner="earlier")
     replace_program(server, binary)

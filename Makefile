@@ -85,6 +85,7 @@ bench: export COFFER_BUILD_CACHE := off
 bench: build ## throughput beside nginx, latency and memory of a server. VAULT=BINARY: also beside Vault
 	@Scripts/test-programs extended bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run
+	@Benchmarks/Size/run .build/release/coffer
 	@Benchmarks/Counts/run .build/release/coffer $(AGAINST)
 	@Benchmarks/Operator/run && Benchmarks/Operator/run --pods 10 && Benchmarks/Operator/run --namespaces 1000
 	@$(if $(VAULT),Benchmarks/Vault/run .build/release/coffer "$(VAULT)" --chart docs/pictures/beside-vault.svg)

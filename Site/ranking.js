@@ -4,7 +4,7 @@
 (function () {
   const WEIGHTS = [
     [/^docs\/reference\/(subjects|commands|resources)\b/, 0.75],
-    [/^(docs\/reference\/compatibility|CHANGELOG)/, 0.4],
+    [/^docs\/reference\/compatibility/, 0.4],
     [/^(docs\/internals|Tests|CONTRIBUTING)/, 0.4],
   ];
   // What people type, and the manual's words for it.

@@ -57,7 +57,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: coffer
-          image: registry.example.com/coffer:0.5.0
+          image: registry.example.com/coffer:0.6.0
           args: ["server"]
           env:
             - name: POD_NAME

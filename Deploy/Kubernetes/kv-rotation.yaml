@@ -25,7 +25,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: rotate
-              image: registry.example.com/coffer:0.5.0
+              image: registry.example.com/coffer:0.6.0
               env:
                 - {name: VAULT_ADDR, value: "http://coffer:8200"}
               command:

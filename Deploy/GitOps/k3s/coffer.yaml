@@ -8,7 +8,7 @@ metadata:
 spec:
   chart: oci://registry.example.com/charts/coffer
   # Without it, a change of the values can also upgrade Coffer.
-  version: 0.5.0
+  version: 0.6.0
   targetNamespace: coffer
   createNamespace: true
   # After a refused change, the default `reinstall` uninstalls the running server, and `abort` refuses the correction.

@@ -33,10 +33,10 @@ struct TokenDetachEntityCommand: Command {
   let synopsis = "Remove the entity of their creator from orphan tokens"
   let usage = "[ACCESSOR...]"
   let details = """
-    An orphan token with the entity of its creator has all policies of this entity (see "Orphan tokens" in
-    the changelog). This command lists such tokens and removes the entity from them and their descendants.
-    They keep their own policies. This cannot be undone. Tokens of logins, and those that were
-    created with an entity alias, stay as they are.
+    An orphan token with the entity of its creator has all policies of this entity (see
+    docs/releases/0.2.0.md#orphan-tokens). This command lists such tokens and removes the entity from them
+    and their descendants. They keep their own policies. This cannot be undone. Tokens of logins, and those
+    that were created with an entity alias, stay as they are.
 
         $ coffer token detach-entity -dry-run
         $ coffer token detach-entity

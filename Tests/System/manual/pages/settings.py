@@ -210,6 +210,12 @@ class Installed(Installation):
 class Runbooks(Installed):
     any_status = ("coffer doctor", "coffer list ", "coffer emergency list", "coffer kv stale")
 
+    def command(self, command):
+        if command.endswith("| grep data:"):
+            # The runbooks after that for damaged data need the server again.
+            command += " && systemctl start coffer && for n in 1 2 3; do unseal_key $n | coffer operator unseal; done > /dev/null"
+        return super().command(command)
+
 
 class Lockout(Development):
     any_status = ("for n in 1 2; do coffer login",)
@@ -848,6 +854,7 @@ esac
 
 
 SETTINGS = {
+    "0.2.0": Development,
     "acme": Development,
     "agent": Development,
     "applications": Applications,
@@ -886,7 +893,6 @@ SETTINGS = {
     "oidc-provider": Provider,
     "one-machine": Package,
     "backup": Snapshots,
-    "damage": Installed,
     "monitoring": Installed,
     "runbooks": Runbooks, "emergencies": Emergencies,
     "policies": Policies,

@@ -26,7 +26,11 @@ class Backup:
         self.root.write("kv/a", v="first")
         bucket = {"aws_s3_bucket": "backups", "aws_s3_endpoint": endpoint, "path_prefix": "prod"}
         keys = {"aws_access_key_id": KEY_ID, "aws_secret_access_key": SECRET_KEY}
-        self.configure(**{"follow_changes": True, **settings}, interval="24h", storage_type="aws-s3", **bucket, **keys)
+        self.settings = {"follow_changes": True, **settings, **bucket, **keys}
+        self.create()
+
+    def create(self):
+        self.configure(**self.settings, interval="24h", storage_type="aws-s3")
         eventually(lambda: self.status()["last_snapshot_url"], "the first snapshot is stored")
 
     def configure(self, **settings):

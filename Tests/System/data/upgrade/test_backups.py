@@ -7,7 +7,7 @@ import pytest
 
 from harness.bucket import Bucket
 from harness.client import Client
-from harness.releases import MARKS, RECENT, WITH_MARKER, program_of, replace_program
+from harness.releases import BEFORE_MARKER, MARKS, RECENT, WITH_MARKER, program_of, replace_program
 from harness.waiting import HANG_LIMIT, eventually
 
 from ..snapshots.nodes import value
@@ -34,6 +34,15 @@ def newest(backup, binary):
     return backup.opened("read", "-field=v", "kv/a").stdout
 
 
+def save_with_new_schedule(backup, text):
+    """0.3.0 neither saves nor reads the snapshots of changes, but a new schedule saves at once."""
+    backup.root.write("kv/a", v=text)
+    backup.root.request("DELETE", "sys/storage/raft/snapshot-auto/config/nightly")
+    # Names have whole seconds.
+    time.sleep(1)
+    backup.create()
+
+
 @pytest.mark.parametrize("commit", RECENT)
 def test_the_folder_of_an_earlier_release_restores(servers, bucket, commit):
     backup = backup_of(commit, servers, bucket)
@@ -49,7 +58,10 @@ def test_upgrades_and_downgrades_are_no_rollback(servers, bucket, binary, commit
     node, earlier = backup.node, backup.node.binary
     for number, program in enumerate([binary, earlier, binary]):
         replace_program(node, program)
-        write_and_save(node, str(number))
+        if commit == BEFORE_MARKER:
+            save_with_new_schedule(backup, str(number))
+        else:
+            write_and_save(node, str(number))
         assert newest(backup, earlier) == str(number)
     eventually(lambda: "withholds_work" not in backup.root.read("sys/data-state"), "it has looked")
     backup.root.write("sys/problems/check")

@@ -47,7 +47,7 @@ def route_of(requested: str, paths: list[str]) -> str:
         pattern = ".+".join(map(re.escape, re.split(r"\{\w+\}", path.rstrip("/"))))
         return re.fullmatch(pattern, requested.rstrip("/")) is not None
 
-    return max(filter(fits, paths), key=lambda path: len(re.sub(r"\{\w+\}", "", path)))
+    return max(filter(fits, paths), key=lambda path: len(re.sub(r"\{\w+\}", "", path.rstrip("/"))))
 
 
 def request(exchange: Any) -> str:

@@ -179,8 +179,8 @@ package final class Barrier: LogicalStore {
 
   private static func damaged(_ key: String) -> StoreError {
     .damaged(
-      "the stored value of \(key.debugDescription) is damaged or belongs to another storage key: write it again, or "
-        + "restore a snapshot")
+      "the stored value of \(key.debugDescription) is damaged or belongs to another storage key: see "
+        + "docs/operate/runbooks.md#values-that-cannot-be-decrypted")
   }
 
   private func checkOpen() throws(StoreError) {

@@ -65,7 +65,7 @@ package enum StoreError: Error, Sendable, Equatable, CustomStringConvertible {
     case .full: "the storage is full"
     case .unavailable(let text), .damaged(let text): text
     case .outcomeUnknown(let text): "it is unknown whether the change was stored: \(text)"
-    case .tooLarge: "a key or value is larger than the storage takes"
+    case .tooLarge: "a key or value is larger than the storage takes (max_entry_size)"
     }
   }
 }

@@ -6,6 +6,8 @@ internal import StorageAPI
 
 /// Takes snapshots of an active node.
 package struct SnapshotWriter: NodePart {
+  private static let maxNamedValues: Int = 100
+
   let context: NodeContext
   let barrier: Barrier
   let clusterID: String
@@ -42,7 +44,8 @@ package struct SnapshotWriter: NodePart {
     }
   }
 
-  /// Damaged data must not become a backup, so this checks the order of the keys and decrypts every value.
+  /// Damaged data must not become a backup, so this checks the order of the keys and decrypts every value. After a
+  /// salvage, which has no key, this is how an operator learns which values are damaged.
   private func checkedMeasure(of snapshot: any StoreSnapshot) throws -> SnapshotArchive.Measure {
     func refusal(_ reason: String) -> EngineError {
       log.error("no snapshot was taken, because the stored data is damaged", [("reason", reason)])
@@ -50,6 +53,11 @@ package struct SnapshotWriter: NodePart {
     }
     var check = try barrier.copyCheck()
     var previous: [UInt8]?
+    var unreadable: [String] = []
+    func unreadableValues() -> EngineError {
+      let names = unreadable.map(\.debugDescription).joined(separator: ", ")
+      return refusal("the value\(unreadable.count == 1 ? "" : "s") of \(names) cannot be decrypted")
+    }
     let measure = try SnapshotArchive.measure(snapshot) { key, value in
       let name = String(decoding: key, as: UTF8.self)
       guard previous?.lexicographicallyPrecedes(key) != false else {
@@ -59,8 +67,12 @@ package struct SnapshotWriter: NodePart {
       do {
         try check.check(name, value)
         if name == StoragePaths.sealConfiguration { _ = try SealConfiguration(bytes: value) }
-      } catch { throw refusal("the value of \(name.debugDescription) cannot be decrypted") }
+      } catch {
+        unreadable.append(name)
+        if unreadable.count == Self.maxNamedValues { throw unreadableValues() }
+      }
     }
+    if !unreadable.isEmpty { throw unreadableValues() }
     do { try check.finish() } catch { throw refusal("the keyring is missing or incomplete") }
     return measure
   }

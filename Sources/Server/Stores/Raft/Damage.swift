@@ -14,7 +14,8 @@ enum DamageAdvice {
       " Check the disk. In a cluster, `coffer operator recover -rejoin` gets the data from the other nodes. On a single"
       + " node, restore the newest snapshot into an empty folder; without one, `coffer operator recover -salvage` keeps what is readable."
     guard let snapshot = try? File.read(folder + "/" + snapshotNote, upTo: 256 << 10) else { return damage + advice }
-    return damage + advice + " The last good snapshot is \(String(decoding: snapshot, as: UTF8.self))."
+    return damage + advice + " The last scheduled snapshot is \(String(decoding: snapshot, as: UTF8.self))."
+      + " Give its folder to -restore, and not this file, because `follow_changes` saves newer snapshots there."
   }
 }
 

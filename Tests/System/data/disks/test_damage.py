@@ -103,6 +103,7 @@ def test_the_server_and_the_commands_name_the_damage_and_the_last_snapshot(singl
     damage(single)
     for status, text in (diagnose(single), operator(single, "recover", single.store), (1, refusal(single))):
         assert status == 1 and named in text and "snapshots/coffer-snapshot-" in text, text
+        assert "Give its folder to -restore" in text
     assert operator(single, "recover", "-rejoin", single.store)[0] == 1
 
 
@@ -113,6 +114,24 @@ def test_salvage_keeps_the_other_secrets(single):
     assert status == 0 and 'key0040" is lost' in text, text
     single.start()
     assert Client(single, single.root).request("LIST", "kv/")["data"]["keys"] == NAMES[:40] + NAMES[41:]
+
+
+@pytest.mark.logs("no snapshot was taken")
+def test_the_runbook_removes_the_damaged_values_that_salvage_cannot_name(single):
+    for name in (b"key0040", b"key0041"):
+        overwrite(single, name, 40, lambda byte: byte ^ 1, only_leaves=True)
+    status, text = operator(single, "recover", "-salvage", single.store)
+    assert status == 0 and "Damaged values are still in the data" in text, text
+    single.configure("raw_storage_endpoint = true")
+    single.start()
+    root = Client(single, single.root)
+    (error,) = root.answer("GET", "sys/storage/raft/snapshot").json["errors"]
+    keys = re.findall(r'"(.*?)"', error)
+    assert keys == [f"logical/{root.read('sys/mounts')['kv/']['uuid']}/s/key004{number}" for number in (0, 1)]
+    for key in keys:
+        root.request("DELETE", f"sys/raw/{key}")
+    assert root.answer("GET", "sys/storage/raft/snapshot").status == 200
+    assert root.request("LIST", "kv/")["data"]["keys"] == NAMES[:40] + NAMES[42:]
 
 
 def test_salvage_changes_nothing_if_the_term_is_damaged(single):

@@ -10,7 +10,7 @@ import pytest
 from data.command_line import CommandLine
 from harness.client import Client
 from harness.programs import Missing, find, require_root
-from harness.waiting import eventually
+from harness.waiting import HANG_LIMIT, eventually
 
 pytestmark = pytest.mark.extended
 
@@ -80,6 +80,18 @@ def test_the_largest_secret(servers, storage, listener, limit):
     cli.output("kv", "put", "kv-v2/a", "value=-", input=value)
     assert "max_entry_size" in cli.run("kv", "put", "kv-v2/a", "value=-", input="y" * limit).stderr
     assert cli.output("kv", "get", "-field=value", "kv-v2/a") == value
+
+
+def test_a_restore_needs_the_limit_of_the_largest_secret(servers):
+    server = servers.start(storage='max_entry_size = "2MiB"')
+    cli = CommandLine(server)
+    cli.output("secrets", "enable", "kv")
+    Client(server, server.root).write("kv/a", one="x" * 900_000, two="y" * 900_000)
+    cli.output("operator", "raft", "snapshot", "save", f"{server.folder}/large.snap")
+    new = servers.prepare()
+    Path(new.folder, "seal.key").write_bytes(Path(server.folder, "seal.key").read_bytes())
+    new.start(flags=[f"-restore={server.folder}/large.snap"], wait=False)
+    assert new.process.wait(HANG_LIMIT) == 1 and "max_entry_size" in new.log_tail()
 
 
 @pytest.mark.long

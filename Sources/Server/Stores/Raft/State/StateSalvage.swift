@@ -7,6 +7,12 @@ package import StorageAPI
 package enum StateSalvage {
   package static let memberRefusal: String = "the other nodes of its cluster have the data: use -rejoin"
 
+  /// The checksum of the state can point to one record, but not to several.
+  private static let unnamedDamage: String = """
+    several keys are lost or damaged, and this command cannot tell which. Damaged values are still in the data, \
+    and the server may be unable to unseal. Continue with docs/operate/runbooks.md#values-that-cannot-be-decrypted.
+    """
+
   /// A damaged log is replaced, too. The old files stay in the folder `aside`.
   /// - Returns: the damage, and the number of values that were kept.
   package static func run(folder: String, aside: String) throws(StoreError) -> (damage: [String], kept: Int) {
@@ -54,7 +60,7 @@ package enum StateSalvage {
     var changed: [UInt8]?
     if let stored = header.checksum, stored != contents.checksum {
       changed = try file.damagedRecord(contents.checksum, insteadOf: stored)
-      damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? "keys are lost or have changed.")
+      damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? unnamedDamage)
     }
     if let partial = header.extent.partialIndex {
       damage.append(

@@ -2,15 +2,18 @@
 
 import dataclasses
 import re
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from pathlib import Path
+from typing import TypeVar
 
 from gate import ROOT
 
 LAST_RUNS: Path = ROOT / ".build/costs"
-# A copy of an earlier run of both suites, by which the longest files start first.
+# A copy of an earlier run of both suites, by which the system tests are ordered.
 RECORDED: Path = ROOT / "Tests/costs.txt"
 HEADING: str = "processor    wall  tests  step or file (times in seconds)"
+
+Unit = TypeVar("Unit", bound=Hashable)
 
 
 @dataclasses.dataclass
@@ -23,6 +26,11 @@ class Cost:
         self.processor += processor
         self.wall += wall
         self.tests += tests
+
+    @property
+    def mostly_waits(self) -> bool:
+        """Three processes share each processor, so even a test that never waits can take three times as long."""
+        return self.wall > 5 * self.processor
 
 
 def row_of(file: str, test: str) -> str:
@@ -43,3 +51,20 @@ def read(path: Path) -> dict[str, Cost]:
     for processor, wall, tests, name in rows:
         found.setdefault(name, Cost()).add(float(processor), float(wall), int(tests))
     return found
+
+
+def starting_order(expected: Mapping[Unit, Cost]) -> list[Unit]:
+    """Spreads the units that mostly wait evenly between the others, so that the processors have work meanwhile.
+
+    Of each kind, the longest start first. Otherwise one process is left with a long unit when the others are done.
+    """
+    longest_first = sorted(expected, key=lambda unit: -expected[unit].wall)
+    waiting = {unit: expected[unit].wall for unit in longest_first if expected[unit].mostly_waits}
+    working = {unit: expected[unit].processor for unit in longest_first if unit not in waiting}
+    progress: dict[Unit, float] = {}
+    for kind in (waiting, working):
+        done, total = 0.0, sum(kind.values())
+        for unit, seconds in kind.items():
+            progress[unit] = done / total if total else 1
+            done += seconds
+    return sorted(progress, key=progress.__getitem__)

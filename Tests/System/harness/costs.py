@@ -1,4 +1,4 @@
-"""Adds its processor time to each test's result, and starts the longest tests first."""
+"""Adds its processor time to each test's result, and orders the tests so that the processors stay busy."""
 
 import collections
 
@@ -12,19 +12,18 @@ CLOCK = pytest.StashKey()
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
-    """Otherwise one process is left with a long file when the others are done. The tests of a file stay together."""
     if not hasattr(config, "workerinput"):
         return
     recorded = costs.read(costs.RECORDED)
-    groups = collections.Counter()
+    # A unit is what one process gets at once: a group, or an independent test.
+    units, expected = collections.defaultdict(list), collections.defaultdict(costs.Cost)
     for item in items:
-        cost = recorded.get(costs.row_of(item.nodeid.partition("::")[0], item.name))
         group = item.get_closest_marker("xdist_group")
-        groups[item.path, group.args if group else item.nodeid] += cost.wall / cost.tests if cost else 0
-    longest = collections.Counter()
-    for (path, _), seconds in groups.items():
-        longest[path] = max(longest[path], seconds)
-    items.sort(key=lambda item: (-longest[item.path], item.path))
+        unit = group.args if group else item.nodeid
+        units[unit].append(item)
+        row = recorded.get(costs.row_of(item.nodeid.partition("::")[0], item.name), costs.Cost(tests=1))
+        expected[unit].add(row.processor / row.tests, row.wall / row.tests, 1)
+    items[:] = [item for unit in costs.starting_order(expected) for item in units[unit]]
 
 
 def pytest_collection_finish(session):

@@ -18,23 +18,19 @@ from .control_plane import SharedControlPlane
 
 pytestmark = [pytest.mark.independent, pytest.mark.optimised]
 
-# These start first, so that no process is left with a slow transcript when the others are done.
+# Only `make test-long` replays these inside a namespace.
 SLOW_FOLDERS = ("eso/", "vso/", "rabbitmq/", "kubernetes-secrets/", "cluster/", "agent/", "seals/", "injector/")
 SMOKE = ("eso/users-manifests.wire", "injector/rendered-file.wire", "vso/standard-pattern.wire")
 
 
 def transcripts():
-    return sorted(selection.transcripts(), key=slow_ones_first)
+    return sorted(selection.transcripts())
 
 
 def suite_marks(name):
     if name in SMOKE:
         return [pytest.mark.smoke]
     return [pytest.mark.extended] if suites.is_extended(f"transcripts/{name}") else []
-
-
-def slow_ones_first(name):
-    return [not name.startswith(folder) for folder in SLOW_FOLDERS], name
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from gate import builds, lint, selection, suites
+from gate import builds, costs, lint, selection, suites
 from gate.summary import Summary
 from harness.paths import ROOT
 
@@ -29,6 +29,17 @@ def test_a_test_is_in_exactly_one_suite():
 def test_the_paths_of_the_extended_suite_exist():
     paths = (path.replace("transcripts/", "../Conformance/") for path in suites.EXTENDED_PATHS)
     assert [path for path in paths if not (selection.SYSTEM / path).exists()] == []
+
+
+def test_tests_that_wait_start_between_those_that_compute():
+    expected = {"new": costs.Cost()}
+    for seconds in (20, 30, 50):
+        expected[f"waits {seconds}"] = costs.Cost(processor=1, wall=seconds)
+    for seconds in (1, 2, 3):
+        expected[f"computes {seconds}"] = costs.Cost(processor=seconds, wall=3 * seconds)
+    order = ["waits 50", "computes 3", "waits 30", "computes 2", "waits 20", "computes 1", "new"]
+    assert costs.starting_order(expected) == order
+    assert costs.starting_order({"b": costs.Cost(), "a": costs.Cost()}) == ["b", "a"]
 
 
 def test_ci_runs_both_suites():

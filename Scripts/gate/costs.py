@@ -29,7 +29,7 @@ class Cost:
 
     @property
     def mostly_waits(self) -> bool:
-        """Three processes share each processor, so even a test that never waits can take three times as long."""
+        """Up to four processes share a processor, so even a test that never waits can take four times as long."""
         return self.wall > 5 * self.processor
 
 

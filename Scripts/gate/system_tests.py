@@ -27,6 +27,7 @@ def run(
     max_workers: int = MAX_WORKERS,
     folders: Sequence[str] = ("",),
     without: Sequence[str] = (),
+    workers_per_processor: int = 3,
 ) -> None:
     if missing := missing_modules():
         return summary.skip(name, f"Python's {missing[0]} is missing")
@@ -34,7 +35,7 @@ def run(
     arguments += [f"--ignore=Tests/System/{path}" for path in without]
     if max_workers > 1:
         # Tests wait for much of their time, so there are more of them than processors.
-        workers = min(3 * len(os.sched_getaffinity(0)), max_workers, MAX_WORKERS)
+        workers = min(workers_per_processor * len(os.sched_getaffinity(0)), max_workers, MAX_WORKERS)
         arguments += ["--numprocesses", str(workers), "--dist", "loadgroup"]
     failures = len(summary.failures)
     with summary.step(name), tempfile.TemporaryDirectory() as folder:

@@ -39,7 +39,7 @@ package struct ClusterRole: NodePart {
   /// The caller must hold `lifecycle.mutex`.
   private func stepBack(_ state: ActiveState) throws {
     // Requests go to the new leader from now on.
-    try lifecycle.becomeStandby(rootKey: try presentRootKey(state.barrier))
+    try becomeStandby(after: state.barrier)
     lifecycle.close(state, leaving: 0, atMost: .seconds(3))
     let leadership = composition.clock.now() - state.since
     composition.metrics.summary("vault.core.leadership_lost").observe(
@@ -87,6 +87,14 @@ package struct ClusterRole: NodePart {
     try barrier.rootKeyAfterChanges(followers.rootKeys) ?? barrier.currentRootKey
   }
 
+  /// The leader can change the root key between finding and using it here. It does so right after its election if a
+  /// seal migration is pending. The caller must hold `lifecycle.mutex`.
+  private func becomeStandby(after barrier: Barrier) throws {
+    do { try lifecycle.becomeStandby(rootKey: try presentRootKey(barrier)) } catch BarrierError.wrongKey {
+      try lifecycle.becomeStandby(rootKey: try presentRootKey(barrier))
+    }
+  }
+
   /// Follows changes of the root key, which the leader makes. Seals a node that can no longer read the storage, for
   /// example because a snapshot of another cluster was restored. Call it every second.
   package func refreshStandby() {
@@ -102,8 +110,9 @@ package struct ClusterRole: NodePart {
   private func followRootKey() {
     guard let standby = lifecycle.standby else { return }
     do {
-      let changed = try standby.barrier.rootKeyAfterChanges(followers.rootKeys)
-      if let changed { try lifecycle.becomeStandby(rootKey: changed) }
+      if try standby.barrier.rootKeyAfterChanges(followers.rootKeys) != nil {
+        try becomeStandby(after: standby.barrier)
+      }
     } catch BarrierError.wrongKey { sealWithoutRootKey() } catch {
       log.warn("cannot read the keys of the cluster; will retry", [("error", "\(error)")])
     }

@@ -8,6 +8,7 @@ final class CrashingStore: PhysicalStore {
     var commits = 0
     var commitsLeft: Int?
     var failure = StoreError.unavailable("the disk is gone")
+    var afterRead: (key: String, action: @Sendable () -> Void)?
   }
 
   private let inner = MemoryStore()
@@ -23,7 +24,17 @@ final class CrashingStore: PhysicalStore {
     }
   }
 
-  func get(_ key: String) throws(StoreError) -> StoredValue? { try inner.get(key) }
+  /// Runs `action` once, before the next reader of this key gets the value that it has found.
+  func afterNextRead(of key: String, _ action: @escaping @Sendable () -> Void) {
+    state.withLock { $0.afterRead = (key, action) }
+  }
+
+  func get(_ key: String) throws(StoreError) -> StoredValue? {
+    let value = try inner.get(key)
+    let hook = state.withLock { $0.afterRead?.key == key ? $0.afterRead.take() : nil }
+    hook?.action()
+    return value
+  }
 
   func list(_ prefix: String, after: String?, limit: Int) throws(StoreError) -> [String] {
     try inner.list(prefix, after: after, limit: limit)

@@ -366,6 +366,18 @@ private final class Pair {
     #expect(pair.standby.state == nil && !pair.standby.isSealed)
   }
 
+  /// A new leader completes a seal migration at once, while the former one is still stepping back.
+  @Test func aDeposedLeaderFollowsARootKeyThatChangesMeanwhile() throws {
+    let pair = try Pair()
+    pair.cluster.leads.withLock { $0 = true }
+    pair.standby.clusterRole.followLeadership()
+    let (barrier, newKey) = (try #require(pair.leader.node.state).barrier, SecretBytes(copying: [UInt8](0..<32)))
+    pair.leader.disk.afterNextRead(of: "core/keyring") { try? barrier.rotateRootKey(to: newKey) }
+    pair.cluster.leads.withLock { $0 = false }
+    pair.standby.clusterRole.followLeadership()
+    #expect(pair.standby.state == nil && pair.standby.standby?.rootKey == newKey)
+  }
+
   private func seal() throws -> StaticSeal {
     try StaticSeal(.init(currentKeyID: "a", currentKey: String(repeating: "a", count: 64)), random: .seeded(5))
   }

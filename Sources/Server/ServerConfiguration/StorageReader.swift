@@ -62,6 +62,11 @@ struct StorageReader {
     for join in try stanza.stanzas("retry_join", labels: 0) {
       warnings += try join.checkKeys(Self.joinKeys)
       let joined = try self.join(join)
+      // A wrong address is no error, because a node with data joins nobody. A path is fine, as for a proxy.
+      let url = ParsedURL(joined.address)
+      if let reason = TopLevel.urlError("\(url.scheme.lowercased())://\(url.hostAndPort)") {
+        warnings.append(join.error("\"leader_api_addr\" \(reason)", at: "leader_api_addr").description)
+      }
       // Charts list all nodes of the cluster, the own one among them.
       if ownAddress?.withoutTrailingSlash != joined.address.withoutTrailingSlash { raft.retryJoin.append(joined) }
     }

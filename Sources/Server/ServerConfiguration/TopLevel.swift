@@ -178,6 +178,9 @@ struct TopLevel {
       port = authority[authority.index(after: close)...]
       guard ListenerReader.isAddress(String(authority[..<close].dropFirst())) else { return invalid }
     } else {
+      if authority.utf8.count(where: { $0 == UInt8(ascii: ":") }) > 1 {
+        return "needs brackets around an IPv6 address, as in https://[fd00::1]:8200"
+      }
       port = authority.firstIndex(of: ":").map { authority[$0...] } ?? ""
       if port.utf8.count == authority.utf8.count { return invalid }
     }

@@ -377,6 +377,23 @@ struct WarningTests {
   }
 
   @Test(arguments: [
+    ("http://fd00::2:8200", "needs brackets"), ("b:8200", "must be a URL"), ("https://b:x", "has no valid port"),
+  ]) func anInvalidAddressToJoinCausesAWarning(address: String, reason: String) throws {
+    let configuration = try read(
+      """
+      api_addr = "https://a:8200"
+      storage "raft" {
+        path = "/d"
+        retry_join { leader_api_addr = "https://[fd00::1]:8200/behind/a/proxy" }
+        retry_join { leader_api_addr = "\(address)" }
+      }
+      listener "tcp" { tls_disable = true }
+      """)
+    #expect(configuration.warnings.count == 1)
+    #expect(configuration.warnings.first?.contains("\"leader_api_addr\" \(reason)") == true)
+  }
+
+  @Test(arguments: [
     "detect_deadlocks = \"\"", "disable_performance_standby = false", "remove_irrevocable_lease_after = 0",
     "audit = []", "plugin_file_uid = \"0\"",
   ]) func emptyValuesCauseNoWarnings(text: String) throws {

@@ -4,7 +4,7 @@ internal import Primitives
 /// stored, so they must not change.
 package enum ProblemCheck: String, Sendable, CaseIterable {
   case storage, clock, role, audit, volume, certificates, configuration, notifications, migration, progress, sandbox
-  case plugins
+  case plugins, repair
   case sealTokens = "seal_tokens"
   case members, keys, snapshots, leases, census, engines, watchers, restore, delivery
   case frozenSecrets = "held_secrets"

@@ -4,7 +4,7 @@ internal import Primitives
 /// they must not change. `ProblemTable.swift` defines each kind.
 package enum ProblemKind: String, Sendable, CaseIterable {
   // The problems of a single node, which that node finds itself.
-  case stopped, stalled, behind, damaged, clock, sealed
+  case stopped, stalled, behind, damaged, repaired, clock, sealed
   case volumeLow = "volume_low"
   case volumeFull = "volume_full"
   case volumeFilling = "volume_filling"

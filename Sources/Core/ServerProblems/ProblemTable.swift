@@ -22,6 +22,11 @@ extension ProblemKind {
         .failure, [.pages, .outage, .makesUnhealthy], summary: "the node has damaged data",
         remedy: "check its disk, and repair or restore it", runbook: "a-failing-node",
         end: "the node's data is sound again")
+    case .repaired:
+      ProblemDefinition(
+        .warning, summary: "the node has repaired its data, and cannot do so again",
+        remedy: "check its disk, and delete the folder `damaged` in its data folder",
+        runbook: "a-damaged-cluster-member", end: "the node can repair itself again")
     case .clock:
       ProblemDefinition(
         .failure, [.makesUnhealthy], summary: "the node has a wrong clock", remedy: "set it by NTP",
@@ -144,7 +149,7 @@ extension ProblemKind {
     case .snapshotFailed:
       ProblemDefinition(
         .failure, group: "snapshots", summary: "a scheduled snapshot has failed",
-        remedy: "correct its storage or its schedule", runbook: "a-missing-snapshot",
+        remedy: "remove the cause that its status names", runbook: "a-missing-snapshot",
         end: "the schedule no longer fails")
     case .snapshotLate:
       ProblemDefinition(

@@ -36,6 +36,7 @@ final class ProblemWatch: Sendable {
     every(.seconds(1), "the node") { [self] in
       node.examineNode()
       process.checkVolume()
+      process.checkRepair()
       process.checkConfiguration()
       process.checkSandbox()
     }

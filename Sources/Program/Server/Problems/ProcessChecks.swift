@@ -1,3 +1,4 @@
+internal import ClusterNode
 internal import Glibc
 internal import HTTPServer
 internal import Kernel
@@ -78,6 +79,15 @@ final class ProcessChecks: Sendable {
       }
       guard let left, left < GrowthForecast.warningTime else { return .complete([]) }
       return .complete([ServerProblem(.volumeFilling, "the data volume will be full in \(left.seconds / 3600) hours")])
+    }
+  }
+
+  /// A repair is over within seconds, so without this warning nobody would learn of a disk that damages data.
+  func checkRepair() {
+    node.problemList.run(.repair) {
+      guard let repair = dataFolder.map(SelfRepair.init), repair.hasRunBefore else { return .complete([]) }
+      let cause = "the node has moved damaged data to \(repair.aside), and cannot repair itself while that exists"
+      return .complete([ServerProblem(.repaired, cause)])
     }
   }
 

@@ -20,8 +20,9 @@ package struct SelfRepair: Sendable {
   /// - Parameter folder: the data folder.
   package init(folder: String) { self.folder = folder }
 
-  private var aside: String { folder + "/damaged" }
-  private var hasRunBefore: Bool { File.exists(aside) }
+  /// The folder that receives the damaged data.
+  package var aside: String { folder + "/damaged" }
+  package var hasRunBefore: Bool { File.exists(aside) }
 
   static func notedMembers(in folder: String) -> ClusterConfiguration? {
     (try? File.read(folder + "/raft/" + membersFile, upTo: 256 << 10)).flatMap { ClusterConfiguration(encoded: $0) }

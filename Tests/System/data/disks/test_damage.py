@@ -192,6 +192,11 @@ def fill_cluster(leader, node, third):
         )
 
 
+def repaired(server):
+    problems = Client(server, server.root).read("sys/problems")["problems"]
+    return [problem["node"] for problem in problems if problem["kind"] == "repaired"]
+
+
 def test_only_the_last_member_of_a_cluster_can_be_salvaged(three_nodes):
     fill_cluster(*three_nodes)
     _, node, last = three_nodes
@@ -250,6 +255,10 @@ def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
     eventually(lambda: Client(node, node.root).answer("GET", "kv/key0040").status == 200, "the node serves again")
     assert "stops serving" not in log(leader) + log(third)
     assert not [path for path in open_files(node) if "/damaged/" in path]
+    eventually(lambda: repaired(leader) == ["two"], "the repair is reported")
+    moved = Path(node.store, "damaged").rename(Path(node.folder, "damaged"))
+    eventually(lambda: not repaired(leader), "the warning ends")
+    moved.rename(Path(node.store, "damaged"))
 
     eventually(Path(node.store, "raft/members").exists, "the members are noted")
     node.stop()

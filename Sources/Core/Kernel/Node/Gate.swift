@@ -6,10 +6,11 @@ internal import Synchronization
 package final class Gate: Sendable {
   private static let closed = 1
   private static let one = 2
+  /// Signalled when a call leaves any closed gate. All gates share it, because each mount has two and few ever close.
+  private static let left: ConditionLocked<Void> = ConditionLocked(())
 
   /// The lowest bit is set if the gate is closed. The other bits are the count.
   private let state = Atomic<Int>(0)
-  private let left = ConditionLocked(())
 
   package init() {}
 
@@ -25,7 +26,7 @@ package final class Gate: Sendable {
 
   package func leave() {
     let after = state.wrappingSubtract(Self.one, ordering: .acquiringAndReleasing).newValue
-    if after & Self.closed != 0 { left.update { _ in } }
+    if after & Self.closed != 0 { Self.left.update { _ in } }
   }
 
   /// Refuses new calls and waits until at most `remaining` are inside.
@@ -34,7 +35,7 @@ package final class Gate: Sendable {
   @discardableResult
   package func close(leaving remaining: Int = 0, atMost limit: TimeSpan? = nil) -> Bool {
     refuse()
-    return left.wait(atMost: limit) { _ in
+    return Self.left.wait(atMost: limit) { _ in
       state.load(ordering: .acquiring) / Self.one <= remaining ? true : nil
     } ?? false
   }

@@ -501,12 +501,16 @@ let program = Folder(
       tests: ["CheckoutFixture", "EngineFixture"])
   ])
 
-/// The program has a target of its own, because unit tests would inherit its linker settings. Its runtime is static,
-/// because the shared one ignores CEmptyNormalization. With RELRO, the loader makes the table of symbols read-only.
+/// The program's runtime is static, because the shared one ignores CEmptyNormalization. The thread sanitizer sees no
+/// locks in a static one, and takes lazy initialisation for a race, so sanitizers get that of Scripts/test-runtime.
+let runtimeFlags: [String] = Context.environment["COFFER_SANITIZER"] == nil ? ["-static-stdlib"] : []
+
+/// The program has a target of its own, because unit tests would inherit its linker settings. With RELRO, the loader
+/// makes the table of symbols read-only.
 let executable = Target.executableTarget(
   name: "coffer", dependencies: dependencies(["CEmptyNormalization", "Primitives", "Program"]), path: "Sources/coffer",
   swiftSettings: swiftSettings(),
-  linkerSettings: [.unsafeFlags(["-static-stdlib", "-Xlinker", "-zrelro", "-Xlinker", "-znow"])])
+  linkerSettings: [.unsafeFlags(runtimeFlags + ["-Xlinker", "-zrelro", "-Xlinker", "-znow"])])
 
 /// What several test targets share, in Tests/Support.
 let fixtures: [Target] = [

@@ -139,8 +139,10 @@ def test_a_healthy_week_sends_no_failure_that_outlasts_its_cause(servers, tmp_pa
     def begin(day):
         nonlocal shift
         probes, shift = account.actions.count("GetUser"), day * (DAY + 60)
-        lab.clock.shift(shift)
-        lab.root.write("sys/clock/reset")
+        # A step of more than a day is a real fault of the clock, which the server may send before the reset arrives.
+        for step in (shift - DAY + 60, shift):
+            lab.clock.shift(step)
+            lab.root.write("sys/clock/reset")
         eventually(lambda: account.actions.count("GetUser") > probes, f"the probes of day {day} run")
 
     for day in range(1, 8):

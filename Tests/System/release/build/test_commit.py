@@ -29,6 +29,10 @@ def test_only_an_unchanged_tag_goes_without_its_commit(tmp_path):
     assert output_of(script) == ""
     version.write_text(version.read_text() + "// A change.\n")
     assert output_of(script) == f"{commit}-modified\n"
+    # A clone that borrows its objects has none once it is copied into a container.
+    shutil.rmtree(tmp_path / ".git/objects")
+    (tmp_path / ".git/objects").mkdir()
+    assert output_of(script) == "unknown\n"
 
 
 def test_the_program_names_a_commit_of_this_checkout(binary):

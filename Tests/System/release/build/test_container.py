@@ -44,7 +44,7 @@ def buildah():
             base = run("from", "scratch")
             run("copy", base, debian.root, "/")
             run("commit", "--rm", base, BASE)
-        output_of("git", "clone", "--no-checkout", ROOT, run.folder / "coffer")
+        output_of("git", "clone", "--no-checkout", ROOT.as_uri(), run.folder / "coffer")
         copy_checkout(run.folder / "coffer")
         output_of("git", "-C", run.folder / "coffer", "reset")
         try:

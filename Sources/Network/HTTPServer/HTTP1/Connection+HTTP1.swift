@@ -175,6 +175,7 @@ extension Connection {
   func refuseHTTP1(_ failure: HTTPFailure, _ worker: Worker) -> Outcome {
     let response = reactor.handler.failure(failure, listener: listener)
     failed += 1
+    parser.fail(failure)
     intake = BodyIntake()
     var body: [UInt8] = []
     if case .bytes(let bytes) = response.body { body = bytes }

@@ -95,12 +95,17 @@ struct RequestParser {
         if let event { return (at, event) }
       }
     } catch {
-      state = .failed(error)
-      partial = []
-      body = []
-      spooledBody = nil
+      fail(error)
       return (input.count, .failure(error))
     }
+  }
+
+  /// Gives up the unfinished request and frees its memory, which would count towards the server's limit.
+  mutating func fail(_ failure: HTTPFailure) {
+    state = .failed(failure)
+    partial = []
+    body = []
+    spooledBody = nil
   }
 
   private mutating func step(_ input: UnsafeBufferPointer<UInt8>) throws(HTTPFailure) -> (Int, Event?) {

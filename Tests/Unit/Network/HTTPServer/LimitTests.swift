@@ -111,6 +111,9 @@ import TimeFixture
       if number == 0 { #expect(eventually { live.server.statistics.bufferedBytes >= 600_000 }) }
     }
     #expect(second.response()?.status == 503)
+    // The refused connection lingers, so that a reset cannot destroy its response, and it keeps no bytes.
+    #expect(eventually { live.server.statistics.bufferedBytes == 600_000 })
+    #expect(live.server.statistics.openConnections == 2)
     first.send("B")
     #expect(first.response()?.status == 200)
     #expect(eventually { live.server.statistics.bufferedBytes == 0 })

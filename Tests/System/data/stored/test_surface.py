@@ -1,6 +1,6 @@
-"""What earlier releases offered to programs is still there.
+"""What the last release offered to programs is still there.
 
-Each file `*-surface.gz` has a line for each route with its method, each of its fields, each command and each flag.
+The file `*-surface.gz` has a line for each route with its method, each of its fields, each command and each flag.
 """
 
 import gzip

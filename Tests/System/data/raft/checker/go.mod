@@ -1,6 +1,5 @@
 module coffer/tests/checker
 
-// Debian 12 has this version of Go.
-go 1.19
+go 1.27
 
 require github.com/anishathalye/porcupine v1.3.1

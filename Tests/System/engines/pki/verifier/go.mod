@@ -1,6 +1,6 @@
 module coffer/tests/verifier
 
-go 1.25.0
+go 1.27
 
 require (
 	github.com/zmap/zcrypto v0.0.0-20260906180147-3ed30b1e9340
@@ -9,8 +9,8 @@ require (
 
 require (
 	github.com/pelletier/go-toml v1.9.5 // indirect
-	github.com/weppos/publicsuffix-go v0.50.4-0.20260821095816-b0fdb5c2d345 // indirect
-	golang.org/x/crypto v0.55.0 // indirect
-	golang.org/x/net v0.58.0 // indirect
-	golang.org/x/text v0.41.0 // indirect
+	github.com/weppos/publicsuffix-go v0.50.4 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )

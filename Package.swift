@@ -547,7 +547,9 @@ let folders = [base, crypto, formats, network, clients, sdk, plugins, core, serv
 let package = Package(
   name: "coffer",
   products: [.executable(name: "coffer", targets: ["coffer"])],
-  targets: cLibraries + folders.flatMap(\.targets) + fixtures + [executable, clusterTests, benchmark])
+  targets: cLibraries + folders.flatMap(\.targets) + fixtures + [executable, clusterTests, benchmark],
+  // C23, under the name that the Clang of Swift 6.0 knows.
+  cLanguageStandard: .gnu2x)
 
 // The package manager compiles a target again only if a direct dependency has changed, and code that expects an older
 // layout of a type crashes. So each target depends on all that it reaches. Lint asks for the table as it is written.

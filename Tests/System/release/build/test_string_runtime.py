@@ -26,7 +26,7 @@ def build(folder, main, *options, target=(), has_tables=True):
     (folder / "main.swift").write_text(main)
     inputs = [folder / "main.swift", CHECK]
     if has_tables:
-        output_of(TOOLCHAIN, "clang", *target, "-ffreestanding", "-c", TABLES, "-o", folder / "tables.o")
+        output_of(TOOLCHAIN, "clang", *target, "-std=gnu2x", "-ffreestanding", "-c", TABLES, "-o", folder / "tables.o")
         inputs.append(folder / "tables.o")
     output_of(TOOLCHAIN, "swiftc", "-package-name", "coffer", *target, *options, *inputs, "-o", folder / "small")
     return folder / "small"

@@ -1,9 +1,10 @@
 # Builds Coffer from source with nothing but Docker or Podman. docs/start/build.md has the commands and their times.
 
-ARG BASE=docker.io/library/debian:13-slim
+# Debian 13, with the Python that packs the result and runs the tests.
+ARG BASE=docker.io/library/python:3.15-slim-trixie
 
 FROM ${BASE} AS toolchain
-RUN apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git make python3 xz-utils
+RUN apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git make xz-utils
 WORKDIR /coffer
 # The compiler has a layer of its own, so a change of the source does not download it again.
 COPY Scripts/cache-folder Scripts/sysroot Scripts/
@@ -12,7 +13,7 @@ RUN Scripts/sysroot
 
 # For contributors without Debian: the servers and tools of the tests. Mount the checkout at /coffer.
 FROM toolchain AS dev
-COPY Scripts/test-programs Scripts/
+COPY Scripts/language Scripts/test-programs Scripts/
 RUN Scripts/test-programs extended && git config --system safe.directory /coffer
 # The tests start servers, whose orphans need a first process that reaps them: run this with --init.
 CMD ["make", "check"]

@@ -13,9 +13,13 @@ PART :=
 # Without bytecode, pytest takes three times as long to start.
 unexport PYTHONDONTWRITEBYTECODE
 export PYTHONPYCACHEPREFIX := $(CURDIR)/.build/bytecode
+export PATH := $(CURDIR)/.build/python/bin:$(PATH)
 
 .PHONY: help run build check test test-optimised test-static test-long simulate lint format bench fuzz release static dynamic package image docs
-.PHONY: test-extended editor reference image-index publish
+.PHONY: test-extended editor reference image-index publish python lock
+
+check test test-extended test-optimised test-static test-long lint format bench fuzz lock: python
+reference release static dynamic package image publish: python
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -32,6 +36,13 @@ run: ## a durable node on this machine, in ./.coffer
 
 build: ## the program, optimised and with the Swift runtime inside, at .build/release/coffer
 	@Scripts/optimised-build
+
+python: ## Python with the libraries of the tests and scripts, in .build/python
+	@Scripts/test-programs python
+
+lock: ## write the latest releases of those libraries to Tests/requirements.txt
+	@uv pip compile pyproject.toml --quiet --upgrade --universal --generate-hashes --custom-compile-command 'make lock' \
+		--output-file Tests/requirements.txt
 
 editor: ## the build from which sourcekit-lsp knows all modules
 	@Scripts/toolchain swift build
@@ -60,9 +71,9 @@ test-static: ## transcripts, databases, LDAP and three nodes with the static fil
 	@Scripts/test-programs extended
 	@exec Scripts/test long --part=static $(only)
 
-# A wrong PART is refused before anything is installed.
+# A wrong PART is refused before any server is installed.
 test-long: ## long loads, upgrades, packages, arm64 and sanitizers, for some hours. PART=NAME: one of its parts
-	$(if $(PART),@! command -v python3 > /dev/null || Scripts/test long --part='$(PART)' --help > /dev/null)
+	$(if $(PART),@Scripts/test long --part='$(PART)' --help > /dev/null)
 	@Scripts/test-programs extended long
 	@exec Scripts/test long $(if $(PART),--part='$(PART)') $(only)
 
@@ -94,7 +105,7 @@ bench: build ## throughput beside nginx, latency and memory of a server. VAULT=B
 	@static=$$PWD/$$(Scripts/Release/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \
 		Benchmarks/TLS/run .build/release/coffer $(if $(VAULT),"$(VAULT)") --static "$$static" && \
 		Benchmarks/run --against "$$static"
-	@/usr/bin/python3 -m pytest Tests/System -m bench -q -s --bin=.build/release/coffer
+	@pytest Tests/System -m bench -q -s --bin=.build/release/coffer
 
 fuzz: ## hostile input for SECONDS (300)
 	@Scripts/test-programs extended

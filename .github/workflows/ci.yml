@@ -21,7 +21,7 @@ jobs:
     timeout-minutes: 360
     container:
       # Debian 12, with the Node.js that Forgejo needs to run actions.
-      image: docker.io/library/node:24-bookworm
+      image: docker.io/library/node:26-bookworm
       # Tests create networks and a Kubernetes cluster, whose containerd cannot keep its data on an overlay.
       options: --privileged --init --volume /tmp
     steps:
@@ -39,10 +39,11 @@ jobs:
       image: docker.io/library/swift:trixie
     steps:
       - name: Install the C libraries, and what the checkout and the unit tests call
-        run: apt-get update -q && apt-get install -y -q curl git gpg make nodejs python3 softhsm2
+        run: apt-get update -q && apt-get install -y -q curl git gpg make nodejs softhsm2
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
+      - run: .ci/prepare
       - run: grep -E '^(lib|zlib).*-dev$' Scripts/Debian/packages.txt | xargs apt-get install -y -q
       - run: Scripts/quick-build --product coffer && .build/quick/release/coffer version && make test FILTER=Tests
         env:
@@ -66,6 +67,7 @@ jobs:
         with:
           persist-credentials: false
       - run: .ci/prepare
+      - run: make python && echo "$PWD/.build/python/bin" >> "$GITHUB_PATH"
       - name: Check the tag and the settings
         run: Scripts/test-programs publish && Scripts/Release/upload-release --check "$GITHUB_REF_NAME" && Scripts/Release/publish --check
         env:

@@ -44,7 +44,7 @@ jobs:
     runs-on: ${{ vars.RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 360
     container:
-      image: docker.io/library/node:24-bookworm
+      image: docker.io/library/node:26-bookworm
       # As in ci.yml. New Debian systems and buildah's layers are in /var/tmp.
       options: --privileged --init --volume /tmp --volume /var/tmp
     steps:

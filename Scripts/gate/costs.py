@@ -4,7 +4,6 @@ import dataclasses
 import re
 from collections.abc import Hashable, Mapping
 from pathlib import Path
-from typing import TypeVar
 
 from gate import ROOT
 
@@ -12,8 +11,6 @@ LAST_RUNS: Path = ROOT / ".build/costs"
 # A copy of an earlier run of both suites, by which the system tests are ordered.
 RECORDED: Path = ROOT / "Tests/costs.txt"
 HEADING: str = "processor    wall  tests  step or file (times in seconds)"
-
-Unit = TypeVar("Unit", bound=Hashable)
 
 
 @dataclasses.dataclass
@@ -53,7 +50,7 @@ def read(path: Path) -> dict[str, Cost]:
     return found
 
 
-def starting_order(expected: Mapping[Unit, Cost]) -> list[Unit]:
+def starting_order[Unit: Hashable](expected: Mapping[Unit, Cost]) -> list[Unit]:
     """Spreads the units that mostly wait evenly between the others, so that the processors have work meanwhile.
 
     Of each kind, the longest start first. Otherwise one process is left with a long unit when the others are done.

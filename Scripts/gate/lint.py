@@ -24,6 +24,9 @@ def run(summary: Summary) -> None:
         python, shell = scripts("python"), scripts("sh")
         linter(summary, "ruff", ["check", "--quiet", "--no-cache", *python])
         linter(summary, "ruff", ["format", "--quiet", "--no-cache", "--check", *python])
+        # One at a time, because several scripts have the same name.
+        for file in typed_scripts():
+            linter(summary, "mypy", ["--no-error-summary", file])
         linter(summary, "shellcheck", ["--external-sources", *shell])
         linter(summary, "actionlint", [str(path) for path in (ROOT / ".github/workflows").iterdir()])
 
@@ -96,6 +99,12 @@ def scripts(language: str) -> list[str]:
         return first.startswith(b"#!") and language.encode() in first
 
     return [str(path) for path in changes.all_paths() if str(path) not in exempt and matches(ROOT / path)]
+
+
+def typed_scripts() -> list[str]:
+    """Tests need no types."""
+    exempt = (ROOT / "Scripts/untyped.txt").read_text().splitlines()
+    return [file for file in scripts("python") if file.startswith(("Scripts/", "Benchmarks/")) and file not in exempt]
 
 
 def linter(summary: Summary, program: str, arguments: Sequence[str]) -> None:

@@ -3,9 +3,10 @@
 # Scripts/test-programs takes these from conda-forge, and the others from Debian.
 FROM_CONDA: frozenset[str] = frozenset(
     {
-        *("actionlint", "age", "caddy", "coredns", "cosign", "etcd", "gitea", "go", "gofmt", "helm", "kube-apiserver"),
+        *("actionlint", "age", "caddy", "coredns", "cosign", "etcd", "gitea", "helm", "kube-apiserver"),
         *("kube-controller-manager", "kubectl", "kubelet", "mdbook", "minio", "mongod", "moto_server", "mysqld"),
-        *("ruff", "shellcheck", "sops", "tofu", "traefik", "valkey-server"),
+        *("shellcheck", "sops", "tofu", "traefik", "valkey-server"),
+        *("GCC", "Go", "Java", "Maven", "Node.js"),
     }
 )
 
@@ -15,6 +16,6 @@ def with_remedy(reason: str) -> str:
     program = reason.removesuffix(" is missing")
     if program == reason:
         return reason
-    if program in FROM_CONDA:
+    if program.split()[0] in FROM_CONDA:
         return f"{reason}. Install it, or put micromamba on PATH"
     return f"{reason}. Install it, or run the tests once with root or sudo"

@@ -3,18 +3,16 @@
 import os
 import re
 import subprocess
+import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
-from gate import ROOT, cache, costs
+from gate import ROOT, costs
 from gate.summary import Summary
 
-# The Python that finds pytest and the other modules from Debian.
-PYTHON: str = "/usr/bin/python3"
 NO_TESTS_SELECTED: int = 5
-MODULES: tuple[str, ...] = ("cryptography", "pytest", "pytest_timeout", "xdist", "yaml")
 MAX_WORKERS: int = 16
 
 
@@ -29,8 +27,6 @@ def run(
     without: Sequence[str] = (),
     workers_per_processor: int = 3,
 ) -> None:
-    if missing := missing_modules():
-        return summary.skip(name, f"Python's {missing[0]} is missing")
     arguments = [*(f"Tests/System/{folder}" for folder in folders), f"--bin={binary}", f"--only={only}", "-m", markers]
     arguments += [f"--ignore=Tests/System/{path}" for path in without]
     if max_workers > 1:
@@ -40,8 +36,8 @@ def run(
     failures = len(summary.failures)
     with summary.step(name), tempfile.TemporaryDirectory() as folder:
         results = Path(folder, "results.xml")
-        command = [PYTHON, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
-        with subprocess.Popen(command, cwd=ROOT, env=environment()) as pytest:
+        command = [sys.executable, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
+        with subprocess.Popen(command, cwd=ROOT) as pytest:
             try:
                 status = pytest.wait()
             except KeyboardInterrupt:
@@ -52,18 +48,6 @@ def run(
             count(summary, name, ElementTree.parse(results).getroot())
     if status not in (0, NO_TESTS_SELECTED) and len(summary.failures) == failures:
         summary.fail(name, f"pytest ended with status {status}")
-
-
-def environment() -> dict[str, str]:
-    """Without root, Scripts/test-programs unpacks Debian's modules into the cache."""
-    return os.environ | {"PYTHONPATH": f"{cache()}/programs/python/usr/lib/python3/dist-packages"}
-
-
-def missing_modules() -> list[str]:
-    if not os.access(PYTHON, os.X_OK):
-        return list(MODULES)
-    script = f"import importlib.util as util; print(*(name for name in {MODULES} if not util.find_spec(name)))"
-    return subprocess.check_output([PYTHON, "-c", script], env=environment(), text=True).split()
 
 
 def count(summary: Summary, name: str, results: ElementTree.Element) -> None:

@@ -22,7 +22,7 @@ class API:
         """The response, or None if the server ended before it sent one."""
         try:
             return self.ask(method, path, body, expected=None)
-        except (OSError, Silence):
+        except OSError, Silence:
             return None
 
     def read(self, path, token=...):

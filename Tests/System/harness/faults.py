@@ -47,7 +47,7 @@ class Volume:
         self.server, self.megabytes, self.folder = server, megabytes, folder or server.store
         self.filler = Path(self.folder, "filler")
 
-    def __enter__(self) -> "Volume":
+    def __enter__(self) -> Volume:
         options = f"size={self.megabytes}m,mode=700"
         subprocess.run(["mount", "-t", "tmpfs", "-o", options, "tmpfs", self.folder], check=True)
         return self

@@ -3,11 +3,10 @@
 import atexit
 import functools
 import shutil
-import subprocess
 import tempfile
 from pathlib import Path
 
-from harness.programs import find
+from harness.programs import compile_library
 
 
 def preload(environment, name):
@@ -16,7 +15,6 @@ def preload(environment, name):
 
 @functools.cache
 def _library(name):
-    compiler, library = find("cc"), Path(tempfile.mkdtemp(prefix="coffer-preload-"), f"{name}.so")
-    atexit.register(shutil.rmtree, library.parent, ignore_errors=True)
-    subprocess.run([compiler, "-shared", "-fPIC", "-o", library, Path(__file__).with_name(f"{name}.c")], check=True)
-    return library
+    folder = Path(tempfile.mkdtemp(prefix="coffer-preload-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return compile_library(Path(__file__).with_name(f"{name}.c"), folder / f"{name}.so")

@@ -3,8 +3,10 @@
 import os
 import platform
 import shutil
+import subprocess
 import sys
 
+from gate import languages
 from harness.paths import cache
 
 
@@ -19,7 +21,7 @@ def search_path():
     conda-forge come last, because they bring their own Python, and Valkey under the names of Redis. The toolchain has
     openssl and binutils for a machine without them.
     """
-    first = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "go"))
+    first = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "go", "node", "java"))
     own = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin"]
     others = (
         f"{cache()}/programs/{name}/bin" for name in ("servers", "buckets", "databases", "docs", "forges", "proxies")
@@ -44,10 +46,20 @@ def recent_openssl():
 
 def find(program, first=None):
     """The program's path. The folder `first` is preferred."""
+    if program in languages.PROGRAMS:
+        try:
+            first = languages.folder_of(program)
+        except languages.MissingLanguage as error:
+            raise Missing(str(error)) from None
     found = shutil.which(program, path=f"{first}:{search_path()}" if first else search_path())
     if found is None:
         raise Missing(f"{program} is missing")
     return found
+
+
+def compile_library(source, library, *flags):
+    subprocess.run([find("cc"), "-std=gnu23", "-shared", "-fPIC", *flags, "-o", library, source], check=True)
+    return library
 
 
 def require_root(purpose):

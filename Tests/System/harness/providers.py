@@ -41,9 +41,10 @@ class Provider:
 
 
 class Keycloak(Provider):
-    VERSION = "26.4.7"
+    VERSION = "26.7.3"
 
     def start(self):
+        find("java")
         archive = cache() / f"programs/keycloak-quarkus-dist-{self.VERSION}.tar.gz"
         if not archive.exists():
             artifact = f"-Dartifact=org.keycloak:keycloak-quarkus-dist:{self.VERSION}:tar.gz"

@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 from harness.preloading import preload
@@ -33,15 +34,21 @@ mount --bind account {os.path.dirname(TOKEN)}
 exec setpriv --reuid={NOBODY} --regid={NOBODY} --clear-groups "$@"
 """
 # Another process of the server's user. It lets anybody trace it, and keeps signals pending so that they can be seen.
-BYSTANDER = """
-import ctypes, signal, sys
-ctypes.CDLL(None).prctl(0x59616D61, ctypes.c_long(-1), 0, 0, 0)
+# It changes its user itself, because Python may be in a folder that only root can read.
+BYSTANDER = f"""
+import ctypes, os, signal, sys
+PR_SET_DUMPABLE, PR_SET_PTRACER = 4, 0x59616D61
+if os.geteuid() == 0:
+    os.setgroups([])
+    os.setgid({NOBODY})
+    os.setuid({NOBODY})
+ctypes.CDLL(None).prctl(PR_SET_DUMPABLE, 1, 0, 0, 0)
+ctypes.CDLL(None).prctl(PR_SET_PTRACER, ctypes.c_long(-1), 0, 0, 0)
 signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGWINCH])
 print(flush=True)
 for _ in sys.stdin:
     print(signal.sigtimedwait([signal.SIGWINCH], 0) is not None, flush=True)
 """
-USER = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if IS_ROOT else {}
 
 
 def give_away(path):
@@ -53,7 +60,7 @@ def give_away(path):
 class Bystander:
     def __init__(self):
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True, "bufsize": 1}
-        self.process = subprocess.Popen(["/usr/bin/python3", "-ISc", BYSTANDER], cwd="/", env={}, **pipes, **USER)
+        self.process = subprocess.Popen([sys.executable, "-ISc", BYSTANDER], cwd="/", env={}, **pipes)
         self.process.stdout.readline()
         self.pid = self.process.pid
 

@@ -44,7 +44,7 @@ def status_of(pid):
     """The state of a process and its parent's ID."""
     try:
         state, parent, *_ = Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].split()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return "X", 0
     return state, int(parent)
 

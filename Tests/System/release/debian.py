@@ -27,7 +27,10 @@ mount --move . /
 exec chroot . "$@"
 """
 LOCAL_AUTHORITIES = "/usr/local/share/ca-certificates"
-NETWORK_SETTINGS = ("http_proxy", "https_proxy", "no_proxy", "COFFER_DEBIAN_MIRROR", "COFFER_DEBIAN_SECURITY_MIRROR")
+NETWORK_SETTINGS = (
+    *("http_proxy", "https_proxy", "no_proxy", "SSL_CERT_FILE", "CURL_CA_BUNDLE"),
+    *("COFFER_DEBIAN_MIRROR", "COFFER_DEBIAN_SECURITY_MIRROR"),
+)
 
 
 class Debian:

@@ -7,8 +7,7 @@ import subprocess
 from harness.paths import cache
 from harness.programs import Missing, find
 
-# Debian has no axe-core, and its TypeScript is too old for the pages.
-VERSIONS = {"axe-core": "4.14.1", "typescript": "7.1.2"}
+VERSIONS = {"axe-core": "4.14.2", "typescript": "7.1.2"}
 
 
 def file_of(package, name):

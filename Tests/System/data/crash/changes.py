@@ -291,7 +291,7 @@ class Disable(Change):
             for number in range(100_000):
                 if connection.request("POST", f"/v1/gone/w{writer}/{number}", {"v": 1}).status != 204:
                     return
-        except (OSError, Silence):
+        except OSError, Silence:
             pass
         finally:
             connection.close()

@@ -34,7 +34,7 @@ def perform_and_kill(change, delay):
         change.program.kill()
     try:
         request.result()
-    except (OSError, Silence):
+    except OSError, Silence:
         return False
     return True
 

@@ -1,5 +1,5 @@
 """seals_fill VAULT: writes `awskms.snap`, `gcpckms.snap`, `azurekeyvault.snap` and `seals.json` anew, with the program of
-HashiCorp. It needs root and python3-grpcio.
+HashiCorp. It needs root.
 
 The mocks in `key_services.py` unseal the Vaults. A machine of Azure logs in to the last one.
 """

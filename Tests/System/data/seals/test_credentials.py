@@ -1,13 +1,12 @@
 """How seals get their credentials, and log in to their systems."""
 
 import contextlib
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from harness.client import Client
-from harness.programs import find
+from harness.programs import compile_library
 from harness.waiting import HANG_LIMIT, eventually
 
 from .key_systems import AWS, HSM, SOFTHSM, SYSTEMS
@@ -80,10 +79,8 @@ def test_the_log_has_the_status_of_a_credential_process(servers, tmp_path):
 
 
 def strict_hsm(folder, writes_nonce=True):
-    flags = ["-shared", "-fPIC", f'-DLIBRARY="{SOFTHSM}"', f"-DWRITES_NONCE={int(writes_nonce)}"]
-    source = Path(__file__).with_name("strict_hsm.c")
-    subprocess.run([find("cc"), *flags, "-o", folder / "strict.so", source], check=True)
-    return folder / "strict.so"
+    flags = [f'-DLIBRARY="{SOFTHSM}"', f"-DWRITES_NONCE={int(writes_nonce)}"]
+    return compile_library(Path(__file__).with_name("strict_hsm.c"), folder / "strict.so", *flags)
 
 
 def test_the_server_does_not_end_in_the_middle_of_a_call_of_an_hsm(servers, tmp_path):

@@ -1,6 +1,6 @@
 """Writes `vault-reads.txt` again. As root, in Tests/System:
 
-/usr/bin/python3 -m engines.fields.record PATH_OF_VAULT [SUBJECT…]
+../../.build/python/bin/python -m engines.fields.record PATH_OF_VAULT [SUBJECT…]
 """
 
 import json

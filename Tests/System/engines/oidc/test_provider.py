@@ -4,14 +4,14 @@ import hashlib
 import urllib.parse
 
 import pytest
+from authlib.common import security
+from authlib.integrations import requests_client
+from authlib.oauth2.claims import JWTClaims
+from authlib.oidc.core import CodeIDToken
+from joserfc import jwk, jwt
 
 from . import signatures
 from .provider import ALGORITHMS, NAME, Provider, fetch_json
-
-jose = pytest.importorskip("authlib.jose")
-oidc = pytest.importorskip("authlib.oidc.core")
-security = pytest.importorskip("authlib.common.security")
-requests_client = pytest.importorskip("authlib.integrations.requests_client")
 
 # Nothing connects to it.
 REDIRECT = "http://127.0.0.1:8251/callback"
@@ -21,11 +21,12 @@ def verify_with_openssl(token, keys, folder):
     header = signatures.header_of(token)
     (key,) = (key for key in keys["keys"] if key["kid"] == header["kid"])
     assert key["alg"] == header["alg"]
-    signatures.verify(token, jose.JsonWebKey.import_key(key).as_pem(), folder)
+    signatures.verify(token, jwk.import_key(key).as_pem(), folder)
 
 
-def validated_claims(token, keys, algorithm, **options):
-    claims = jose.JsonWebToken([algorithm]).decode(token, jose.JsonWebKey.import_key_set(keys), **options)
+def validated_claims(token, keys, algorithm, kind=JWTClaims, **options):
+    decoded = jwt.decode(token, jwk.KeySet.import_key_set(keys), [algorithm])
+    claims = kind(decoded.claims, decoded.header, **options)
     claims.validate()
     return claims
 
@@ -89,21 +90,12 @@ def test_a_code_gives_tokens_once(server, tmp_path, monkeypatch, algorithm, meth
     assert (tokens["token_type"], tokens["expires_in"]) == ("Bearer", 300)
     keys = fetch_json(discovery["jwks_uri"])
     parameters = {"nonce": nonce, "client_id": client["client_id"], "max_age": 600}
-    # Authlib 1.2 knows no hash that goes with EdDSA. Ed25519 signs with SHA-512.
-    if algorithm != "EdDSA":
-        parameters["access_token"] = tokens["access_token"]
+    parameters["access_token"] = tokens["access_token"]
     required = {
         "iss": {"essential": True, "value": provider.issuer},
         "aud": {"essential": True, "value": client["client_id"]},
     }
-    claims = validated_claims(
-        tokens["id_token"],
-        keys,
-        algorithm,
-        claims_cls=oidc.CodeIDToken,
-        claims_options=required,
-        claims_params=parameters,
-    )
+    claims = validated_claims(tokens["id_token"], keys, algorithm, CodeIDToken, options=required, params=parameters)
     if algorithm == "EdDSA":
         assert signatures.decoded(claims["at_hash"]) == hashlib.sha512(tokens["access_token"].encode()).digest()[:32]
     user = {"sub": provider.entity, "name": NAME, "mail": "ada@example.com", "groups": ["staff"]}

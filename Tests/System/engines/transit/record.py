@@ -19,7 +19,7 @@ def ask(path, body=None):
     )
     try:
         return json.loads(urllib.request.urlopen(request).read() or "{}").get("data")
-    except (urllib.error.HTTPError, ConnectionError):
+    except urllib.error.HTTPError, ConnectionError:
         return None
 
 

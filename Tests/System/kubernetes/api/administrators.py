@@ -142,5 +142,5 @@ def ask(shell, command):
 def has_ended(process_id):
     try:
         return Path(f"/proc/{process_id}/stat").read_text().rpartition(") ")[2].startswith("Z")
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return True

@@ -1,8 +1,10 @@
-"""The stages of the Containerfile. Debian's buildah runs it, on a base from debootstrap."""
+"""The stages of the Containerfile. Debian's buildah runs it, on a base from debootstrap with the Python of the tests."""
 
 import json
 import os
 import re
+import shutil
+import sys
 import tempfile
 from pathlib import Path
 
@@ -18,7 +20,7 @@ from .checkout import copy_checkout
 # The first test waits for the downloads and the compiler.
 pytestmark = [pytest.mark.long, pytest.mark.timeout(2 * 3600)]
 
-BASE = "localhost/debian:13"
+BASE = "localhost/python:trixie"
 
 
 class Buildah:
@@ -41,6 +43,7 @@ def buildah():
     with tempfile.TemporaryDirectory(prefix="coffer-buildah-", dir="/var/tmp") as folder:
         run = Buildah(Path(folder))
         with new_debian("trixie") as debian:
+            shutil.copytree(sys.base_prefix, debian.root / "usr/local", symlinks=True, dirs_exist_ok=True)
             base = run("from", "scratch")
             run("copy", base, debian.root, "/")
             run("commit", "--rm", base, BASE)

@@ -90,3 +90,9 @@ def test_properties_and_globals_keep_their_types():
 def test_the_guide_lists_each_usual_word():
     guide = (ROOT / "CONTRIBUTING.md").read_text().partition("## Words")[2]
     assert [word for words in vocabulary.REPLACED.values() for word in words.split(", ") if word not in guide] == []
+
+
+def test_mypy_checks_new_scripts_and_no_tests():
+    checked = lint.typed_scripts()
+    assert "Scripts/gate/languages.py" in checked
+    assert [file for file in checked if file.startswith("Tests/")] == []

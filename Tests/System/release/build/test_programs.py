@@ -15,7 +15,7 @@ from ..commands import output_of
 @pytest.fixture
 def other_system(tmp_path):
     """The environment of a machine without apt, dpkg, sudo and micromamba."""
-    for program in ("awk", "bash", "cat", "dirname", "env", "grep", "mkdir", "realpath", "rm", "xargs"):
+    for program in ("awk", "bash", "cat", "dirname", "env", "grep", "mkdir", "realpath", "rm", "sort", "xargs"):
         (tmp_path / program).symlink_to(shutil.which(program))
     return {"PATH": str(tmp_path), "HOME": str(tmp_path)}
 
@@ -41,7 +41,7 @@ def test_tests_need_no_package_manager(other_system):
 def test_each_suite_asks_only_for_its_own_packages(other_system):
     core, extended = (lacking(install(other_system, group)) for group in ("core", "extended"))
     assert core < extended
-    assert {"containerd", "mariadb-server", "npm", "rabbitmq-server"} <= extended - core
+    assert {"containerd", "mariadb-server", "rabbitmq-server"} <= extended - core
 
 
 def test_a_user_without_root_is_told_what_is_missing(other_system, tmp_path):
@@ -62,10 +62,43 @@ def test_an_unknown_package_does_not_keep_the_others_out(other_system, tmp_path)
     assert {"install", "postgresql", "softhsm2"} <= set(last) and "--simulate" not in last
 
 
-@pytest.mark.parametrize(("version", "is_replaced"), [("go1.19.8", True), ("go1.25.0", False)])
-def test_a_go_that_cannot_build_the_verifier_is_replaced(other_system, tmp_path, version, is_replaced):
-    add_program(tmp_path, "go", f"echo {version}")
-    assert ("install go-nocgo" in install(other_system, "core").stderr) == is_replaced
+LANGUAGES = [
+    ("go", "go1.26.8", "go1.27.0", "Go 1.27"),
+    ("node", "v24.11.0", "v100.0.1", "Node.js 26"),
+    ("java", "openjdk 17.0.16 2025-07-15", "openjdk 25 2025-09-16", "Java 25"),
+    ("mvn", "Apache Maven 3.9.16", "Apache Maven 3.10.3 (4234abdc)", "Maven 3.10"),
+]
+
+
+@pytest.mark.parametrize(("program", "old", "recent", "wanted"), LANGUAGES, ids=[each[0] for each in LANGUAGES])
+def test_an_old_language_counts_as_missing(other_system, tmp_path, program, old, recent, wanted):
+    def look_up(version):
+        add_program(tmp_path, program, f"echo '{version}'")
+        done = subprocess.run([ROOT / "Scripts/language", program], env=other_system, capture_output=True, text=True)
+        return done.returncode, done.stdout + done.stderr
+
+    assert look_up(old) == (1, f"{wanted} is missing\n")
+    assert look_up(recent) == (0, f"{tmp_path}\n")
+
+
+def test_an_old_language_comes_from_conda_forge_or_is_named(other_system, tmp_path):
+    add_program(tmp_path, "go", "echo go1.26.8")
+    assert "Go 1.27 is missing. Install it" in install(other_system, "core").stderr
+
+    add_program(tmp_path, "recent-go", "echo go1.27.1")
+    (tmp_path / "cp").symlink_to(shutil.which("cp"))
+    add_program(tmp_path, "micromamba", 'mkdir -p "$6/bin"; [[ $* != *go-nocgo=1.27 ]] || cp ~/recent-go "$6/bin/go"')
+    assert "Go" not in install(other_system, "core").stderr
+    assert output_of(ROOT / "Scripts/language", "go", env=other_system) == f"{tmp_path}/.cache/coffer/programs/go/bin\n"
+
+
+def test_a_missing_python_is_one_line(other_system, tmp_path):
+    shutil.copytree(ROOT / "Scripts", tmp_path / "checkout/Scripts")
+    shutil.copy(ROOT / ".python-version", tmp_path / "checkout")
+    (tmp_path / "cmp").symlink_to(shutil.which("cmp"))
+    script = tmp_path / "checkout/Scripts/test-programs"
+    done = subprocess.run([script, "python"], env=other_system, capture_output=True, text=True)
+    assert done.returncode == 1 and re.fullmatch(r"Python 3\.\d+ is missing\. Install it.*\n", done.stderr)
 
 
 def test_an_installed_swift_is_used_only_on_request(tmp_path):
@@ -90,4 +123,9 @@ def test_a_program_on_the_path_is_not_installed(other_system, tmp_path):
 def test_a_small_target_asks_for_no_server(words):
     commands = output_of("make", "--dry-run", "--no-print-directory", *words, cwd=ROOT).splitlines()
     groups = {group for line in commands if line.startswith("Scripts/test-programs") for group in line.split()[1:]}
-    assert groups == (set() if "test" in words else {"lint"})
+    assert groups == ({"python"} if "test" in words else {"python", "lint"})
+
+
+@pytest.mark.parametrize("target", ["run", "build"])
+def test_the_program_needs_none_of_the_languages_of_the_tests(target):
+    assert "test-programs" not in output_of("make", "--dry-run", target, cwd=ROOT)

@@ -32,7 +32,7 @@ def test_a_clone_of_another_user_gives_the_same_bytes():
         output_of("git", "clone", ROOT.as_uri(), clone)
         output_of("chown", "-R", f"{user.pw_uid}:{user.pw_gid}", home)
         variables = {name: os.environ[name] for name in NETWORK_SETTINGS if name in os.environ}
-        variables |= {"HOME": home, "PATH": "/usr/bin:/bin", "TZ": "Asia/Tokyo"}
+        variables |= {"HOME": home, "PATH": "/usr/local/bin:/usr/bin:/bin", "TZ": "Asia/Tokyo"}
         other = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": [], "umask": 0o077, "env": variables}
         if packages(clone, cwd=clone, **other) != packages(ROOT):
             raise Missing("Debian has newer packages than the cache, which must be deleted first")

@@ -4,6 +4,7 @@ import hashlib
 import json
 import os
 import subprocess
+import sys
 
 import pytest
 
@@ -53,7 +54,7 @@ def upload(tmp_path):
     def run(tag, content):
         (tmp_path / "a+b.deb").write_bytes(content)
         variables = {"GITHUB_API_URL": server.url, "GITHUB_REPOSITORY": "team/coffer", "GITHUB_TOKEN": "secret"}
-        command = ["/usr/bin/python3", "Scripts/Release/upload-release", tag, "a+b.deb"]
+        command = [sys.executable, "Scripts/Release/upload-release", tag, "a+b.deb"]
         return subprocess.run(command, cwd=tmp_path, env=variables, capture_output=True, text=True), server.requests
 
     with MockServer(Hosting, requests=[], drafts=[]) as server:

@@ -20,7 +20,7 @@ def test_an_approval_works_once_with_parallel_unwraps_and_a_failover(three_nodes
     def unwrap(node, held):
         try:
             return Client(node, team.ann.token).answer("POST", "sys/wrapping/unwrap", {"token": held["token"]}).status
-        except (Silence, OSError):
+        except Silence, OSError:
             return None
 
     def race(nodes, held, meanwhile=lambda: None):

@@ -58,7 +58,7 @@ class Group:
 @dataclass(eq=False)
 class Token:
     policies: list
-    parent: "Token" = None
+    parent: Token = None
     entity: Entity = None
     address: str = None
     uses: int = None

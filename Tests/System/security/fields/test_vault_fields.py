@@ -79,7 +79,7 @@ def harmless():
 
 
 def covers(entry, field):
-    return all(map(fnmatchcase, field, entry))
+    return all(map(fnmatchcase, field, entry, strict=False))
 
 
 def test_each_ignored_field_is_harmless(ignored, harmless):

@@ -11,7 +11,7 @@ import pytest
 
 from harness.client import Client
 from harness.paths import ROOT
-from harness.programs import find, require_root
+from harness.programs import compile_library, find, require_root
 from harness.server_certificate import ServerCertificate
 from harness.waiting import eventually
 
@@ -45,7 +45,7 @@ def test_the_machines_libraft_plays_no_part(servers, tmp_path):
     """Coffer writes into the library's private memory, which is safe only with the version that is linked in."""
     (tmp_path / "raft.c").write_text("int raft_init(void) { __builtin_trap(); }")
     library = tmp_path / "libraft.so.0"
-    subprocess.run([find("cc"), "-shared", "-Wl,-soname,libraft.so.0", "-o", library, tmp_path / "raft.c"], check=True)
+    compile_library(tmp_path / "raft.c", library, "-Wl,-soname,libraft.so.0")
     first = servers.prepare()
     first.environment["LD_PRELOAD"] = str(library)
     first.start()

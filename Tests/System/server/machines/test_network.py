@@ -5,12 +5,11 @@ import select
 import signal
 import socket
 import ssl
-import subprocess
 from pathlib import Path
 
 from harness.client import Client
 from harness.kms import KMS
-from harness.programs import find
+from harness.programs import compile_library
 from harness.server_certificate import ServerCertificate
 
 
@@ -20,10 +19,7 @@ def test_a_slow_name_server_only_delays_unsealing(servers):
         server.stop()
         server.seal = kms.stanza.replace("127.0.0.1", "slow.test")
         server.configure()
-        library = Path(server.folder, "slow_lookup.so")
-        subprocess.run(
-            [find("cc"), "-shared", "-fPIC", "-o", library, Path(__file__).with_name("slow_lookup.c")], check=True
-        )
+        library = compile_library(Path(__file__).with_name("slow_lookup.c"), Path(server.folder, "slow_lookup.so"))
         server.environment |= {"LD_PRELOAD": str(library), "NO_PROXY": "*", "no_proxy": "*"}
         server.start()
         assert Client(server, server.root).write("sys/verify-seal")["seals"][0]["usable"]

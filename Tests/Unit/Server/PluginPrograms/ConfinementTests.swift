@@ -2,13 +2,12 @@ import Files
 import FolderFixture
 import Glibc
 import Primitives
-import ProgramFixture
 import Testing
 import TimeFixture
 
 @testable import PluginPrograms
 
-@Suite(.enabled(if: isInstalled("cc") && Installation.landlockVersion > 0)) struct ConfinementTests {
+@Suite(.enabled(if: Installation.compiler != nil && Installation.landlockVersion > 0)) struct ConfinementTests {
   private static let versions: [Int32] = [1, Installation.landlockVersion]
   private static let refusedByLandlock: Set<String> = [
     "read", "write", "list", "create", "mkdir", "bind", "remove", "move", "write-listed", "write-program",

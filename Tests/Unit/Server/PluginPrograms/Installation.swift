@@ -27,6 +27,9 @@ final class Installation {
     }
   }
 
+  /// Nil if the machine has none for C23.
+  static let compiler: String? = (try? ChildProgram([Checkout.path("Scripts/language"), "cc"]).run(atMost: .hangLimit))
+    .map { String(decoding: $0, as: UTF8.self).trimmingWhitespace() + "/cc" }
   static let probe: [UInt8] = compile([])
   static let staticProbe: [UInt8] = compile(["-static"])
   static let landlockVersion: Int32 = (try? LandlockSupport.ofSystem().usedVersion(mayBeMissing: true)) ?? 0
@@ -80,7 +83,8 @@ final class Installation {
   private static func compile(_ options: [String]) -> [UInt8] {
     let folder = TemporaryFolder()
     let source = Checkout.path("Tests/Support/Programs/sandbox_probe.c")
-    _ = try? ChildProgram(["cc", "-pthread", "-o", folder["probe"], source] + options).run(atMost: .hangLimit)
+    let command = [compiler ?? "cc", "-std=gnu23", "-pthread", "-o", folder["probe"], source] + options
+    _ = try? ChildProgram(command).run(atMost: .hangLimit)
     return withExtendedLifetime(folder) { (try? File.read(folder["probe"], upTo: 1 << 30)) ?? [] }
   }
 }

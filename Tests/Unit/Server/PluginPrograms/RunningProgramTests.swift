@@ -2,13 +2,12 @@ import Files
 import FolderFixture
 import Glibc
 import Primitives
-import ProgramFixture
 import Testing
 import TimeFixture
 
 @testable import PluginPrograms
 
-@Suite(.enabled(if: isInstalled("cc"))) struct RunningProgramTests {
+@Suite(.enabled(if: Installation.compiler != nil)) struct RunningProgramTests {
   @Test func anEarlyEndIsReportedWithTheLastLines() throws {
     let installation = try Installation()
     let started = try installation.start("exit")

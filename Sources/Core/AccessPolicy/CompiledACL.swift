@@ -81,6 +81,8 @@ package final class CompiledACL: Sendable {
   }
 
   package let isRoot: Bool
+  /// For a token with only some policies of its identity: the rules of all of them, which must allow a request, too.
+  let ceiling: CompiledACL?
   /// Without a `deny` or a factor, the other paths of a request need not be looked up.
   package let hasDenials: Bool
   /// If false, nothing in a `RequestMeaning` but the route's other names can change a decision.
@@ -118,7 +120,9 @@ package final class CompiledACL: Sendable {
         joined[pattern] = permissions
       }
     }
-    self.init(joined, base: levels.way(to: target) ?? [], isRoot: levels.isRoot)
+    self.init(
+      joined, base: levels.way(to: target) ?? [], isRoot: levels.isRoot,
+      ceiling: levels.hasLimitingPolicies ? CompiledACL(levels.widened, target: target) : nil)
   }
 
   /// Allows everything.
@@ -126,15 +130,19 @@ package final class CompiledACL: Sendable {
   /// Allows nothing.
   package static let empty: CompiledACL = CompiledACL([:], base: [])
 
-  init(_ joined: [PolicyPath: Permissions], base: [UInt8], isRoot: Bool = false) {
+  init(_ joined: [PolicyPath: Permissions], base: [UInt8], isRoot: Bool = false, ceiling: CompiledACL? = nil) {
     self.base = base
+    self.ceiling = ceiling
     self.isRoot = isRoot
     rules = joined
-    hasDenials = joined.values.contains { $0.capabilities.contains(.deny) || !$0.control.isEmpty }
+    hasDenials =
+      ceiling?.hasDenials ?? joined.values.contains { $0.capabilities.contains(.deny) || !$0.control.isEmpty }
     unusual = joined.keys.filter(\.isUnusual)
     scannedRules = unusual.isEmpty ? joined.keys.count { if case .segments = $0 { true } else { false } } : joined.count
     parameterBytes = joined.values.map(\.parameters.bytes).max() ?? 0
-    needsMeaning = hasDenials || !unusual.isEmpty || joined.values.contains { !$0.parameters.isEmpty }
+    needsMeaning =
+      ceiling?.needsMeaning == true || hasDenials || !unusual.isEmpty
+      || joined.values.contains { !$0.parameters.isEmpty }
     var exact: [ExactPath: DecidingRule] = [:]
     var byPrefix: [(prefix: [UInt8], permissions: Permissions)] = []
     var bySegments: [(segments: [PolicyPath.Segment], isOpen: Bool, precedence: Precedence, permissions: Permissions)] =
@@ -206,6 +214,7 @@ package final class CompiledACL: Sendable {
   /// Whether the rule that decides about the path has `deny`, or a factor for the operation.
   package func denies(_ operation: AccessOperation, _ path: String, meaning: RequestMeaning = RequestMeaning()) -> Bool
   {
+    if ceiling?.denies(operation, path, meaning: meaning) == true { return true }
     guard hasDenials, let rule = rule(for: operation, path: path, spelledAs: meaning) else {
       return false
     }

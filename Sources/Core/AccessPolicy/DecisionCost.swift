@@ -57,6 +57,7 @@ extension CompiledACL {
   /// Whether the ACL's decision on a request with this path and these parameters can take more than about a
   /// millisecond.
   package func takesLong(path: String, parameters: JSONObject) -> Bool {
+    if let ceiling { return ceiling.takesLong(path: path, parameters: parameters) }
     if scannedRules * path.utf8.count > 20_000 { return true }
     return parameterBytes > 0 && parameterBytes * ValueSize([.object(parameters), .string(path)]).bytes > 200_000
   }

@@ -10,6 +10,7 @@ extension CompiledACL {
   ///   - subscription: the path of the request that subscribed.
   package func allowsEvent(_ type: String, path: String, isNamed: Bool, subscription: String) -> Bool {
     if isRoot { return true }
+    if ceiling?.allowsEvent(type, path: path, isNamed: isNamed, subscription: subscription) == false { return false }
     guard let permissions = rule(for: .read, path: path)?.permissions else { return false }
     let capabilities = permissions.uncontrolled
     // The event would reveal a name that the filter may hide.
@@ -25,6 +26,7 @@ extension CompiledACL {
   /// Whether the policies allow any events of a path that a client names for its subscription.
   package func allowsSubscription(path: String, isPattern: Bool) -> Bool {
     if isRoot { return true }
+    if ceiling?.allowsSubscription(path: path, isPattern: isPattern) == false { return false }
     guard let capabilities = rule(for: .read, path: path)?.permissions.uncontrolled else { return false }
     return capabilities.isSuperset(of: isPattern ? [.read, .list] : .read)
       || capabilities.isSuperset(of: [.list, .subscribe])

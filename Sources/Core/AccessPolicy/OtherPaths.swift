@@ -1,12 +1,13 @@
 internal import Primitives
 
 extension CompiledACL {
-  /// The rules for other paths that must allow a request, too. They never grant anything.
+  /// The rules of the ceiling and for other paths that must allow a request, too. They never grant anything.
   /// - Parameter own: the rule that decides about the path of the request.
   func limitingRules(
     beside own: DecidingRule, for operation: AccessOperation, path: String, _ meaning: RequestMeaning
   ) -> [DecidingRule] {
-    if meaning.otherNames.isEmpty && meaning.otherPaths.isEmpty { return [] }
+    let above = ceiling?.writtenRules(for: AccessRequest(operation, path: path, meaning: meaning)) ?? []
+    if meaning.otherNames.isEmpty && meaning.otherPaths.isEmpty { return above }
     let bytes = self.bytes(path, of: operation)
     let meaning = meaning.prefixed(base)
     let mine = pattern(of: own, path: bytes).normalized(for: meaning)
@@ -23,8 +24,14 @@ extension CompiledACL {
       if rule.denies || (isName && isMoreSpecific) { return DecidingRule(theirs, rule.permissions) }
       return rule.permissions.factorsAlone.map { DecidingRule(theirs, $0) }
     }
-    return meaning.otherNames.compactMap { limitingRule(for: $0, isName: true) }
+    return above + meaning.otherNames.compactMap { limitingRule(for: $0, isName: true) }
       + meaning.otherPaths.compactMap { limitingRule(for: $0, isName: false) }
+  }
+
+  /// The deciding rules, without their positions in this ACL.
+  private func writtenRules(for request: AccessRequest) -> [DecidingRule] {
+    let path = bytes(request.path, of: request.operation)
+    return decidingRules(for: request).map { DecidingRule(pattern(of: $0, path: path), $0.permissions) }
   }
 }
 

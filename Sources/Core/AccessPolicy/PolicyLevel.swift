@@ -1,5 +1,5 @@
 package import IdentityTemplates
-internal import Primitives
+package import Primitives
 
 /// A policy's name. It is unique only within its namespace.
 package struct PolicyName: Sendable, Hashable {
@@ -23,8 +23,10 @@ package struct PolicyLevel: Sendable {
   /// The complete path, such as `a/b/`. Empty for the root.
   package let namespace: String
   package var policies: [Policy]
+  /// Policies of the token's identity that it has not asked for. They restrict it, but grant nothing.
+  var limiting: [Policy] = []
   /// Names of policies that do not exist.
-  package let absent: [String]
+  package fileprivate(set) var absent: [String]
   package let subject: TemplateSubject?
 
   package init(_ policies: [Policy], in namespace: String = "", absent: [String] = [], subject: TemplateSubject?) {
@@ -53,6 +55,25 @@ struct PlacedRule: Sendable {
 }
 
 extension [PolicyLevel] {
+  /// The same levels, in which only these policies of the token's own namespace grant anything.
+  package func granting(only names: StringSet) -> [PolicyLevel] {
+    enumerated().map { index, level in
+      func grants(_ name: String) -> Bool { index == 0 && names.contains(name) }
+      var narrowed = level
+      narrowed.policies = level.policies.filter { grants($0.name) }
+      narrowed.limiting = level.policies.filter { !grants($0.name) }
+      narrowed.absent = level.absent.filter(grants)
+      return narrowed
+    }
+  }
+
+  var hasLimitingPolicies: Bool { contains { !$0.limiting.isEmpty } }
+
+  /// The levels of a token that has all policies of its identity.
+  package var widened: [PolicyLevel] {
+    map { PolicyLevel($0.policies + $0.limiting, in: $0.namespace, absent: $0.absent, subject: $0.subject) }
+  }
+
   /// The way from the token's namespace down to another one. Nil if there is none.
   func way(to namespace: String) -> [UInt8]? {
     guard let top = first?.namespace, namespace.utf8.starts(with: top.utf8) else { return nil }

@@ -43,10 +43,15 @@ package struct RuleWithoutData: Sendable {
     "the \(rule.denies ? "deny" : "rule") for \"\(rule.path)\" in line \(rule.line) \(consequence)"
   }
 
+  /// - Parameter denied: the paths of all denials of the policy.
+  fileprivate func isIneffectiveDeny(beside denied: StringSet) -> Bool {
+    !key.isEmpty && !denied.contains(path(in: "data/")) && !denied.contains(path(in: "+/"))
+  }
+
   /// Policies for both versions of the engine have each grant twice. A rule for the mount alone names no secret.
   fileprivate func deservesWarning(among rules: [RuleOutline]) -> Bool {
     if key.isEmpty { return false }
-    if rule.denies { return true }
+    if rule.denies { return isIneffectiveDeny(beside: StringSet(rules.filter(\.denies).map(\.path))) }
     let isOnlyForLists = rule.capabilities == ["list"]
     let paths = [path(in: "data/")] + (isOnlyForLists ? [path(in: "metadata/")] : [])
     let needed = rule.capabilities.filter { isOnlyForLists || $0 != "list" && $0 != "sudo" }
@@ -71,5 +76,13 @@ extension Policy {
       if let lacking = try mount(rule).flatMap({ RuleWithoutData(rule, mount: $0) }) { found.append(lacking) }
     }
     return found.filter { $0.deservesWarning(among: rules) }
+  }
+
+  /// All denials among those rules, however many there are.
+  package func ineffectiveDenials(mount: (RuleOutline) throws -> String?) rethrows -> [RuleWithoutData] {
+    let denials = outlines.filter { $0.denies && !$0.isMalformed }
+    let denied = StringSet(denials.map(\.path))
+    return try denials.compactMap { rule in try mount(rule).flatMap { RuleWithoutData(rule, mount: $0) } }
+      .filter { $0.isIneffectiveDeny(beside: denied) }
   }
 }

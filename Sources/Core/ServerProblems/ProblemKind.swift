@@ -59,6 +59,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case credentialRefused = "credential_refused"
   case credentialExpiring = "credential_expiring"
   case roleFailing = "role_failing"
+  case restrictionIneffective = "restriction_ineffective"
   case pluginFailing = "plugin_failing"
   case revocationUnconfirmed = "revocation_unconfirmed"
   case checkInconclusive = "check_inconclusive"

@@ -300,6 +300,11 @@ extension ProblemKind {
         .failure, [.pages, .acceptableFailure], group: "engines", summary: "a role can no longer issue credentials",
         remedy: "correct the role, or what blocks it in the other system, such as lost rights",
         runbook: "a-system-that-does-not-answer", end: "the role no longer fails")
+    case .restrictionIneffective:
+      ProblemDefinition(
+        .failure, [.keepsHeartbeat], group: "engines", summary: "a stored restriction has no effect",
+        remedy: "write the fields that the problem names, or remove the restriction",
+        runbook: "a-restriction-without-effect", end: "the settings are corrected")
     case .checkInconclusive:
       ProblemDefinition(
         .warning, [.keepsHeartbeat], group: "engines",

@@ -15,8 +15,8 @@ enum TokenEndpointFields {
   static let policies = Field.strings(
     "policies",
     """
-    The token's policies. By default those of the caller's token. Others need `sudo`. Names cannot contain \
-    control characters.
+    The token's only policies. By default all of the caller's. Those of the caller's entity apply while it has them, \
+    and others need `sudo`. Names cannot contain control characters.
     """)
   static let metadata = Field.keyValues("meta", "Key-value pairs that lookups and the audit log show.")
   static let noParent = Field.bool(

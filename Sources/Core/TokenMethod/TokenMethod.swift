@@ -111,7 +111,7 @@ struct TokenEndpoints: Engine {
       role = try self.role(name)
       if role == nil { throw EngineError.invalid("unknown role \(name)") }
     }
-    let issueContext = TokenIssueContext(
+    var issueContext = TokenIssueContext(
       hasSudo: try session.hasSudo(.update, path), defaultTTL: settings.defaultTTL,
       maxTTL: settings.maxTTL,
       // A policy that exists but cannot be read counts as existing.
@@ -122,9 +122,10 @@ struct TokenEndpoints: Engine {
         if login.entity.isDisabled { throw EngineError.denied("entity from given entity alias is disabled") }
         return AliasedEntity(id: login.entity.id, policies: namespace.identity.policies(of: login.entity.id))
       })
+    issueContext.identityPolicies = try state.identityPolicies(of: parent)
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
     // With `sudo` or a role's own list, an administrator has allowed more rights than the maker has.
-    if !issueContext.hasSudo, (role?.allowedPolicies ?? []).isEmpty, (role?.allowedPoliciesGlob ?? []).isEmpty {
+    if !issueContext.hasSudo, role?.hasAllowedPolicies != true {
       try state.requireFactors(of: parent) {
         var made =
           try request.draft(parent: parent, in: namespace.id, role: role, under: issueContext, now: call.now).entry
@@ -136,8 +137,7 @@ struct TokenEndpoints: Engine {
       }
     }
     let issued = try call.tokens.create(
-      request: request, parent: parent, role: role, under: issueContext, now: call.now,
-      identityPolicies: try state.identityPolicies(of: parent))
+      request: request, parent: parent, role: role, under: issueContext, now: call.now)
     if Self.isLasting(issued.entry) { state.snapshotScheduler.hurry() }
     return Self.reply(issued).warningInHeaders(request.ignoredSettings(in: issued.entry, role: role))
   }
@@ -253,8 +253,11 @@ struct TokenEndpoints: Engine {
     let text = try requiredToken(call)
     let tokens = try call.tokens
     if let entry = try tokens.lookup(text, now: call.now), entry.type == .batch { throw Self.batchRevocation }
-    _ = try tokens.revoke(tokenText: text)
-    return .none
+    if try tokens.revoke(tokenText: text) { return .none }
+    if try tokens.entry(accessor: text, now: call.now) != nil {
+      throw EngineError.invalid("this is an accessor, not a token: use revoke-accessor, or \"token revoke -accessor\"")
+    }
+    return .unchanged(because: "this token does not exist, or has ended already")
   }
 
   private func revokeSelf(_ call: Call) throws -> Reply {
@@ -274,7 +277,10 @@ struct TokenEndpoints: Engine {
     guard
       let entry = try tokens.entry(accessor: accessor, now: call.now) ?? tokens.entry(accessor: accessor, now: settled)
     else {
-      return .warning("No token found with this accessor")
+      if try accessor.hasPrefix("hvs.") || tokens.lookup(accessor, now: call.now) != nil {
+        throw EngineError.invalid("this is a token, not an accessor: use revoke, or \"token revoke\" without -accessor")
+      }
+      return .warning("No token found with this accessor").unchanged()
     }
     try tokens.revoke(entry)
     return .none

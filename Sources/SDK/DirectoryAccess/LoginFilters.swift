@@ -19,8 +19,13 @@ extension LDAPConfiguration {
     return "logins fail if they search for groups, because groupfilter is invalid: \(reason)"
   }
 
-  private func groupExample() throws(EngineError) -> String {
-    try Self.example(effectiveGroupFilter, "groupfilter", ["UserDN": "cn=mona,dc=example", "Username": "mona"])
+  package var isGroupFilterSameForAll: Bool {
+    guard let filter = try? groupExample() else { return false }
+    return filter == (try? groupExample(for: "lisa"))
+  }
+
+  private func groupExample(for name: String = "mona") throws(EngineError) -> String {
+    try Self.example(effectiveGroupFilter, "groupfilter", ["UserDN": "cn=\(name),dc=example", "Username": name])
   }
 
   private static func example(

@@ -45,7 +45,8 @@ struct ServerChecks {
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
         advice: "coffer doctor -namespace=root")
       let problems = check("engines", ListedProblems.namespacePath) { ListedProblems.findings(in: $0) }
-      return [findings, warnings, [server], problems, leases(), mounts(), policies(), namespaces].flatMap { $0 }
+      return [findings, warnings, [server], problems, leases(), mounts(), policies(), tokenRoles(), namespaces].flatMap
+      { $0 }
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
     // Without the right to ask, the list has the results of the server's regular checks.
@@ -153,7 +154,7 @@ struct ServerChecks {
 
   // MARK: Rights
 
-  private func rights() -> [DoctorFinding] { policies() + (isQuick ? [] : orphans()) }
+  private func rights() -> [DoctorFinding] { policies() + tokenRoles() + (isQuick ? [] : orphans()) }
 
   /// The review fills in the templates for each entity.
   private func policies() -> [DoctorFinding] {
@@ -167,7 +168,8 @@ struct ServerChecks {
         "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
       if rule["kind"] == "ineffective_deny" || rule["kind"] == "ineffective_grant" {
         return DoctorFinding(
-          .warning, "policies", message, advice: "correct the rule's path: " + advised.text("policy read", policy))
+          rule["kind"] == "ineffective_deny" ? .failure : .warning, "policies", message,
+          advice: "correct the rule's path: " + advised.text("policy read", policy))
       }
       return rule["kind"] == "changed"
         ? DoctorFinding(.info, "policies", message)
@@ -176,6 +178,26 @@ struct ServerChecks {
           advice: "the rule denies its path until you change it: " + advised.text("policy read", policy))
     }
     return findings.isEmpty ? [DoctorFinding(.ok, "policies", "all rules mean what they say")] : findings
+  }
+
+  /// In Vault and in stored data, such a role can be meant to give every other policy.
+  private func tokenRoles() -> [DoctorFinding] {
+    if isQuick { return [] }
+    let folder = "auth/token/roles"
+    let names: [String]
+    do throws(APIError) { names = try client.list(folder)?.data?["keys"]?.arrayValue?.map(\.cell) ?? [] } catch {
+      return [DoctorFinding(unread: folder, for: "token roles", error)]
+    }
+    return names.flatMap { name in
+      check("token roles", "\(folder)/\(name)") { role in
+        func has(_ list: String) -> Bool { [list, list + "_glob"].contains { role[$0]?.arrayValue?.isEmpty == false } }
+        guard has("disallowed_policies"), !has("allowed_policies") else { return [] }
+        let text =
+          "\(PlainText.oneLine(name)) allows no policies, so without sudo it gives only those that its user has"
+        let command = advised.text("write", "\(folder)/\(name)") + " allowed_policies=POLICY"
+        return [DoctorFinding(.info, "token roles", text, advice: "if it must give others: " + command)]
+      }
+    }
   }
 
   private func orphans() -> [DoctorFinding] {

@@ -22,9 +22,10 @@ struct DeleteCommand: Command {
     let path = call.path()
     let query = try DataArguments.query(call.arguments.dropFirst(), call.environment)
     let client = try call.client()
-    let secret = try call.attempt("Error deleting \(path)") { () throws(APIError) in
-      try client.delete(path, query: query)
+    let (secret, isUnchanged) = try call.attempt("Error deleting \(path)") { () throws(APIError) in
+      try client.change(APIRequest("DELETE", path, query: query))
     }
+    if isUnchanged { return output.unchanged() }
     try output.deleted(secret, path)
   }
 }

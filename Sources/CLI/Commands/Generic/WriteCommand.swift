@@ -32,7 +32,10 @@ struct WriteCommand: Command {
     let client = try call.client()
     var request = APIRequest("PUT", path, body: data.isEmpty && call[force] ? nil : data)
     request.acceptsBareObject = true
-    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.secret(request) }
+    let (secret, isUnchanged) = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
+      try client.change(request)
+    }
+    if isUnchanged, secret == nil { return output.unchanged() }
     // Logins can also use `write`.
     if let secret, secret.auth?.multiFactor != nil {
       if let finished = try MultiFactorLogin.finish(call, secret) { return try output.secret(finished) }
@@ -74,6 +77,8 @@ struct PatchCommand: Command {
 }
 
 extension Output {
+  func unchanged() { if format == .table && field.isEmpty { line("Nothing was changed.") } }
+
   /// Prints the response of a write, or that it succeeded.
   package func written(_ secret: Secret?, _ path: String) throws(CommandFailure) {
     if let secret { return try self.secret(secret) }

@@ -67,25 +67,31 @@ struct LeaseRevokeCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let id = call.path()
     if call[force] && !call[prefix] { throw .local("Specifying -force requires also specifying -prefix") }
-    let client = try call.client()
     let queued = "All revocation operations queued successfully!"
     if call[force] {
       call.warn("Warning! Leases are deleted even if their credentials cannot be revoked.")
       call.warn("You must then remove those credentials manually.")
-      _ = try call.attempt("Error force revoking leases with prefix \(id)") { () throws(APIError) in
-        try client.put("sys/leases/revoke-force/\(id)", nil)
-      }
-      return call.print("Success! Force revoked any leases with prefix: \(id)")
+      try call.revoke(
+        APIRequest("PUT", "sys/leases/revoke-force/\(id)"), failure: "Error force revoking leases with prefix \(id)",
+        success: "Success! Force revoked any leases with prefix: \(id)")
+    } else if call[prefix] {
+      try call.revoke(
+        APIRequest("PUT", "sys/leases/revoke-prefix/\(id)", body: ["sync": .bool(call[sync])]),
+        failure: "Error revoking leases with prefix \(id)",
+        success: call[sync] ? "Success! Revoked any leases with prefix: \(id)" : queued)
+    } else {
+      try call.revoke(
+        APIRequest("PUT", "sys/leases/revoke", body: ["lease_id": .string(id), "sync": .bool(call[sync])]),
+        failure: "Error revoking lease \(id)", success: call[sync] ? "Success! Revoked lease: \(id)" : queued)
     }
-    if call[prefix] {
-      _ = try call.attempt("Error revoking leases with prefix \(id)") { () throws(APIError) in
-        try client.put("sys/leases/revoke-prefix/\(id)", ["sync": .bool(call[sync])])
-      }
-      return call.print(call[sync] ? "Success! Revoked any leases with prefix: \(id)" : queued)
-    }
-    _ = try call.attempt("Error revoking lease \(id)") { () throws(APIError) in
-      try client.put("sys/leases/revoke", ["lease_id": .string(id), "sync": .bool(call[sync])])
-    }
-    call.print(call[sync] ? "Success! Revoked lease: \(id)" : queued)
+  }
+}
+
+extension Invocation {
+  /// Revoking twice is no failure, but it is no success either.
+  func revoke(_ request: APIRequest, failure: String, success: String) throws(CommandFailure) {
+    let client = try client()
+    let result = try attempt(failure) { () throws(APIError) in try client.change(request) }
+    print(result.isUnchanged ? "Nothing was revoked." : success)
   }
 }

@@ -85,8 +85,8 @@ struct PolicyDeleteCommand: Command {
   let synopsis = "Delete a policy"
   let usage = "NAME"
   let details = """
-    Tokens with this policy lose its permissions immediately. Succeeds even if the policy does not
-    exist.
+    Tokens with this policy lose its permissions immediately. The exit status is 0 even if the
+    policy does not exist.
 
         $ coffer policy delete team
     """
@@ -96,10 +96,10 @@ struct PolicyDeleteCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let name = PolicyName.normalized(call.argument(0))
     let client = try call.client()
-    _ = try call.attempt("Error deleting \(name)") { () throws(APIError) in
-      try client.delete("sys/policies/acl/\(name)")
+    let result = try call.attempt("Error deleting \(name)") { () throws(APIError) in
+      try client.change(APIRequest("DELETE", "sys/policies/acl/\(name)"))
     }
-    call.print("Success! Deleted policy: \(name)")
+    call.print(result.isUnchanged ? "Nothing was deleted." : "Success! Deleted policy: \(name)")
   }
 }
 

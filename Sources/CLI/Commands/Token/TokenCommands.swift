@@ -110,17 +110,16 @@ struct TokenRevokeCommand: Command {
       throw .local("\(count > 1 ? "Too many" : "Not enough") arguments (expected 1 or -self, got \(count))")
     }
     if call[accessor] && !mode.isEmpty { throw .local("Cannot use -accessor with -mode=\(mode)!") }
-    let client = try call.client()
-    _ = try call.attempt("Error revoking token") { () throws(APIError) in
-      if call[selfFlag] { return try client.put("auth/token/revoke-self", nil) }
-      if call[accessor] { return try client.post("auth/token/revoke-accessor", ["accessor": .string(argument)]) }
+    let request =
       switch mode {
-      case "orphan": return try client.put("auth/token/revoke-orphan", ["token": .string(argument)])
-      case "path": return try client.put("sys/leases/revoke-prefix/\(argument)", nil)
-      default: return try client.put("auth/token/revoke", ["token": .string(argument)])
+      case _ where call[selfFlag]: APIRequest("PUT", "auth/token/revoke-self")
+      case _ where call[accessor]:
+        APIRequest("POST", "auth/token/revoke-accessor", body: ["accessor": .string(argument)])
+      case "orphan": APIRequest("PUT", "auth/token/revoke-orphan", body: ["token": .string(argument)])
+      case "path": APIRequest("PUT", "sys/leases/revoke-prefix/\(argument)")
+      default: APIRequest("PUT", "auth/token/revoke", body: ["token": .string(argument)])
       }
-    }
-    call.print("Success! Revoked token (if it existed)")
+    try call.revoke(request, failure: "Error revoking token", success: "Success! Revoked token (if it existed)")
   }
 }
 

@@ -68,11 +68,5 @@ struct TokenCreateCommand: Command {
     let secret = try call.attempt("Error creating token") { () throws(APIError) in try client.post(path, body) }
     guard let secret else { throw .remote("Error creating token: the response is empty") }
     try output.secret(secret)
-    let inherited = (secret.auth?.identityPolicies ?? []).filter { !call[policies].contains($0) }
-    if call.showsHints, !call[policies].isEmpty, !inherited.isEmpty {
-      call.warn(
-        "Warning: the token also has the policies of its entity: \(PlainText.oneLine(inherited.joined(separator: ", "))). "
-          + "With -orphan, it would not inherit them.")
-    }
   }
 }

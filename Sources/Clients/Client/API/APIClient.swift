@@ -119,6 +119,13 @@ package struct APIClient {
     return try secret(in: response, from: url, to: request, absentIsNil: absentIsNil)
   }
 
+  /// `isUnchanged` is true if the server says that the request has matched nothing.
+  package func change(_ request: APIRequest) throws(APIError) -> (secret: Secret?, isUnchanged: Bool) {
+    let (response, url) = try exchange(request)
+    let isUnchanged = response.headers.contains { $0.name.lowercased() == "x-coffer-unchanged" }
+    return (try secret(in: response, from: url, to: request), isUnchanged)
+  }
+
   func secret(
     in response: OutboundResponse, from url: String, to request: APIRequest, absentIsNil: Bool = false
   ) throws(APIError) -> Secret? {

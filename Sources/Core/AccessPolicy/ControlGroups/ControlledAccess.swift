@@ -28,11 +28,14 @@ extension CompiledACL {
   /// Whether the rule that decides about the path has a factor, for any capability.
   package func hasFactors(_ operation: AccessOperation, _ path: String) -> Bool {
     rule(for: operation, path: path)?.permissions.control.isEmpty == false
+      || ceiling?.hasFactors(operation, path) == true
   }
 
   /// The rules for the handler of an approved request. It may walk on wherever the same factors apply.
   package func after(_ approved: ControlGroup, of operation: AccessOperation) -> CompiledACL {
-    CompiledACL(rules.mapValues { $0.after(approved, of: operation) }, base: base)
+    CompiledACL(
+      rules.mapValues { $0.after(approved, of: operation) }, base: base,
+      ceiling: ceiling?.after(approved, of: operation))
   }
 }
 

@@ -129,7 +129,8 @@ extension PolicySet {
     let first = matching.first { $0.pattern == winner }
     return matching.prefix(Self.maxMatchingRules).map { pattern, order in
       let decides = pattern == winner
-      let stanzas = sources[pattern] ?? []
+      let isOfCeiling = decides && (sources[pattern] == nil || deciding?.denies == true)
+      let stanzas = (isOfCeiling ? ceilingSources[pattern] : nil) ?? sources[pattern] ?? []
       var joined = stanzas.first?.rule.permissions ?? .denied
       for stanza in stanzas.dropFirst() { joined.join(stanza.rule.permissions) }
       let why: String

@@ -37,6 +37,8 @@ package struct PolicySet: Sendable {
   package let acl: CompiledACL
   /// The original rules for each path.
   let sources: [PolicyPath: [PlacedRule]]
+  /// The same with the policies that only limit the token. Empty if it has none.
+  let ceilingSources: [PolicyPath: [PlacedRule]]
   /// Rules whose templates have no value for the subject.
   let unresolved: [PlacedRule]
 
@@ -59,6 +61,7 @@ package struct PolicySet: Sendable {
     }
     self.sources = sources
     self.unresolved = unresolved
+    ceilingSources = levels.hasLimitingPolicies ? PolicySet(levels.widened, target: target).sources : [:]
   }
 
   /// With another policy in the token's own namespace.

@@ -3,10 +3,13 @@ internal import Primitives
 /// What the rules say about a folder and those below it. Paths of folders end with a slash.
 extension CompiledACL {
   /// Whether a list or scan can leave out anything.
-  package var hidesNames: Bool { rules.values.contains { $0.closesFolder || !$0.keyFilters.isEmpty } }
+  package var hidesNames: Bool {
+    ceiling?.hidesNames == true || rules.values.contains { $0.closesFolder || !$0.keyFilters.isEmpty }
+  }
 
   /// Whether a scan of the folder can leave out a subfolder whose list would be refused.
   package func closesFolders(below folder: String) -> Bool {
+    if ceiling?.closesFolders(below: folder) == true { return true }
     let start = bytes(folder, of: .scan)
     let own = rule(for: .scan, path: folder).map { pattern(of: $0, path: start) }
     if !isRoot, own?.parts.isOpen != true, !grantsNames(in: folder + "\0/\0/") { return true }
@@ -43,13 +46,15 @@ extension CompiledACL {
 
   /// Whether a scan from above may show the names in the folder.
   func opens(_ folder: String, approved: [ControlGroup.Factor]) -> Bool {
+    if ceiling?.opens(folder, approved: approved) == false { return false }
     guard let closest = rule(for: .scan, path: folder) else { return true }
     let operations: [AccessOperation] = closest.permissions.capabilities.contains(.scan) ? [.scan] : [.scan, .list]
     return operations.allSatisfy { !denies($0, folder) && factors(ofFolder: folder, $0).allSatisfy(approved.contains) }
   }
 
   func factors(ofFolder folder: String, _ operation: AccessOperation) -> [ControlGroup.Factor] {
-    rule(for: operation, path: folder)?.permissions.control.concerning(CapabilitySet(operation))?.factors ?? []
+    let own = rule(for: operation, path: folder)?.permissions.control.concerning(CapabilitySet(operation))?.factors
+    return (own ?? []) + (ceiling?.factors(ofFolder: folder, operation) ?? [])
   }
 
   /// A rule for `*` decides whether `hr/` may be listed, also if there is one for `hr/*`. The filter is still that of
@@ -57,9 +62,10 @@ extension CompiledACL {
   func keyFilters(
     _ operation: AccessOperation, _ folder: String, _ meaning: RequestMeaning = RequestMeaning()
   ) -> [KeyFilter] {
-    guard let closest = rule(for: .scan, path: folder, spelledAs: meaning)?.permissions else { return [] }
-    if !closest.capabilities.isDisjoint(with: [.list, CapabilitySet(operation)]) { return closest.keyFilters }
-    return rule(for: .list, path: folder, spelledAs: meaning)?.permissions.keyFilters ?? []
+    let above = ceiling?.keyFilters(operation, folder, meaning) ?? []
+    guard let closest = rule(for: .scan, path: folder, spelledAs: meaning)?.permissions else { return above }
+    if !closest.capabilities.isDisjoint(with: [.list, CapabilitySet(operation)]) { return closest.keyFilters + above }
+    return (rule(for: .list, path: folder, spelledAs: meaning)?.permissions.keyFilters ?? []) + above
   }
 }
 

@@ -27,7 +27,7 @@ package struct RulePlaces {
     var regions: Set<PathRegion> = []
     for acl in acls {
       for area in areas {
-        for var pattern in acl.rules.keys.compactMap({ $0.relative(to: acl.base + area.utf8) }) {
+        for var pattern in (acl.ceiling ?? acl).rules.keys.compactMap({ $0.relative(to: acl.base + area.utf8) }) {
           if areNames, case .exact(let name) = pattern, name.last == UInt8(ascii: "/") {
             pattern = .exact(name.dropLast())
           }

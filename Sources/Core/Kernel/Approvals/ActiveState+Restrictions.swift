@@ -27,11 +27,12 @@ extension ActiveState {
     let home = try namespace(of: maker)
     let below = try membershipsBelow(ofEntity: maker.entityID, from: home)
     for target in [home] + below.map(\.namespace) {
-      let granted = try levels(of: maker, from: home, downTo: target)
+      let granted = try levels(of: maker, from: home, downTo: target).widened
       // Not the compiled rules: there, a `deny` hides the factors of its path.
       guard restrictions == .all || granted.flatMap(\.policies).contains(where: \.hasFactors) else { continue }
       let lost = try granted.policy(
-        imposing: restrictions, on: levels(of: draft(), from: home, downTo: target), target: target.path.description,
+        imposing: restrictions, on: levels(of: draft(), from: home, downTo: target).widened,
+        target: target.path.description,
         routes: { try linkedRoutes(at: $0, in: home) })
       if let lost { return lost }
     }

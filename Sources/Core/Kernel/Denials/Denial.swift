@@ -43,6 +43,8 @@ package struct Denial: Sendable {
   var namespaceID: NamespaceID = .root
   /// That of the request if it had no valid token.
   var tokenNamespaceID: NamespaceID = .root
+  /// True if the other policies of the token's identity could only restrict it.
+  var hasNamedPolicies: Bool = false
 
   package var login: LoginRefusal? { if case .login(let refusal) = cause { refusal } else { nil } }
 

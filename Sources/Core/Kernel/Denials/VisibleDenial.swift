@@ -32,9 +32,13 @@ package struct VisibleDenial {
 
   /// The recorded policies with their present rules.
   package func policySet() throws -> PolicySet {
-    try tokenNamespace.policySet(
-      denial.policies.filter { $0 != Policy.rootName }, subject: tokenNamespace.templateSubject(denial.entityID),
-      in: call.namespace)
+    let limiting = denial.hasNamedPolicies ? tokenNamespace.identity.policies(of: denial.entityID) : []
+    let levels = try tokenNamespace.levels(
+      StringSet(denial.policies + limiting).sorted().filter { $0 != Policy.rootName },
+      subject: tokenNamespace.templateSubject(denial.entityID), downTo: call.namespace)
+    return PolicySet(
+      denial.hasNamedPolicies ? levels.granting(only: StringSet(denial.policies)) : levels,
+      target: try call.namespace.path.description)
   }
 }
 

@@ -36,6 +36,7 @@ package final class ActiveState: Sendable {
   package let inFlight = InFlightRequests()
   package let denials = DenialLog()
   package let latestLogins: LatestLogins
+  let deletedUsers: DeletedUsers = DeletedUsers()
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher

@@ -19,6 +19,8 @@ struct Login: PendingLogin {
   /// The wrapping that the login request or the auth method asked for.
   let wrapTTL: TimeSpan?
   let wrapsAsJWT: Bool
+  /// When its request began, on the monotonic clock.
+  let started: UInt64
 }
 
 extension Exchange {
@@ -29,7 +31,7 @@ extension Exchange {
     var login = Login(
       grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
       role: grant.role ?? namedRole, subject: loginAttempt?.state.withLock { $0.notes.subject },
-      wrapTTL: wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
+      wrapTTL: wrapTTL, wrapsAsJWT: request.wrapsAsJWT, started: started)
     loginAttempt?.noteAcceptance(of: login)
     guard !grant.aliasName.isEmpty else { return login }
     let found = try namespace.identity.login(
@@ -55,12 +57,16 @@ extension Exchange {
     // Moving or removing a mount finds its tokens by their path.
     guard login.path.hasPrefix(snapshot.requestPath) else { throw EngineError.denied }
     let settings = namespace.mounts.settings(of: snapshot.entry)
-    return try NamespaceTokens(state.tokens, in: namespace.id).issue(
+    let tokens = NamespaceTokens(state.tokens, in: namespace.id)
+    let issued = try tokens.issue(
       login: login.grant, mountPath: namespace.path.description + snapshot.requestPath,
       mountTokenType: snapshot.entry.configuration.tokenType,
       defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL, now: request.received, path: login.path,
       entityID: login.entityID,
       identityPolicies: login.entityID.isEmpty ? [] : namespace.identity.policies(of: login.entityID),
       loginRole: login.role)
+    guard state.deletedUsers.hasOvertaken(login) else { return issued }
+    if issued.entry.type == .service { try tokens.revoke(issued.entry) }
+    throw EngineError.denied.privatelyBecause("the user was deleted during the login")
   }
 }

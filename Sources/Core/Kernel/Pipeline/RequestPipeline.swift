@@ -482,7 +482,8 @@ final class Exchange {
         remoteAddress: request.remoteAddress, cause: denial ?? .engine, needsSudo: needsSudo, wrapTTL: request.wrapTTL,
         displayName: short(token?.displayName ?? ""), accessor: token?.accessor ?? "", entityID: token?.entityID ?? "",
         policies: StringSet((token?.policies ?? []) + identityPolicies).sorted(),
-        policyGeneration: namespace.policyGeneration(from: home), namespaceID: namespace.id, tokenNamespaceID: home))
+        policyGeneration: namespace.policyGeneration(from: home), namespaceID: namespace.id, tokenNamespaceID: home,
+        hasNamedPolicies: token?.namedIdentityPolicies != nil))
   }
 
   // MARK: Perform

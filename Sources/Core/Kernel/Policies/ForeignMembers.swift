@@ -75,7 +75,7 @@ extension ActiveState {
 
   /// The field `external_namespace_policies`: what groups in descendants add, by the ID of their namespace.
   package func externalPolicies(of token: TokenEntry) throws -> JSONObject {
-    if token.entityID.isEmpty || !namespaces.isInUse { return [:] }
+    if token.entityID.isEmpty || token.namedIdentityPolicies != nil || !namespaces.isInUse { return [:] }
     let home = try namespace(of: token)
     var members: [JSONObject.Member] = []
     var bytesByChild: StringMap<Int> = [:]

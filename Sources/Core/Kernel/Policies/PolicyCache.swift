@@ -52,6 +52,7 @@ final class PolicyCache: Sendable {
     let target: NamespaceID
     let names: Names
     let entityID: ByteKey
+    let namedIdentityPolicies: Names?
     /// Temporary access can add policies of a namespace below.
     let approvalID: ByteKey?
   }

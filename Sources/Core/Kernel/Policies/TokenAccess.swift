@@ -27,15 +27,16 @@ final class TokenAccess: Sendable {
     {
       return known
     }
-    let access = TokenAccess(entityID: entityID, in: home.identity, generations: (policies, identity))
+    let access = TokenAccess(token.entry, in: home.identity, generations: (policies, identity))
     token.derivedData.withLock { $0.access = access }
     return access
   }
 
-  private init(entityID: String, in identity: IdentityStore, generations: (policies: UInt64, identity: UInt64)) {
+  private init(_ token: TokenEntry, in identity: IdentityStore, generations: (policies: UInt64, identity: UInt64)) {
+    let entityID = token.entityID
     policyGeneration = generations.policies
     identityGeneration = generations.identity
-    identityPolicies = entityID.isEmpty ? [] : identity.policies(of: entityID)
+    identityPolicies = entityID.isEmpty ? [] : token.usablePolicies(ofIdentity: identity.policies(of: entityID))
     hasUsableEntity = identity.admitsTokens(of: entityID)
     person = entityID.isEmpty ? "" : identity.personName(of: entityID)
   }

@@ -21,7 +21,8 @@ extension ActiveState {
 
   /// The policies that the token's entity and its groups currently add.
   package func identityPolicies(of token: TokenEntry) throws -> [String] {
-    token.entityID.isEmpty ? [] : try namespace(of: token).identity.policies(of: token.entityID)
+    if token.entityID.isEmpty { return [] }
+    return token.usablePolicies(ofIdentity: try namespace(of: token).identity.policies(of: token.entityID))
   }
 
   /// The names of all policies of a token, including those of its entity.
@@ -42,11 +43,12 @@ extension ActiveState {
     }
     let key = PolicyCache.ACLKey(
       home: home.id, target: target.id, names: PolicyCache.Names(token.policies), entityID: ByteKey(token.entityID),
+      namedIdentityPolicies: token.namedIdentityPolicies.map(PolicyCache.Names.init),
       approvalID: token.purpose == nil ? nil : ByteKey(token.approvalID))
     return try home.policies.cache.compiled.value(for: key, version: version) {
       let levels = try levels(of: token, from: home, downTo: target)
       func compile() -> CompiledACL { CompiledACL(levels, target: target.path.description) }
-      let bytes = levels.flatMap(\.policies).reduce(0) { $0 + $1.text.utf8.count }
+      let bytes = levels.widened.flatMap(\.policies).reduce(0) { $0 + $1.text.utf8.count }
       return bytes > Exchange.largeBytes ? Blocking.run(compile) : compile()
     }
   }
@@ -66,6 +68,7 @@ extension ActiveState {
     // Only the token itself can make a root token. No entity or group can.
     var levels = try home.levels(
       names.filter { $0 != Policy.rootName }, subject: home.templateSubject(token.entityID), downTo: target)
+    if let named = token.namedIdentityPolicies { levels = levels.granting(only: StringSet(token.policies + named)) }
     if let (id, added) = token.accessBelow, let below = target.enclosing(id),
       let index = levels.firstIndex(where: { $0.namespace == below.path.description })
     {

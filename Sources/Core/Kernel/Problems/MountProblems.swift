@@ -88,6 +88,7 @@ extension ProblemKind {
       case .expiring: .credentialExpiring
       case .plugin: .pluginFailing
       case .unconfirmed: .revocationUnconfirmed
+      case .contradiction: .restrictionIneffective
       case .omitted: .problemsOmitted
       }
   }

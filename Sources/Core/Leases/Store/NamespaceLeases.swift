@@ -21,10 +21,11 @@ package struct NamespaceLeases: Sendable {
   }
 
   /// The names directly below a path in the tree of leases and tokens, sorted. Folders end in "/".
-  package func names(below path: String) throws -> [String] {
+  /// - Parameter limit: for leases and for tokens each.
+  package func names(below path: String, limit: Int = .max) throws -> [String] {
     let folder = LeaseStore.folder(path)
-    let ofEngines = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: .max)
-    let ofTokens = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder)
+    let ofEngines = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: limit)
+    let ofTokens = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder, limit: limit)
     return StringSet(ofEngines).union(ofTokens).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 

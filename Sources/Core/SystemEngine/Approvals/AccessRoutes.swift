@@ -62,9 +62,10 @@ extension SystemEngine {
   }
 
   /// The leases of a namespace lack the tokens of people from above.
-  static func revokeAccess(below prefix: String, _ call: Call) throws {
+  /// - Returns: whether there were any.
+  static func revokeAccess(below prefix: String, _ call: Call) throws -> Bool {
     let folder = prefix.trimming("/").lowercased() + "/"
-    guard folder.hasPrefix("sys/") else { return }
+    guard folder.hasPrefix("sys/") else { return false }
     let grants = try call.accessGrants().filter { ($0.path + "/").hasPrefix(folder) }
     if grants.isEmpty, folder.hasPrefix("sys/access/"), folder.split(separator: "/").count < 5,
       try call.leases.names(below: folder).isEmpty
@@ -72,6 +73,7 @@ extension SystemEngine {
       throw noGrant
     }
     for grant in grants { try call.end(grant) }
+    return !grants.isEmpty
   }
 
   private static func role(_ call: Call) throws -> StoredRecord<AccessRole> {

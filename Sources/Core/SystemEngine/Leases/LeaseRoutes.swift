@@ -146,7 +146,14 @@ extension SystemEngine {
   private static func revoke(_ id: String, _ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
     try refuseNamespacePath(before: id, call)
+    let exists = try call.leases.summary(id, now: call.now) != nil
+    if !exists, try !call.leases.names(below: id, limit: 1).isEmpty {
+      throw EngineError.invalid(
+        "this is a folder of leases, not a lease: use revoke-prefix, or \"lease revoke -prefix\"")
+    }
+    // A token that only seems to have expired is valid again when the clock is corrected, so this runs in any case.
     let warnings = try call.leases.revoke(id, sync: sync, now: call.now)
+    guard exists else { return .unchanged(because: "no lease has this ID", status: sync ? 204 : 202) }
     return Reply(.none, warnings: warnings, status: sync ? 204 : 202)
   }
 
@@ -189,17 +196,29 @@ extension SystemEngine {
 
   private static func revokePrefix(_ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
-    try call.subtree.refuseIfInChild(call.capture("prefix"))
-    try revokeAccess(below: call.capture("prefix"), call)
-    let warnings = try prefixes(call).flatMap { try call.leases.revokePrefix($0, sync: sync, now: call.now) }
-    return Reply(.none, warnings: warnings, status: sync ? 204 : 202)
+    return try revokeEachPrefix(call, status: sync ? 204 : 202) {
+      try call.leases.revokePrefix($0, sync: sync, now: call.now)
+    }
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {
+    try revokeEachPrefix(call, status: 204) { prefix in
+      try call.leases.revokeForce(prefix, now: call.now)
+      return []
+    }
+  }
+
+  /// - Parameter revoke: returns the engines' warnings.
+  private static func revokeEachPrefix(_ call: Call, status: Int, revoke: (String) throws -> [String]) throws -> Reply {
     try call.subtree.refuseIfInChild(call.capture("prefix"))
-    try revokeAccess(below: call.capture("prefix"), call)
-    for prefix in try prefixes(call) { try call.leases.revokeForce(prefix, now: call.now) }
-    return .none
+    let hadGrants = try revokeAccess(below: call.capture("prefix"), call)
+    let prefixes = try prefixes(call)
+    let hasLeases = try prefixes.contains {
+      try !call.leases.names(below: $0, limit: 1).isEmpty || call.leases.summary($0.trimming("/"), now: call.now) != nil
+    }
+    let warnings = try prefixes.flatMap(revoke)
+    guard hadGrants || hasLeases else { return .unchanged(because: "no lease has this prefix", status: status) }
+    return Reply(.none, warnings: warnings, status: status)
   }
 
   private static func tidy(_ call: Call) throws -> Reply {

@@ -32,7 +32,7 @@ extension SystemEngine {
       help: """
         The response contains the token. A login is pending for five minutes. A restart ends it. The server keeps \
         16,384 pending logins, and the newest 16 of an entity. This step checks the enforcements and the entity \
-        again, but not the user: a deleted user can still finish, unless the entity is disabled.
+        again, and refuses a userpass user that was deleted meanwhile.
         """,
       [.update: { try validate($1) }])
   ]

@@ -180,6 +180,7 @@ extension SystemEngine {
     if configuration.maxTTL == .zero && configuration.defaultTTL > systemMaximum {
       throw EngineError.invalid("given default lease TTL greater than system max lease TTL of \(systemMaximum.seconds)")
     }
+    if entry.isVersionedKV { try call.refuseIneffectiveDenials(below: entry.requestPath) }
     if found.isPlugin {
       try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
       try namespace.mounts.addPlugin(entry, type, version: version) {
@@ -226,6 +227,7 @@ extension SystemEngine {
       }
       // An empty object does not change null options.
       if let changedOptions, !changedOptions.isEmpty { upgrade = try Self.changeOptions(of: &entry, changedOptions) }
+      if upgrade != nil, entry.options?["version"] == "2" { try call.refuseIneffectiveDenials(below: path) }
       warnings = try ignoredSettings(of: entry, call)
     }
     return .warnings(upgrade.map { [$0] } ?? [], ignored: warnings)
@@ -336,6 +338,7 @@ extension SystemEngine {
     if let existing = from == to ? mount.entry : namespace.mounts.conflict(with: to, moving: mount) {
       throw EngineError.invalid("path already in use at \"\(existing.requestPath)\"")
     }
+    if mount.isVersionedKV { try call.refuseIneffectiveDenials(below: to) }
     let id = state.random.uuid()
     let details = [("from", from), ("to", to), ("migration_id", id)]
     // If leases cannot be revoked, the request succeeds, and the status of the migration reports the failure.

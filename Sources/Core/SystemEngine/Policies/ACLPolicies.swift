@@ -75,6 +75,7 @@ extension SystemEngine {
     }
     if name.contains("..") { throw EngineError.invalid("relative paths not supported") }
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot update \"\(name)\" policy") }
+    try call.refuseIneffectiveDenials(in: policy)
     // An older node cannot read such a policy, and would refuse all requests of its holders.
     if policy.outlines.contains(where: { $0.capabilities.contains("scan") })
       || policy.text.contains("list_scan_response_keys_filter_path")
@@ -105,7 +106,9 @@ extension SystemEngine {
     let name = name(call)
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot delete \"\(name)\" policy") }
     if name == "default" { throw EngineError.invalid("cannot delete default policy") }
+    // A policy that cannot be read exists.
+    let exists = (try? call.namespace.policies.exists(name)) ?? true
     try call.namespace.policies.delete(name)
-    return .none
+    return exists ? .none : .unchanged(because: "no policy has this name")
   }
 }

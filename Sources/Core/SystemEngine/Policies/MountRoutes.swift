@@ -7,7 +7,7 @@ internal import Primitives
 extension Mount {
   private static let areasWithoutList: StringSet = ["config", "data", "delete", "undelete", "destroy"]
 
-  var isVersionedKV: Bool { entry.type == "kv" && entry.options?["version"].map { $0 == "2" } ?? false }
+  var isVersionedKV: Bool { entry.isVersionedKV }
 
   /// The operations that do something at the route. Some handlers only tell clients that their path is wrong.
   func operations(of route: MountedEngine.BoundRoute) -> Set<Operation> {
@@ -26,4 +26,8 @@ extension Mount {
     return try engine.match(path, isList: operation.listsNames).map { operations(of: $0.route).contains(operation) }
       ?? false
   }
+}
+
+extension MountEntry {
+  var isVersionedKV: Bool { type == "kv" && options?["version"] == "2" }
 }

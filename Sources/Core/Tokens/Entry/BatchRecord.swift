@@ -14,12 +14,14 @@ enum BatchRecord {
     case end = 0
     case displayName, policies, metadata, entityID, ttl, creationTTL, explicitMaxTTL, period, creationTime, expireTime
     case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole, loginTime, namespace
+    case namedIdentityPolicies
   }
 
   static func encode(_ entry: TokenEntry) -> [UInt8] {
     var writer = Writer()
     writer.field(.displayName, entry.displayName)
     writer.field(.policies, entry.policies)
+    if let named = entry.namedIdentityPolicies { writer.field(.namedIdentityPolicies, named) }
     if let metadata = entry.metadata {
       writer.field(.metadata, metadata.sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] })
     }
@@ -77,10 +79,11 @@ enum BatchRecord {
         case .role: entry.role = text
         default: entry.loginRole = text
         }
-      case .policies, .metadata, .boundCIDRs:
+      case .policies, .namedIdentityPolicies, .metadata, .boundCIDRs:
         guard let texts = reader.texts() else { return nil }
         switch tag {
         case .policies: entry.policies = texts
+        case .namedIdentityPolicies: entry.namedIdentityPolicies = texts
         case .boundCIDRs: entry.boundCIDRs = texts
         default:
           guard texts.count % 2 == 0 else { return nil }

@@ -35,6 +35,9 @@ package struct TokenEntry: Sendable, Equatable {
   package var displayName: String
   /// The token's own policies, sorted. The policies of its entity are not included.
   package var policies: [String]
+  /// For a token with named policies and an entity: those of the identity's policies that it may use, while the
+  /// identity has them. The others can only restrict it. Nil if it has them all.
+  package var namedIdentityPolicies: [String]?
   /// Nil if the client sent no metadata; responses then contain null.
   package var metadata: StringMap<String>?
   package var entityID: String
@@ -132,6 +135,11 @@ package struct TokenEntry: Sendable, Equatable {
   package static let wrappingPolicy = "response-wrapping"
   /// The path of root tokens that were not created by a request. They have no lease.
   package static let rootPath = "auth/token/root"
+
+  /// Those of its identity's policies that the token may use.
+  package func usablePolicies(ofIdentity policies: [String]) -> [String] {
+    namedIdentityPolicies.map { policies.filter($0.contains) } ?? policies
+  }
 
   func hasAllPolicies(of other: TokenEntry) -> Bool { StringSet(policies).isSuperset(of: other.policies) }
 

@@ -21,6 +21,10 @@ enum TokenRecord {
     text("dn", entry.displayName)
     w.name("po")
     w.strings(entry.policies)
+    if let named = entry.namedIdentityPolicies {
+      w.name("ip")
+      w.strings(named)
+    }
     if entry.metadata != nil {
       w.name("m")
       entry.writeMetadata(to: &w)
@@ -39,8 +43,10 @@ enum TokenRecord {
     number("ct", entry.creationTTL.nanoseconds)
     number("xm", entry.explicitMaxTTL.nanoseconds)
     number("pd", entry.period.nanoseconds)
-    // Earlier releases would ignore the namespace and the purpose. They refuse a record without "c".
-    number(entry.namespaceID.isRoot && entry.purpose == nil ? "c" : "c2", entry.creationTime.nanoseconds)
+    // The name of the creation time is the record's version. A node that would ignore a restriction refuses the record.
+    let version: StaticString =
+      entry.namedIdentityPolicies != nil ? "c3" : entry.namespaceID.isRoot && entry.purpose == nil ? "c" : "c2"
+    number(version, entry.creationTime.nanoseconds)
     if !entry.namespaceID.isRoot { text("ns", entry.namespaceID.description) }
     text("pu", entry.purpose?.rawValue ?? "")
     if let time = entry.leaseTime { number("lt", time.nanoseconds) }
@@ -90,6 +96,7 @@ enum TokenRecord {
       case "a": entry.accessor = value.text
       case "dn": entry.displayName = value.text
       case "po": entry.policies = value.list
+      case "ip": entry.namedIdentityPolicies = value.list
       case "m":
         entry.metadata = value.objectValue.map { metadata in
           StringMap(metadata.members.map { ($0.name, $0.value.text) }, uniquingKeysWith: { _, last in last })
@@ -105,7 +112,7 @@ enum TokenRecord {
       case "ct": entry.creationTTL = value.span
       case "xm": entry.explicitMaxTTL = value.span
       case "pd": entry.period = value.span
-      case "c", "c2": created = value.time
+      case "c", "c2", "c3": created = value.time
       case "ns":
         guard let namespaceID = NamespaceID(value.text) else { return nil }
         entry.namespaceID = namespaceID

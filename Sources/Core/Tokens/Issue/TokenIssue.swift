@@ -105,12 +105,12 @@ extension TokenStore {
   /// Creates a token with another token.
   func create(
     request: TokenRequest, parent: TokenEntry, in namespace: NamespaceID, role: TokenRole? = nil,
-    under context: TokenIssueContext, now: Timestamp, identityPolicies: [String] = []
+    under context: TokenIssueContext, now: Timestamp
   ) throws -> IssuedToken {
     var parent = parent
     parent.inheritedLoginTime = try loginTime(of: parent)
     var draft = try request.draft(parent: parent, in: namespace, role: role, under: context, now: now)
-    var identityPolicies = draft.entry.entityID.isEmpty ? [] : identityPolicies
+    var identityPolicies = draft.entry.entityID.isEmpty ? [] : context.identityPolicies
     if !request.entityAlias.isEmpty {
       guard let entity = context.entity else {
         throw EngineError.invalid("'entity_alias' requires the identity engine, which is not available")
@@ -192,9 +192,8 @@ extension TokenStore {
     } else {
       (entry, text) = try store(entry, id: id, now: now)
     }
-    return IssuedToken(
-      text: text, authObject: entry.authObject(token: text, identityPolicies: identityPolicies), warnings: warnings,
-      entry: entry)
+    let auth = entry.authObject(token: text, identityPolicies: entry.usablePolicies(ofIdentity: identityPolicies))
+    return IssuedToken(text: text, authObject: auth, warnings: warnings, entry: entry)
   }
 
   /// Assigns the token's ID, accessor and cubbyhole, and stores the entry.

@@ -10,6 +10,7 @@ package import Primitives
 /// | time of login | now | now | the maker's | the maker's | the same |
 /// | creator | none | the login's entity | the maker's | the maker's | the same |
 /// | policies | fixed | the login's | the maker's, or some | the maker's, or some | those that the role allows |
+/// | identity's policies | none | all | the maker's, or the named ones | none | the same; all with `entity_alias` |
 /// | TTLs, uses | fixed | the login's | the request's | the request's | the lesser of request and role |
 /// | type | service | the mount's or login's | the request's | the request's | the role's or request's |
 ///
@@ -40,7 +41,8 @@ extension TokenEntry {
       case .child(let maker, let role): (role?.boundCIDRs.value ?? maker.boundCIDRs, maker.entityID, maker.loginTime)
       case .orphan(let loginTime, let role): (role?.boundCIDRs.value ?? [], "", loginTime)
       }
-    if case .child(let maker, _) = origin, maker.namespaceID != namespace { entityID = "" }
+    guard case .child(let maker, _) = origin else { return }
+    if maker.namespaceID == namespace { namedIdentityPolicies = maker.namedIdentityPolicies } else { entityID = "" }
   }
 
   /// True for the tokens of `auth/token/create`, `auth/token/create-orphan` and token roles.

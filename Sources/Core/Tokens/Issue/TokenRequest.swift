@@ -46,6 +46,8 @@ package struct TokenIssueContext: Sendable {
   package var defaultTTL: TimeSpan
   package var maxTTL: TimeSpan
   package var policyExists: @Sendable (String) -> Bool
+  /// What the caller's token gets from its entity and groups.
+  package var identityPolicies: [String] = []
   /// Returns the entity with this alias of the token auth method, and creates it if necessary. Nil if the server has no
   /// identity engine.
   package var entity: (@Sendable (_ alias: String) throws -> AliasedEntity)?
@@ -96,7 +98,10 @@ extension TokenRequest {
 
     let type = try tokenType(role)
     var warnings = try checkID(context)
-    let policies = try allowedPolicies(parent: parent, role: role, context)
+    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
+    let sharesEntity = !isOrphan && entityAlias.isEmpty && !parent.entityID.isEmpty && parent.namespaceID == namespace
+    let chosen = try choosePolicies(parent: parent, role: role, sharesEntity: sharesEntity, context)
+    let policies = chosen.own
     if type == .batch && policies.contains("root") { throw .invalid("batch tokens cannot be root tokens") }
     if role == nil && noParent && !isOrphanPath && !context.hasSudo {
       throw .invalid("root or sudo privileges required to create orphan token")
@@ -109,11 +114,11 @@ extension TokenRequest {
     }
     if ttl < .zero { throw .invalid("ttl must be positive") }
 
-    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
     var entry = TokenEntry(
       isOrphan ? .orphan(loginTime: parent.inheritedLoginTime, role: role) : .child(of: parent, role: role),
       in: namespace, type: type,
       path: role?.tokenPath ?? path, policies: policies, now: now)
+    entry.namedIdentityPolicies = chosen.ofIdentity
     entry.displayName = Self.displayName(displayName)
     entry.metadata = metadata
     entry.explicitMaxTTL = explicitMaxTTL
@@ -197,41 +202,6 @@ extension TokenRequest {
   }
 
   private static let reservedPrefixes = ["hvs.", "hvb.", "hvr.", "s.", "b.", "r."]
-
-  private func allowedPolicies(
-    parent: TokenEntry, role: TokenRole?, _ context: TokenIssueContext
-  ) throws(EngineError) -> [String] {
-    try PolicyNames.refuseControlCharacters(in: self.policies)
-    // `token_policies` only narrows: a token gets them as if the request had named them, and no others.
-    let limit = role?.tokenPolicies ?? []
-    let policies = self.policies.isEmpty ? limit : self.policies
-    let parentPolicies = StringSet(parent.policies.map(PolicyNames.normalized))
-    var all: [String]
-    if let role, role.hasPolicyLists {
-      all = try role.policies(
-        requested: policies, withoutDefault: noDefaultPolicy || role.noDefaultPolicy, parent: parent.policies)
-    } else if policies.isEmpty {
-      all = PolicyNames.normalized(parent.policies, addingDefault: false)
-    } else {
-      // If the role has no policy lists, its `noDefaultPolicy` has no effect. Clients rely on `default` to look up and
-      // renew such tokens.
-      let requested = PolicyNames.normalized(policies, addingDefault: false)
-      if !context.hasSudo && !parentPolicies.isSuperset(of: StringSet(requested)) {
-        throw .invalid("child policies must be subset of parent")
-      }
-      all = PolicyNames.normalized(requested, addingDefault: context.hasSudo || parentPolicies.contains("default"))
-    }
-    // A request without `default` wins over all other sources of this policy.
-    if noDefaultPolicy { all.removeAll { $0 == "default" } }
-    for name in all where !limit.isEmpty && name != "default" && !limit.contains(name) {
-      throw .invalid("token policy \"\(name)\" is not among the role's token_policies")
-    }
-    if all.contains("root") && !parentPolicies.contains("root") {
-      throw .invalid("root tokens may not be created without parent token being root")
-    }
-    for name in all where PolicyNames.unassignable.contains(name) { throw .invalid("cannot assign policy \"\(name)\"") }
-    return all
-  }
 
   private func limitLife(
     _ entry: inout TokenEntry, parent: TokenEntry, role: TokenRole?, _ context: TokenIssueContext

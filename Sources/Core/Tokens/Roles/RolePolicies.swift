@@ -7,11 +7,9 @@ extension TokenRole {
   func policies(
     requested: [String], withoutDefault: Bool, parent: [String]
   ) throws(EngineError) -> [String] {
-    let addsDefault =
-      !withoutDefault && !disallowedPolicies.contains("default")
-      && !disallowedPoliciesGlob.contains { Glob.matches($0, "default") }
+    let addsDefault = !withoutDefault && !disallows("default")
     var policies = requested.isEmpty ? [] : PolicyNames.normalized(requested, addingDefault: addsDefault)
-    if allowedPolicies.isEmpty && allowedPoliciesGlob.isEmpty {
+    if !hasAllowedPolicies {
       if policies.isEmpty { policies = PolicyNames.normalized(parent, addingDefault: addsDefault) }
     } else {
       let allowed = PolicyNames.normalized(allowedPolicies, addingDefault: addsDefault)
@@ -25,17 +23,22 @@ extension TokenRole {
             + "(\(Self.quoted(allowed))) or glob policies (\(Self.quoted(allowedPoliciesGlob)))")
       }
     }
-    for name in policies
-    where disallowedPolicies.contains(name) || disallowedPoliciesGlob.contains(where: { Glob.matches($0, name) }) {
+    for name in policies where disallows(name) {
       throw .invalid("token policy \"\(name)\" is disallowed by this role")
     }
     return policies
   }
 
+  func disallows(_ name: String) -> Bool {
+    disallowedPolicies.contains(name) || disallowedPoliciesGlob.contains { Glob.matches($0, name) }
+  }
+
+  var disallowsMoreThanDefault: Bool { (disallowedPolicies + disallowedPoliciesGlob).contains { $0 != "default" } }
+
   /// The policies that a token can get from the role although its parent lacks them.
   /// - Parameter names: the candidates besides those that the role names.
   package func grantablePolicies(among names: [String]) -> [String] {
-    guard hasPolicyLists else { return [] }
+    guard hasAllowedPolicies else { return [] }
     return (allowedPolicies + names).filter { name in
       (tokenPolicies.isEmpty || name == "default" || tokenPolicies.contains(name))
         && (try? policies(requested: [name], withoutDefault: noDefaultPolicy, parent: [])) != nil

@@ -57,10 +57,9 @@ package struct TokenRole: Sendable, Equatable {
 
   package init(name: String) { self.name = name }
 
-  /// True if the role's lists decide about policies. Otherwise a token can only have its parent's policies.
-  var hasPolicyLists: Bool {
-    ![allowedPolicies, allowedPoliciesGlob, disallowedPolicies, disallowedPoliciesGlob].allSatisfy(\.isEmpty)
-  }
+  /// Only such a role gives policies that the maker of a token lacks.
+  package var hasAllowedPolicies: Bool { !allowedPolicies.isEmpty || !allowedPoliciesGlob.isEmpty }
+  var hasPolicyLists: Bool { hasAllowedPolicies || !disallowedPolicies.isEmpty || !disallowedPoliciesGlob.isEmpty }
 
   /// Warnings about settings that do not restrict the role's tokens.
   package var ignoredSettings: [String] {

@@ -69,8 +69,8 @@ package struct NamespaceTokens: Sendable {
   }
 
   /// The names directly below a path in the tree of token leases, in byte order. Folders end in "/".
-  package func leaseNames(below path: String) throws -> [String] {
-    try tokens.store.list(TokenPaths.origin(path, in: namespace), after: nil, limit: .max).map {
+  package func leaseNames(below path: String, limit: Int = .max) throws -> [String] {
+    try tokens.store.list(TokenPaths.origin(path, in: namespace), after: nil, limit: limit).map {
       $0.utf8.last == UInt8(ascii: "/") ? $0 : "h" + $0 + namespace.suffix
     }
   }
@@ -91,11 +91,10 @@ package struct NamespaceTokens: Sendable {
   /// - Parameter parent: the caller's token, which can be from an ancestor.
   package func create(
     request: TokenRequest, parent: TokenEntry, role: TokenRole? = nil, under context: TokenIssueContext,
-    now: Timestamp, identityPolicies: [String] = []
+    now: Timestamp
   ) throws -> IssuedToken {
     try tokens.create(
-      request: request, parent: parent, in: namespace, role: role, under: context, now: now,
-      identityPolicies: identityPolicies)
+      request: request, parent: parent, in: namespace, role: role, under: context, now: now)
   }
 
   package func renew(

@@ -26,10 +26,12 @@ extension UserpassMethod {
       summary: "Read, write and delete a user",
       help: """
         A write changes only the fields that it contains. A new user needs a password or its bcrypt hash. Names \
-        are case-insensitive. After a change of the policies, the user's tokens cannot be renewed.
+        are case-insensitive. After a change of the policies, the user's tokens cannot be renewed. A deletion \
+        revokes the tokens of the user's logins with their children and leases, and deletes the user's alias. The \
+        entity stays, and so do the orphans that the user has created.
         """,
       otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
-      [.update: { engine, call in try engine.write(call) }]
+      [.update: { engine, call in try engine.write(call) }, .delete: { engine, call in try engine.delete(call) }]
     ).storing(\.users),
     Route(
       "users/{username}/password", fields: [usernameField.description] + PasswordInput.fields,
@@ -80,5 +82,20 @@ extension UserpassMethod {
       try user.update(from: call, isNew: isNew)
     }
     return .none
+  }
+
+  private func delete(_ call: Call) throws -> Reply {
+    let name = Self.username(call)
+    func endLogins() throws -> Bool {
+      try call.origin.endLogins(mountAccessor: context.accessor, name: name, loginFolder: call.mountPoint + "login/")
+    }
+    // A damaged record must not keep its user.
+    let type = (try? users[name].get())?.token.kind
+    // The user is not gone before its access is, even after a crash. The second time is for logins in between.
+    _ = try endLogins()
+    try users[name].delete()
+    let hasBatchTokens = try endLogins() || type == .batch || type == .defaultBatch
+    let warning = "batch tokens cannot be revoked: those of this user work until they expire"
+    return .warnings([], ignored: hasBatchTokens ? [warning] : [])
   }
 }

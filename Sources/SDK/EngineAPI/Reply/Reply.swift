@@ -93,6 +93,18 @@ package struct Reply: Sendable {
 
   package static let warningHeader: String = "X-Coffer-Warning"
 
+  /// For a removal that has matched nothing. Clients repeat removals, so only a header tells the difference.
+  package func unchanged() -> Reply {
+    var reply = self
+    reply.headers.append(("X-Coffer-Unchanged", "true"))
+    return reply
+  }
+
+  /// The same for a response without a body.
+  package static func unchanged(because reason: String, status: Int = 204) -> Reply {
+    Reply(.none, status: status).warningInHeaders([reason]).unchanged()
+  }
+
   /// For responses in whose bodies clients of Vault expect no warnings. Only printable ASCII is sent.
   package func warningInHeaders(_ warnings: [String]) -> Reply {
     var reply = self

@@ -25,6 +25,11 @@ package protocol CallOrigin: Sendable {
     mountAccessor: String, name: String, except groups: [String],
     ifLastLogin isAlike: (_ aliasMetadata: StringMap<String>) throws -> Bool) throws
 
+  /// For a user that is deleted: revokes the tokens of its logins, refuses those in progress, and deletes its alias.
+  /// - Parameter loginFolder: the whole path to which a login adds the name, in any letter case.
+  /// - Returns: whether the auth method is tuned to issue batch tokens, which cannot be revoked.
+  func endLogins(mountAccessor: String, name: String, loginFolder: String) throws -> Bool
+
   /// Does nothing unless the request is a login.
   func noteLogin(_ change: (inout LoginNotes) -> Void)
 }
@@ -41,6 +46,8 @@ extension CallOrigin {
     mountAccessor: String, name: String, except groups: [String],
     ifLastLogin isAlike: (_ aliasMetadata: StringMap<String>) throws -> Bool
   ) throws {}
+
+  package func endLogins(mountAccessor: String, name: String, loginFolder: String) throws -> Bool { false }
 
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
     throw EngineError.denied

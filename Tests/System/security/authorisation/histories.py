@@ -319,7 +319,7 @@ class History:
         maker, fields = self.token(), {"no_default_policy": True}
         way = self.random.choice(["create"] * 4 + ["create-orphan", "create/child", "create/orphan"])
         if self.chance(0.6):
-            names = self.some(maker.policies if self.chance(0.7) else POLICIES, 1, 3)
+            names = self.some(maker.policies if self.chance(0.7) and maker.policies else POLICIES, 1, 3)
             fields["policies"] = [name.upper() if self.chance(0.1) else name for name in names if name.isprintable()]
         extras = [{}, {}, {}, {"num_uses": self.random.randint(1, 3)}, {"type": "batch"}]
         fields |= self.random.choice([*extras, {"no_parent": True}] if way == "create" else extras)

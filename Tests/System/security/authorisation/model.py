@@ -66,6 +66,8 @@ class Token:
     revoked: bool = False
     id: str = None
     namespace: str = ""
+    # The policies of its identity that it may use. None for all of them.
+    named: set = None
 
 
 @dataclass
@@ -309,7 +311,10 @@ class World:
             for group in self.groups_of(token.entity):
                 holders.append((group, "policy of a group" if token.entity in group.members else "nested group"))
         return {
-            holder.namespace + name.lower(): origin for holder, origin in reversed(holders) for name in holder.policies
+            holder.namespace + name.lower(): origin
+            for holder, origin in reversed(holders)
+            for name in holder.policies
+            if holder is token or token.named is None or holder.namespace + name.lower() in token.named
         }
 
     def rules_of(self, token):
@@ -399,7 +404,13 @@ class World:
             token.uses -= 1
         if token.entity and token.entity.disabled:
             return Verdict(False, "disabled entity")
-        return self.judge(token, request)
+        verdict = self.judge(token, request)
+        if token.named is None:
+            return verdict
+        whole = self.judge(replace(token, named=None), request)
+        if verdict.allowed and not whole.allowed:
+            return replace(whole, notes=whole.notes | {"restricted by the identity"})
+        return replace(verdict, notes=verdict.notes | {"not named"}) if whole.allowed > verdict.allowed else verdict
 
     # Tokens
 
@@ -413,11 +424,15 @@ class World:
         permitted = role.get("allowed_policies") or (policies if sudo else maker.policies)
         if maker.batch or maker.uses is not None or fields.get("no_parent") and not sudo:
             return None
-        if not {name.lower() for name in policies} <= {name.lower() for name in permitted}:
+        is_child = not (fields.get("no_parent") or role.get("orphan") or request.path.endswith("create-orphan"))
+        borrowed = {name.lower() for name in policies} - {name.lower() for name in permitted}
+        if borrowed and (role or not is_child or not borrowed <= set(self.policies_of(maker))):
             return None
-        token = Token(policies, uses=fields.get("num_uses"), batch=fields.get("type") == "batch")
-        if not (fields.get("no_parent") or role.get("orphan") or request.path.endswith("create-orphan")):
+        own = [name for name in policies if name.lower() not in borrowed]
+        token = Token(own, uses=fields.get("num_uses"), batch=fields.get("type") == "batch")
+        if is_child:
             token.parent, token.entity, token.address = maker, maker.entity, None if role else maker.address
+            token.named = borrowed if fields.get("policies") or role else maker.named
         return token
 
     def revoke(self, token, keep_children=False):

@@ -15,7 +15,7 @@ extension LDAPMethod {
           let configuration = try engine.configuration()
           let warnings = configuration.warnings + (configuration.groupFilterWarning.map { [$0] } ?? [])
           return Reply.data(configuration.responseFields, warnings: warnings)
-            .warningInHeaders(configuration.ignoredSettings)
+            .warningInHeaders(configuration.directory.ignoredTLSSettings)
         },
         .update: { engine, call in try engine.configure(call) },
       ]),
@@ -32,11 +32,13 @@ extension LDAPMethod {
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { transaction in
       var configuration = try storedConfiguration.get(in: &transaction) ?? MethodConfiguration()
+      let stored = configuration.contradictions
       try configuration.update(from: call)
+      try configuration.contradictions.refuse(unlessAmong: stored)
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try account.forgetRotation(in: &transaction) }
-      return .warnings(configuration.warnings, ignored: configuration.ignoredSettings)
+      return .warnings(configuration.warnings, ignored: configuration.directory.ignoredTLSSettings)
     }
   }
 
@@ -64,7 +66,9 @@ extension LDAPMethod {
     try account.finishRotation(now: now) { try rotationSetup(isBackground: true) }
   }
 
-  func problems() throws -> [EngineProblem] { try RotationReport.problems(in: storage) }
+  func problems() throws -> [EngineProblem] {
+    try RotationReport.problems(in: storage) + configuration().contradictions.map { $0.problem(of: "config") }
+  }
 
   private func rotationSetup(isBackground: Bool) throws -> BindAccount.Setup {
     let configuration = try configuration()

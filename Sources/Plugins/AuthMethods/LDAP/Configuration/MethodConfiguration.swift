@@ -13,12 +13,24 @@ struct MethodConfiguration: Record {
 
   subscript<Value>(dynamicMember path: KeyPath<LDAPConfiguration, Value>) -> Value { directory[keyPath: path] }
 
-  /// Warnings about settings that do not protect logins.
-  var ignoredSettings: [String] {
-    let isUsed = directory.account != nil || directory.searchesAnonymously
-    let hasFilter = !directory.userFilter.isEmpty && directory.userFilter != LDAPConfiguration.defaultUserFilter
-    let filter = "userfilter has no effect without binddn and bindpass, or discoverdn: it keeps nobody from logging in"
-    return directory.ignoredTLSSettings + (hasFilter && !isUsed ? [filter] : [])
+  /// Filters that look as if they kept somebody out, and do not.
+  var contradictions: [Contradiction] {
+    var found: [Contradiction] = []
+    if directory.account == nil, !directory.searchesAnonymously,
+      !["", LDAPConfiguration.defaultUserFilter].contains(directory.userFilter)
+    {
+      found.append(
+        Contradiction(
+          field: "userfilter", value: directory.userFilter,
+          reason: "userfilter keeps nobody out with a direct bind: set binddn and bindpass, or discoverdn=true"))
+    }
+    if !directory.groupBase.isEmpty, !directory.usesTokenGroups, directory.isGroupFilterSameForAll {
+      found.append(
+        Contradiction(
+          field: "groupfilter", value: directory.groupFilter,
+          reason: "groupfilter gives every user the same groups below groupdn: use {{.UserDN}} or {{.Username}} in it"))
+    }
+    return found
   }
 
   static let schema: RecordSchema<MethodConfiguration> = RecordSchema("the configuration") { config in

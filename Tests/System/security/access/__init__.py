@@ -1,0 +1,1 @@
+"""Access is what was written, and ends when it is ended."""

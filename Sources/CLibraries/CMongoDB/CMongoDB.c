@@ -39,6 +39,7 @@
   F(bson_strdup)                                                                                                      \
   F(bson_free)                                                                                                        \
   F(bson_new_from_json)                                                                                               \
+  F(bson_as_relaxed_extended_json)                                                                                    \
   F(bson_get_data)                                                                                                    \
   F(bson_destroy)                                                                                                     \
   F(bson_iter_init_find)                                                                                              \
@@ -250,7 +251,7 @@ static int has_write_concern_error(const bson_t *reply, struct coffer_mongodb_er
 }
 
 int coffer_mongodb_run(
-  struct coffer_mongodb_client *client, const char *database, const uint8_t *command, size_t count,
+  struct coffer_mongodb_client *client, const char *database, const uint8_t *command, size_t count, char **response,
   struct coffer_mongodb_error *error) {
   bson_error_t reason = {0};
   bson_t *document = lib.bson_new_from_json(command, (ssize_t)count, &reason);
@@ -266,9 +267,12 @@ int coffer_mongodb_run(
   } else {
     failed = has_write_concern_error(&reply, error);
   }
+  if (!failed && response) *response = lib.bson_as_relaxed_extended_json(&reply, NULL);
   lib.bson_destroy(&reply);
   // The command can contain a password.
   explicit_bzero((void *)lib.bson_get_data(document), document->len);
   lib.bson_destroy(document);
   return failed;
 }
+
+void coffer_mongodb_free(char *response) { lib.bson_free(response); }

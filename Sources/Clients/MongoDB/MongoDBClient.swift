@@ -86,12 +86,27 @@ package final class MongoDBClient: @unchecked Sendable {
   /// Runs a command on the primary.
   /// - Parameter command: an object in JSON, whose first member is the command's name.
   package func run(_ command: SecretBytes, in database: String) throws(MongoDBError) {
+    try run(command, in: database, response: nil)
+  }
+
+  /// The same for a command that reads. Returns the server's response in JSON.
+  package func query(_ command: SecretBytes, in database: String) throws(MongoDBError) -> String {
+    var response: UnsafeMutablePointer<CChar>?
+    try run(command, in: database, response: &response)
+    guard let response else { throw MongoDBError(.broken, "the server's response cannot be read") }
+    defer { coffer_mongodb_free(response) }
+    return String(cString: response)
+  }
+
+  private func run(
+    _ command: SecretBytes, in database: String, response: UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>?
+  ) throws(MongoDBError) {
     // The rest of the name would be lost.
     if database.utf8.contains(0) { throw MongoDBError(.usage, "the database's name contains a NUL byte") }
     var error = coffer_mongodb_error()
     let status = command.withBytes { bytes in
       coffer_mongodb_run(
-        handle, database, bytes.assumingMemoryBound(to: UInt8.self).baseAddress, bytes.count, &error)
+        handle, database, bytes.assumingMemoryBound(to: UInt8.self).baseAddress, bytes.count, response, &error)
     }
     if status == 0 { return }
     let failure = MongoDBError(error)

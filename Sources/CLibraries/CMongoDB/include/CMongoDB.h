@@ -57,6 +57,8 @@ struct coffer_mongodb_client *coffer_mongodb_open(
 void coffer_mongodb_close(struct coffer_mongodb_client *client);
 
 /// Runs a command, which is an object in JSON. Connects and logs in if necessary. Returns 0 if it succeeded.
+/// Then `response`, unless it is NULL, gets the server's response in JSON, or NULL if that cannot be converted.
 int coffer_mongodb_run(
-  struct coffer_mongodb_client *client, const char *database, const uint8_t *command, size_t count,
+  struct coffer_mongodb_client *client, const char *database, const uint8_t *command, size_t count, char **response,
   struct coffer_mongodb_error *error);
+void coffer_mongodb_free(char *response);

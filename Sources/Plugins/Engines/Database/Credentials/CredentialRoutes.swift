@@ -54,7 +54,7 @@ extension DatabaseMount {
         != database.account(username, statements: []).name
       let leased = LeasedUser(
         username: username, role: name, connection: role.connection, revocationStatements: role.revocationStatements,
-        isOwn: isUnique)
+        isOwn: isUnique, database: database.database(ofUserCreatedBy: statements))
       let credential = try makeCredential(
         role.credential, username: username, connection: connection, now: call.now, until: end)
       return try create(

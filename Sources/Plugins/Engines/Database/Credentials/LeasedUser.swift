@@ -17,6 +17,8 @@ struct LeasedUser: Record {
   var number: Int64?
   /// See `CreatedUser.wasSeen`. Only for a user that is the lease's own.
   var wasSeen: Bool = false
+  /// The MongoDB database in which the user was created. Nil for leases of Vault and of releases before 0.7.0.
+  var database: String?
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -30,6 +32,7 @@ struct LeasedUser: Record {
       user.state(\.isOwn, "own_user").stored(.unlessDefault)
       user.state(\.number, "user_number").stored(.unlessDefault)
       user.state(\.wasSeen, "user_seen").stored(.unlessDefault)
+      user.state(\.database, "user_database").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
@@ -41,7 +44,7 @@ struct LeasedUser: Record {
     UserDeletion(
       name: username, number: number, statements: revocationStatements,
       isOwn: isOwn ?? (database.isDefaultName(username, ofRole: role) || issued.map(isNamed) == true),
-      hasLease: issued != nil)
+      hasLease: issued != nil, database: self.database)
   }
 
   /// A name with the time of its lease was generated for that lease.
@@ -60,12 +63,15 @@ extension DatabaseMount {
   func revokeWithWarning(_ lease: LeaseRequest) throws -> String? {
     var user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
-    if let role = try roles[user.role].get() { user.revocationStatements = role.revocationStatements }
+    let role = try roles[user.role].get()
+    if let role { user.revocationStatements = role.revocationStatements }
     var sessions: OpenSessions?
     do {
       try creations.revoke(lease) { _ in
         try outlastingRootRotation(of: user.connection) { database in
-          try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
+          var deletion = user.deletion(in: database, leasedAt: lease.issued)
+          deletion.creationStatements = role?.creationStatements ?? []
+          try database.deleteUser(deletion, leaving: &sessions)
         }
       }
     } catch {

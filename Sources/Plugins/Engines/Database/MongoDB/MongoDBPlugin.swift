@@ -72,11 +72,34 @@ struct MongoDBPlugin: BuiltInDatabasePlugin {
     }
   }
 
+  func database(ofUserCreatedBy statements: [String]) -> String? { MongoDBRoles.database(in: statements) }
+
   /// MongoDB refuses the next command of each connection.
   func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
-    try run(
-      ["dropUser": .string(user.name)], in: MongoDBRoles.database(ofRevocation: user.statements),
-      ignoring: MongoDBError.userNotFound)
+    if let database = user.database {
+      try drop(user.name, in: database)
+      return
+    }
+    let named = [user.creationStatements, user.statements].compactMap(MongoDBRoles.database(in:))
+    for database in named.isEmpty ? [MongoDBRoles.defaultDatabase] : named {
+      if try drop(user.name, in: database, ignoring: [MongoDBError.userNotFound, MongoDBError.unauthorized]) { return }
+    }
+    // The role may have been changed or deleted since it created the user.
+    let databases = try MongoDBUserSearch(query: query).databases(withUser: user.name)
+    guard user.isOwn || databases.isEmpty else {
+      throw DatabaseError(
+        "the user \(user.name) in \(databases.joined(separator: ", ")) may be this lease's or another account: "
+          + #"drop it, or name its database in the role's revocation_statements, as {"db": "NAME"}"#)
+    }
+    for database in databases { try drop(user.name, in: database) }
+  }
+
+  /// - Returns: whether the user was there.
+  @discardableResult
+  private func drop(
+    _ name: String, in database: String, ignoring ignoredCodes: [Int] = [MongoDBError.userNotFound]
+  ) throws(DatabaseError) -> Bool {
+    try run(["dropUser": .string(name)], in: database, ignoring: ignoredCodes)
   }
 
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError) {
@@ -120,10 +143,27 @@ struct MongoDBPlugin: BuiltInDatabasePlugin {
     try client.run(SecretBytes(copying: #"{"ping": 1}"#.utf8), in: "admin")
   }
 
-  /// - Parameter ignoredCode: an error code that counts as success.
+  /// Nil if the engine's user lacks the privilege.
+  private func query(_ command: JSONObject) throws(DatabaseError) -> JSONValue? {
+    let bytes = SecretBytes(copying: JSONText(command).bytes)
+    let text: String
+    do throws(MongoDBError) {
+      text = try pool.withConnection(begin: Self.ping) { (client) throws(MongoDBError) in
+        try client.query(bytes, in: "admin")
+      }
+    } catch {
+      if error.code == MongoDBError.unauthorized { return nil }
+      throw error.databaseError(hasBegun: false)
+    }
+    guard let response = try? JSONParser.parse(text) else { throw MongoDBUserSearch.invalidResponse }
+    return response
+  }
+
+  /// - Returns: false after an error with one of `ignoredCodes`.
+  @discardableResult
   private func run(
-    _ command: JSONObject, in database: String, ignoring ignoredCode: Int? = nil
-  ) throws(DatabaseError) {
+    _ command: JSONObject, in database: String, ignoring ignoredCodes: [Int] = []
+  ) throws(DatabaseError) -> Bool {
     var command = command
     if let writeConcern = details.writeConcern { command["writeConcern"] = writeConcern }
     var text = JSONText(command).bytes
@@ -136,15 +176,17 @@ struct MongoDBPlugin: BuiltInDatabasePlugin {
         try client.run(bytes, in: database)
       }
     } catch {
-      if let ignoredCode, error.code == ignoredCode { return }
+      if ignoredCodes.contains(error.code) { return false }
       throw error.databaseError(hasBegun: hasBegun)
     }
+    return true
   }
 }
 
 /// The codes are in MongoDB's list of error codes.
 extension MongoDBError {
   fileprivate static let userNotFound = 11
+  fileprivate static let unauthorized: Int = 13
   private static let userExists: Int = 51003
 
   /// The server stops or loses its role as the primary, or the time limit has passed.

@@ -38,6 +38,6 @@ struct MongoDBRoles: Equatable {
     return name.isEmpty ? defaultDatabase : name
   }
 
-  /// The database from which a revocation deletes the user: the member `db` of the first revocation statement.
-  static func database(ofRevocation statements: [String]) -> String { database(object(statements)) }
+  /// The member `db` of the first statement, of a creation or a revocation. Nil if there is no statement.
+  static func database(in statements: [String]) -> String? { object(statements).map(database) }
 }

@@ -129,10 +129,17 @@ protocol BuiltInDatabasePlugin: DatabasePlugin {
   /// - Parameter template: nil for the connection's template.
   func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String
 
+  /// The database to which a new user will belong. Nil if users belong to the whole server.
+  func database(ofUserCreatedBy statements: [String]) -> String?
+
   /// Creates the user with the role's statements, completely or not at all.
   /// - Throws: `DatabaseError`. If `isOutcomeUnknown` is set, the user may exist.
   /// - Returns: nil if no user has this name afterwards, because the statements have changed a fixed account instead.
   func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser?
+}
+
+extension BuiltInDatabasePlugin {
+  func database(ofUserCreatedBy statements: [String]) -> String? { nil }
 }
 
 extension DatabasePlugin {

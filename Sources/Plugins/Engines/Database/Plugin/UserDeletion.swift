@@ -14,4 +14,8 @@ struct UserDeletion: Sendable {
   var isOwn: Bool
   /// False for the cleanup of a creation that has failed. Nobody has asked for that, so it must drop no data.
   var hasLease: Bool
+  /// See `LeasedUser.database`.
+  var database: String?
+  /// Those that the user's role has now, which need not be the ones that have created the user.
+  var creationStatements: [String] = []
 }

@@ -31,9 +31,10 @@ import Testing
     #expect(throws: DatabaseError.self) { try MongoDBRoles([text]) }
   }
 
-  @Test func revocationsNameTheDatabase() {
-    #expect(MongoDBRoles.database(ofRevocation: []) == "admin")
-    #expect(MongoDBRoles.database(ofRevocation: [#"{"db": "shop"}"#, "?"]) == "shop")
+  @Test func statementsNameTheDatabase() {
+    #expect(MongoDBRoles.database(in: []) == nil)
+    #expect(MongoDBRoles.database(in: [#"{"roles": ["read"]}"#]) == "admin")
+    #expect(MongoDBRoles.database(in: [#"{"db": "shop"}"#, "?"]) == "shop")
   }
 
   /// Operators escape the login for the URL, so a rotation does the same.

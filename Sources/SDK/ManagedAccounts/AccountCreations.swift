@@ -64,6 +64,13 @@ package final class AccountCreations: Sendable {
     return reply
   }
 
+  /// The accounts that may exist without a lease, because their creation is running or was interrupted.
+  package func accounts() throws -> [JSONObject] {
+    try context.storage.list(Self.folder).compactMap { id in
+      try context.storage.get(Self.folder + id).flatMap { CreationRecord(bytes: $0.bytes)?.account }
+    }
+  }
+
   /// Cleans up after a failed creation: at once if the other system responds, otherwise in the background.
   private func abandon(_ id: String, _ account: JSONObject, after error: any Error, _ delete: Deletion) {
     if let error = error as? any AccountFailure {

@@ -55,6 +55,18 @@ class TestConnections:
         root.request("DELETE", f"{database.path}/config/main")
         assert root.answer("DELETE", database.catalog_path).status == 204
 
+    def test_a_deleted_connection_keeps_its_plugin_until_its_last_lease_has_ended(self, root, database):
+        with futures.ThreadPoolExecutor() as pool, database.hanging("create user"):
+            creation = pool.submit(database.new_user)
+            database.await_call("create user")
+            root.request("DELETE", f"{database.path}/config/main")
+        lease = creation.result()
+        assert "its leases" in error_of(root.answer("DELETE", database.catalog_path))
+        assert revoke(root, lease).status == 204
+        assert lease["data"]["username"] not in database.accounts
+        assert root.answer("DELETE", database.catalog_path).status == 204
+        eventually(lambda: not any(is_running(each["pid"]) for each in database.calls("start")), "all processes end")
+
     def test_another_namespace_cannot_use_the_plugin(self, root, shared):
         root.write("sys/namespaces/tenant")
         root.write("tenant/sys/mounts/db", type="database")

@@ -143,23 +143,21 @@ extension SystemEngine {
     }
     return try mounts.flatMap { mount in
       try namespace.connections(in: mount, ofPlugin: entry.name, for: call)
-        .filter { (try? catalog.select(.database, entry.name, version: $0.version)) == entry }.map(\.path)
+        .filter { (try? catalog.select(.database, entry.name, version: $0.version)) == entry }.map(\.description)
     }
   }
 }
 
 extension Namespace {
-  /// The connections of a database mount that use a plugin.
+  /// The connections of a database mount that use a plugin, also deleted ones that need it for their leases.
   func connections(
     in mount: MountEntry, ofPlugin plugin: String, for call: Call
-  ) throws -> [(path: String, version: String)] {
-    let folder = mount.requestPath + "config/"
-    let names = try ask(.list, folder, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    return try names.compactMap { name in
-      guard let record = try ask(.read, folder + name, for: call), record["plugin_name"]?.stringValue == plugin else {
-        return nil
-      }
-      return (folder + name, record["plugin_version"]?.stringValue ?? "")
+  ) throws -> [(description: String, version: String)] {
+    let connections = try ask(.read, mount.requestPath + "plugins/" + plugin, for: call)?["connections"]?.arrayValue
+    return (connections ?? []).map { connection in
+      let path = mount.requestPath + "config/" + (connection["name"]?.stringValue ?? "")
+      let note = connection["deleted"] == true ? " (deleted, but its leases have to be revoked first)" : ""
+      return (path + note, connection["plugin_version"]?.stringValue ?? "")
     }
   }
 }

@@ -18,7 +18,8 @@ package enum Database {
 struct DatabaseMount: Engine {
   static let names: NameForm = .exact
 
-  static let routes = connectionRoutes + rotationRoutes + roleRoutes + credentialRoutes + userRoutes + staticRoleRoutes
+  static let routes =
+    connectionRoutes + dependentRoutes + rotationRoutes + roleRoutes + credentialRoutes + userRoutes + staticRoleRoutes
 
   let context: MountContext
   let plugins: [DatabasePluginType]
@@ -28,8 +29,9 @@ struct DatabaseMount: Engine {
   let rotations = PasswordRotations()
   /// Names of connections whose root password is being rotated.
   let rotating: ConditionLocked<StringSet> = ConditionLocked([])
-  /// When the sessions that revocations have left open are tried next, and how often they have been.
-  let sessionWatch: Locked<(rounds: Int, next: Timestamp?)> = Locked((rounds: 0, next: nil))
+  let externalCreations: ExternalCreations = ExternalCreations()
+  let sessionRounds: Rounds
+  let erasureRounds: Rounds
   let restored: RestoreVerification
   let daily: DailyVerification
   let refused: RefusedLogins
@@ -39,6 +41,8 @@ struct DatabaseMount: Engine {
     self.context = context
     self.plugins = plugins
     creations = AccountCreations(context)
+    sessionRounds = Rounds(context, shortest: .seconds(2), longest: .seconds(30))
+    erasureRounds = Rounds(context, shortest: .seconds(1), longest: .minutes(5))
     restored = RestoreVerification(context)
     daily = DailyVerification(context)
     refused = RefusedLogins(context)
@@ -47,6 +51,8 @@ struct DatabaseMount: Engine {
   /// Prefixes of storage keys.
   enum Folder {
     static let connections = "connections/"
+    /// The connections that were deleted, but are kept for their leases.
+    static let deletedConnections: String = "deleted-connections/"
     static let roles = "roles/"
     static let staticRoles = "static-roles/"
     /// The new password of each unfinished root rotation, by connection name.
@@ -61,7 +67,9 @@ struct DatabaseMount: Engine {
 
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
-    let parts = [finishRootRotations, cleanUpCreations, rotateStaticRoles, endOpenSessions]
+    let parts = [
+      finishRootRotations, cleanUpCreations, rotateStaticRoles, endOpenSessions, eraseDeletedConnections,
+    ]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
         context.log(
@@ -87,9 +95,19 @@ struct DatabaseMount: Engine {
 
   // MARK: Connections
 
+  typealias StoredConnection = (record: ConnectionRecord, stored: StoredValue)
+
   /// The stored connection. Nil if it does not exist.
-  func connection(_ name: String) throws -> (record: ConnectionRecord, stored: StoredValue)? {
-    guard let stored = try storage.get(Folder.connections + name) else { return nil }
+  func connection(_ name: String) throws -> StoredConnection? { try connection(name, in: Folder.connections) }
+
+  /// The same, or else the deleted connection that is kept for its leases. Nothing new may be created with it.
+  func connectionOfLeases(_ name: String) throws -> StoredConnection? {
+    // Between the first two reads, a new connection can replace the deleted one.
+    try connection(name) ?? connection(name, in: Folder.deletedConnections) ?? connection(name)
+  }
+
+  private func connection(_ name: String, in folder: String) throws -> StoredConnection? {
+    guard let stored = try storage.get(folder + name) else { return nil }
     return (try ConnectionRecord(encoded: stored.bytes), stored)
   }
 
@@ -110,22 +128,29 @@ struct DatabaseMount: Engine {
 
   /// The database of the connection. Opens it if necessary.
   /// - Throws: `DatabaseError` if the connection does not exist or cannot be opened.
-  func database(_ name: String) throws -> any DatabasePlugin {
-    guard let (record, stored) = try connection(name) else { throw DatabaseError(Self.connectionNotFound(name)) }
+  func database(_ name: String) throws -> any DatabasePlugin { try cachedDatabase(name, connection(name)) }
+
+  /// The same for `connectionOfLeases`.
+  func databaseOfLeases(_ name: String) throws -> any DatabasePlugin {
+    try cachedDatabase(name, connectionOfLeases(name))
+  }
+
+  private func cachedDatabase(_ name: String, _ connection: StoredConnection?) throws -> any DatabasePlugin {
+    guard let (record, stored) = connection else { throw DatabaseError(Self.connectionNotFound(name)) }
     return try databases.database(name, at: stored.index) { () throws(DatabaseError) in
       try open(record, brake: try brake(record))
     }
   }
 
-  /// The same for a check.
+  /// The same as `databaseOfLeases`, for a check.
   /// - Throws: `DatabaseError` if the database has refused the connection's password.
   func databaseForCheck(_ name: String) throws -> any DatabasePlugin {
     if let objection = try brake(name)?.objectionToCheck { throw DatabaseError(objection, isUnavailable: true) }
-    return try database(name)
+    return try databaseOfLeases(name)
   }
 
   /// Nil if the connection does not exist.
-  func brake(_ name: String) throws -> LoginBrake? { try connections[name].get().map(brake) }
+  func brake(_ name: String) throws -> LoginBrake? { try connectionOfLeases(name).map { try brake($0.record) } }
 
   /// Connections with the same server and login share a brake.
   func brake(_ record: ConnectionRecord) throws(DatabaseError) -> LoginBrake {

@@ -353,10 +353,18 @@ def test_a_rotation_ends_no_session(mount):
     assert session.works()
 
 
-def test_deleting_a_connection_with_leases_warns(mount):
-    mount.user()
+def test_a_deleted_connection_reports_the_open_sessions_of_its_last_lease(mount):
+    user = mount.user(revocation="SELECT 1")
+    mount.database.query(f'revoke "{user.username}" from coffer; grant coffer to "{user.username}"')
+    session = mount.session(user)
     assert "still has 1 lease" in mount.warnings_of("delete", f"{mount.path}/config/main")
     mount.ask("GET", f"{mount.path}/config/main", expected=[404])
+    mount.end(user)
+    assert mount.problems() == [f"sessions_open:{mount.path}/config/main"]
+    mount.database.query("grant pg_signal_backend to coffer")
+    mount.closing.callback(mount.database.query, "revoke pg_signal_backend from coffer")
+    eventually(lambda: not mount.problems(), "the engine uses its new right")
+    assert not session.works()
 
 
 def test_the_cleanup_of_a_user_without_a_lease_drops_nothing(mount):

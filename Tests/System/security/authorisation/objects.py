@@ -16,7 +16,8 @@ UNLISTED = {
 # Routes with a variable in their path, but without an object for it.
 WITHOUT_OBJECT = {
     r".*\{exported\}|sys/tools/.*|transit/(random|hash)/.*": "the variable is an option, and no name",
-    r"database/reload/.*|sys/(config/reload|events|pprof|plugins|internal/inspect)/.*": "names a part of the program",
+    r"database/(reload|plugins)/.*": "names a part of the program",
+    r"sys/(config/reload|events|pprof|plugins|internal/inspect)/.*": "names a part of the program",
     r"sys/(loggers|well-known)/.*": "names a part of the program",
     r"sys/config/watchers/.*": "a report, which cannot be read back by its name",
     r"sys/held-secrets/.*": "a report, of which a token gets only the paths that it may read",

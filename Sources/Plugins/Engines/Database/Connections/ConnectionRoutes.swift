@@ -13,7 +13,9 @@ extension DatabaseMount {
       summary: "A connection to a database",
       help: """
         A write changes only the fields that it names. All other fields belong to the plugin: connection_url, \
-        username, password, username_template and so on.
+        username, password, username_template and so on. A deleted connection issues and renews nothing, but its \
+        login is kept for revocations until its last lease has ended. A new connection of that name takes over the \
+        leases.
         """,
       [
         .read: { mount, call in try mount.readConnection(call) },
@@ -37,30 +39,6 @@ extension DatabaseMount {
     return .data(record.responseData(urlFormat(record)))
   }
 
-  private func deleteConnection(_ call: Call) throws -> Reply {
-    let name = call.capture("name")
-    let leases = try connections[name].exists() ? leasedUsers(of: name).count : 0
-    let sessions = try watchedSessions[name].get()
-    try betweenRootRotations(of: name) {
-      try storage.transaction { transaction in
-        transaction.delete(Folder.connections + name)
-        transaction.delete(Folder.rootRotations + name)
-        transaction.delete(watchedSessions[name].key)
-        report(ofConnection: name).delete(in: &transaction)
-      }
-    }
-    rotations.conflicts.invalidate()
-    databases.close(name)
-    let warning =
-      "The connection still has \(leases) lease\(leases == 1 ? "" : "s"). Their users keep their access until you write a "
-      + "connection with this name again, or delete them in the database."
-    var warnings = leases == 0 ? [] : [warning]
-    if let sessions {
-      warnings.append("Sessions of revoked users may still be open, and nothing ends them now: " + sessions.description)
-    }
-    return Reply(.none, warnings: warnings, status: 204).reporting(Self.event("config-delete", "config/", name))
-  }
-
   private func resetConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard try connection(name) != nil else { throw EngineError.list(status: 400, [Self.connectionNotFound(name)]) }
@@ -76,7 +54,8 @@ extension DatabaseMount {
   private func reloadPlugin(_ call: Call) throws -> Reply {
     let plugin = call.capture("plugin_name")
     let names = try storage.list(Folder.connections).filter { try connection($0)?.record.pluginName == plugin }
-    for name in names { databases.close(name) }
+    let deleted = try deletedConnections.names().filter { try deletedConnections[$0].get()?.pluginName == plugin }
+    for name in names + deleted { databases.close(name) }
     return .data(["connections": .strings(names), "count": .int(names.count)])
       .reporting(Self.event("reload", "reload/", plugin, isModified: false))
   }
@@ -117,7 +96,10 @@ extension DatabaseMount {
     var batch = WriteBatch()
     batch.put(Folder.connections + name, record.encoded)
     // An interrupted rotation of the previous password is obsolete once the operator sets a new one.
-    if call.fields["password"] != nil { batch.delete(Folder.rootRotations + name) }
+    let replacesPassword = existing == nil || call.fields["password"] != nil
+    if replacesPassword { batch.delete(Folder.rootRotations + name) }
+    // A new connection takes over the leases of a deleted one.
+    if existing == nil { batch.delete(deletedConnections[name].key) }
     // Of two concurrent writes, one fails: it was computed from a record that the other one has replaced.
     let key = Folder.connections + name
     batch.preconditions = [existing.map { .unchanged(key: key, since: $0.stored.index) } ?? .absent(key: key)]
@@ -127,14 +109,14 @@ extension DatabaseMount {
         _ = try storage.commit(batch)
       }
     }
-    let changesLogin = call.fields["password"] != nil || record.rootUsername != existing?.record.rootUsername
-    if existing != nil, changesLogin { try betweenRootRotations(of: name, commit) } else { try commit() }
-    if call.fields["password"] != nil {
+    let changesLogin = replacesPassword || record.rootUsername != existing?.record.rootUsername
+    if changesLogin { try betweenRootRotations(of: name, commit) } else { try commit() }
+    if replacesPassword {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }
     // A warning of 0.5.0 names no sessions, so nothing else would end it.
     try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
-    if try watchedSessions[name].exists() { watchSessionsSoon() }
+    if try watchedSessions[name].exists() { sessionRounds.requestSoon() }
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)

@@ -38,6 +38,7 @@ extension ConnectionRecord: Record {
 
     connection.state(\.details, "details")
     connection.state(\.secrets, "secrets")
+    connection.state(\.isPasswordRotated, "password_rotated").stored(.unlessDefault)
     connection.rule { try $0.takePluginFields(from: $1) }
   }
 
@@ -50,6 +51,7 @@ extension ConnectionRecord: Record {
           throw .invalid("error creating database object: \(member.name) must be a string")
         }
         secrets[member.name] = SecretBytes(copying: text.utf8)
+        if member.name == "password" { isPasswordRotated = false }
       } else {
         details[member.name] = member.value
       }

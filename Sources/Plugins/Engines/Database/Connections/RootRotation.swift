@@ -24,11 +24,16 @@ extension DatabaseMount {
 
   /// Runs `body` with a connection's database. That refuses new logins from a rotation's change until the new password
   /// is stored, so a failure that has changed nothing waits for a running rotation, and is tried once more after one.
-  func outlastingRootRotation<R>(of name: String, _ body: (any DatabasePlugin) throws -> R) throws -> R {
-    let before = try storage.get(Folder.connections + name)?.index
+  func outlastingRootRotation<R>(
+    of name: String, opening database: (String) throws -> any DatabasePlugin, _ body: (any DatabasePlugin) throws -> R
+  ) throws -> R {
+    func version() throws -> CommitIndex? {
+      try (storage.get(connections[name].key) ?? storage.get(deletedConnections[name].key))?.index
+    }
+    let before = try version()
     do { return try body(database(name)) } catch let error as DatabaseError where !error.isOutcomeUnknown {
       _ = rotating.wait(atMost: Self.waitForRotation) { $0.contains(name) ? nil : true }
-      guard try storage.get(Folder.connections + name)?.index != before else { throw error }
+      guard try version() != before else { throw error }
       return try body(database(name))
     }
   }
@@ -109,7 +114,7 @@ extension DatabaseMount {
   /// - Returns: why it has to be tried again.
   private func finishRootRotation(_ name: String) throws -> String? {
     guard let intent = try storage.get(Folder.rootRotations + name) else { return nil }
-    guard let (record, stored) = try connection(name) else {
+    guard let (record, stored) = try connectionOfLeases(name) else {
       try storage.transaction { try forgetRootRotation(name, in: &$0) }
       return nil
     }
@@ -187,14 +192,15 @@ private struct RootPassword: RotationTarget {
 
   /// Connections to several databases of a server often share a login, so all of them get its new password.
   func publish(unverifiedReason: String?) throws {
-    let names = try mount.connections.names().filter { $0 == name || sharesLogin($0) }
+    let names = try (mount.connections.names() + mount.deletedConnections.names())
+      .filter { $0 == name || sharesLogin($0) }
     try mount.storage.transaction { transaction in
-      for name in names {
-        guard var record = try mount.connections[name].get(in: &transaction),
-          record.rootUsername == connection.rootUsername
+      for stored in names.flatMap({ [mount.connections[$0], mount.deletedConnections[$0]] }) {
+        guard var record = try stored.get(in: &transaction), record.rootUsername == connection.rootUsername
         else { continue }
         record.setLogin(password: password, mount.urlFormat(record))
-        mount.connections[name].put(record, in: &transaction)
+        record.isPasswordRotated = true
+        stored.put(record, in: &transaction)
       }
       try mount.forgetRootRotation(name, in: &transaction)
     }
@@ -203,10 +209,10 @@ private struct RootPassword: RotationTarget {
 
   /// The address is compared first, so that the password never goes to another server.
   private func sharesLogin(_ other: String) -> Bool {
-    guard let record = try? mount.connections[other].get(), record.usesStoredPassword,
+    guard let record = try? mount.connectionOfLeases(other)?.record, record.usesStoredPassword,
       record.secrets["password"] == connection.secrets["password"],
-      let own = try? mount.database(name).ownAccount,
-      let theirs = try? mount.database(other).ownAccount
+      let own = try? mount.databaseOfLeases(name).ownAccount,
+      let theirs = try? mount.databaseOfLeases(other).ownAccount
     else { return false }
     return own.overlaps(theirs) && own.servers == theirs.servers
       && mount.verifyLogin(record, password: password) == .works

@@ -72,7 +72,7 @@ extension DatabaseMount {
     let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, now: now, delete: deleteNewUser) {
       var created = leased
-      let actual = try outlastingRootRotation(of: role.connection) {
+      let actual = try outlastingRootRotation(of: role.connection, opening: self.database) {
         try ($0 as? any BuiltInDatabasePlugin ?? database).createUser(user)
       }
       if let actual, leased.isOwn == true {

@@ -65,10 +65,12 @@ extension DatabaseMount {
     // Use the role's current statements. If the role was deleted, use those of the lease.
     let role = try roles[user.role].get()
     if let role { user.revocationStatements = role.revocationStatements }
+    // Also after a failure, because the lease may be deleted by force.
+    defer { noteEndOfLease(of: user) }
     var sessions: OpenSessions?
     do {
       try creations.revoke(lease) { _ in
-        try outlastingRootRotation(of: user.connection) { database in
+        try outlastingRootRotation(of: user.connection, opening: databaseOfLeases) { database in
           var deletion = user.deletion(in: database, leasedAt: lease.issued)
           deletion.creationStatements = role?.creationStatements ?? []
           try database.deleteUser(deletion, leaving: &sessions)
@@ -87,7 +89,7 @@ extension DatabaseMount {
   }
 
   func remainder(of lease: LeaseRequest) -> String? {
-    guard let user = try? user(of: lease), let database = try? database(user.connection),
+    guard let user = try? user(of: lease), let database = try? databaseOfLeases(user.connection),
       database.keepsSessions(ofOwnUser: user.deletion(in: database, leasedAt: lease.issued).isOwn)
     else { return nil }
     return "the open sessions of \(user.username)" + (database is ExternalPlugin ? " (not checked)" : "")
@@ -104,7 +106,7 @@ extension DatabaseMount {
     guard LeasedUser.creationSchema.read(account, into: &user) else {
       throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
     }
-    let database = try database(user.connection)
+    let database = try databaseOfLeases(user.connection)
     let deletion = user.deletion(in: database, leasedAt: nil)
     // The creation may have failed because the user of another lease has this name.
     if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }

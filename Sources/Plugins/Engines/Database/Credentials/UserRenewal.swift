@@ -26,7 +26,7 @@ extension DatabaseMount {
     let database: any DatabasePlugin
     do { database = try self.database(user.connection) } catch let error as DatabaseError { throw error.leaseFailure }
     do {
-      try outlastingRootRotation(of: user.connection) {
+      try outlastingRootRotation(of: user.connection, opening: self.database) {
         try $0.updateUser(user.username, .expiration(now + granted.ttl + Self.grace), statements: role.renewStatements)
       }
     } catch let error as DatabaseError {

@@ -25,7 +25,13 @@ extension DatabaseMount {
     let password = try newPassword(policy: policy, connection: connection)
     let subject = UsernameSubject(
       displayName: call.principal?.displayName ?? "", roleName: call.capture("name"), now: call.now)
-    let username = try plugin.createUser(for: subject, password: password, expiration: end, role: role)
+    let username = try externalCreations.run(in: role.connection, clock: context.clock) {
+      // An earlier deletion has not seen this creation.
+      guard try connections[role.connection].exists() else {
+        throw DatabaseError(Self.connectionNotFound(role.connection))
+      }
+      return try plugin.createUser(for: subject, password: password, expiration: end, role: role)
+    }
     let user = LeasedUser(
       username: username, role: subject.roleName, connection: role.connection,
       revocationStatements: role.revocationStatements, isOwn: true)

@@ -4,20 +4,12 @@ internal import StorageAPI
 
 /// Reports the sessions that outlast a revocation, and keeps trying to end them until they are gone.
 extension DatabaseMount {
-  private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .seconds(30))
-
   var watchedSessions: StoredCollection<WatchedSessions> { StoredCollection(storage, Folder.openSessions) }
 
   /// - Parameter sessions: nil if the user has none any more.
   func note(_ sessions: OpenSessions?, of username: String, in connection: String) throws {
     try changeWatchedSessions(of: connection) { $0.set(sessions, of: username) }
-    if sessions != nil { watchSessionsSoon() }
-  }
-
-  func watchSessionsSoon() {
-    let next = context.clock.now() + Self.backoff.pause(afterFailures: 1)
-    sessionWatch.withLock { $0 = (rounds: 1, next: min($0.next ?? next, next)) }
-    context.requestWork(next)
+    if sessions != nil { sessionRounds.requestSoon() }
   }
 
   func sessionProblems() throws -> [EngineProblem] {
@@ -28,7 +20,11 @@ extension DatabaseMount {
 
   /// Returns when to try again.
   func endOpenSessions(now: Timestamp) throws -> Timestamp? {
-    if let next = sessionWatch.withLock({ $0.next }), now < next, next - now <= .minutes(1) { return next }
+    try sessionRounds.run(now: now, endWatchedSessions)
+  }
+
+  /// - Returns: whether there were any.
+  private func endWatchedSessions() throws -> Bool {
     var hasOpenSessions = false
     for name in try watchedSessions.names() {
       guard let users = try watchedSessions[name].get()?.users, !users.isEmpty else { continue }
@@ -49,11 +45,7 @@ extension DatabaseMount {
         // The sessions stay reported while their database cannot be asked.
       }
     }
-    return sessionWatch.withLock { watch in
-      watch.rounds += 1
-      watch.next = hasOpenSessions ? now + Self.backoff.pause(afterFailures: watch.rounds) : nil
-      return watch.next
-    }
+    return hasOpenSessions
   }
 
   private func changeWatchedSessions(of connection: String, _ change: (inout WatchedSessions) -> Void) throws {

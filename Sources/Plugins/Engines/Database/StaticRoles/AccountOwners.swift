@@ -6,6 +6,8 @@ internal import StorageAPI
 /// because a password rotation by one role or connection would lock out the others.
 struct AccountOwners {
   private var databases: StringMap<any DatabasePlugin> = [:]
+  /// The accounts that deleted connections need for their leases.
+  private var kept: StringMap<DatabaseAccount> = [:]
   /// The static roles with their accounts, keyed by the account's username.
   private var roles: StringMap<[(name: String, account: DatabaseAccount)]> = [:]
 
@@ -13,6 +15,7 @@ struct AccountOwners {
   /// used.
   init(_ mount: DatabaseMount) throws {
     for name in try mount.connections.names() { databases[name] = try? mount.database(name) }
+    for name in try mount.deletedConnections.names() { kept[name] = try? mount.databaseOfLeases(name).ownAccount }
     let unfinished: StoredCollection<RotationIntent> = mount.rotationIntents
     for name in StringSet(try mount.staticRoles.names() + unfinished.names()).sorted() {
       do {
@@ -49,6 +52,9 @@ struct AccountOwners {
   }
 
   private func conflict(_ name: String, _ account: DatabaseAccount) -> String? {
+    if let deleted = kept.filter({ $0.value.overlaps(account) }).keys.min() {
+      return "the deleted connection \"\(deleted)\" logs in as \"\(account.name)\" until its last lease has ended"
+    }
     let connection: String? = databases.filter { $0.value.ownAccount.overlaps(account) }.keys.sorted().first
     return connection.map { Self.dependency(of: $0, on: account.name) } ?? rival(for: account, except: name)
   }

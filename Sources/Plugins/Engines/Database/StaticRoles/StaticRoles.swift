@@ -9,6 +9,10 @@ extension DatabaseMount {
 
   var staticRoles: StoredCollection<StaticRoleRecord> { StoredCollection(storage, Folder.staticRoles) }
 
+  func staticRoleNames(of connection: String) throws -> [String] {
+    try staticRoles.names().filter { try staticRoles[$0].get()?.connection == connection }
+  }
+
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateStaticRoles(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) { try fillQueue(now) }

@@ -31,6 +31,7 @@ struct DatabaseMount: Engine {
   let rotating: ConditionLocked<StringSet> = ConditionLocked([])
   let externalCreations: ExternalCreations = ExternalCreations()
   let sessionRounds: Rounds
+  let saveRounds: Rounds
   let erasureRounds: Rounds
   let restored: RestoreVerification
   let daily: DailyVerification
@@ -42,6 +43,7 @@ struct DatabaseMount: Engine {
     self.plugins = plugins
     creations = AccountCreations(context)
     sessionRounds = Rounds(context, shortest: .seconds(2), longest: .seconds(30))
+    saveRounds = Rounds(context, shortest: .seconds(2), longest: .seconds(30))
     erasureRounds = Rounds(context, shortest: .seconds(1), longest: .minutes(5))
     restored = RestoreVerification(context)
     daily = DailyVerification(context)
@@ -61,6 +63,8 @@ struct DatabaseMount: Engine {
     static let staticRotations = "static-rotations/"
     /// `WatchedSessions`, by connection name.
     static let openSessions: String = "open-sessions/"
+    /// `SavedUsers`, by connection name.
+    static let savedUsers: String = "saved-users/"
   }
 
   var workChangesOtherSystems: Bool { true }
@@ -68,7 +72,7 @@ struct DatabaseMount: Engine {
   func work(now: Timestamp) throws -> Timestamp? {
     // An error in one task must not prevent the others.
     let parts = [
-      finishRootRotations, cleanUpCreations, rotateStaticRoles, endOpenSessions, eraseDeletedConnections,
+      finishRootRotations, cleanUpCreations, rotateStaticRoles, endOpenSessions, repeatSaves, eraseDeletedConnections,
     ]
     let times = parts.map { part -> Timestamp? in
       do { return try part(now) } catch {
@@ -85,7 +89,7 @@ struct DatabaseMount: Engine {
 
   func problems() throws -> [EngineProblem] {
     try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems() + pluginProblems
-      + rotations.conflicts.problems { try AccountOwners(self).conflicts }
+      + savingProblems() + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
 
   func close() {

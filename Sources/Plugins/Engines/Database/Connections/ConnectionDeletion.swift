@@ -89,6 +89,9 @@ extension DatabaseMount {
     if let sessions = try watchedSessions[name].get() {
       warnings.append("Sessions of revoked users may still be open, and nothing ends them now: " + sessions.description)
     }
+    if let revoked = try savedUsers[name].get()?.revoked, !revoked.isEmpty {
+      warnings.append("A restart of the database brings back \(revoked.count) revoked users until you run ACL SAVE.")
+    }
     return warnings
   }
 
@@ -99,6 +102,7 @@ extension DatabaseMount {
       guard try transaction.get(connections[name].key) == nil else { return }
       transaction.delete(Folder.rootRotations + name)
       transaction.delete(watchedSessions[name].key)
+      transaction.delete(savedUsers[name].key)
       report(ofConnection: name).delete(in: &transaction)
     }
   }

@@ -117,6 +117,7 @@ extension DatabaseMount {
     // A warning of 0.5.0 names no sessions, so nothing else would end it.
     try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
     if try watchedSessions[name].exists() { sessionRounds.requestSoon() }
+    if try savedUsers[name].exists() { saveRounds.requestSoon() }
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)

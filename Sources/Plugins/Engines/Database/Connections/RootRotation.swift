@@ -82,7 +82,8 @@ extension DatabaseMount {
       throw DatabaseError("failed to update user: " + reason).response
     }
     context.probes.noteSuccess(name)
-    return .none.reporting(Self.event("root-rotate", "rotate-root/", name, dataFolder: "config/"))
+    return Reply(.none, warnings: try savingWarnings(of: name), status: 204)
+      .reporting(Self.event("root-rotate", "rotate-root/", name, dataFolder: "config/"))
   }
 
   func report(ofConnection name: String) -> RotationReport {
@@ -192,6 +193,7 @@ private struct RootPassword: RotationTarget {
 
   /// Connections to several databases of a server often share a login, so all of them get its new password.
   func publish(unverifiedReason: String?) throws {
+    try save()
     let names = try (mount.connections.names() + mount.deletedConnections.names())
       .filter { $0 == name || sharesLogin($0) }
     try mount.storage.transaction { transaction in
@@ -205,6 +207,15 @@ private struct RootPassword: RotationTarget {
       try mount.forgetRootRotation(name, in: &transaction)
     }
     names.forEach(mount.databases.close)
+  }
+
+  /// The stored password no longer works, so this logs in with the new one.
+  private func save() throws {
+    var renewed = connection
+    renewed.setLogin(password: password, mount.urlFormat(connection))
+    guard !isExternal, let database = try? mount.open(renewed) else { return }
+    defer { database.close() }
+    try mount.saveRotation(in: database, of: name)
   }
 
   /// The address is compared first, so that the password never goes to another server.

@@ -68,12 +68,14 @@ extension DatabaseMount {
     // Also after a failure, because the lease may be deleted by force.
     defer { noteEndOfLease(of: user) }
     var sessions: OpenSessions?
+    var savingWarning: String?
     do {
       try creations.revoke(lease) { _ in
         try outlastingRootRotation(of: user.connection, opening: databaseOfLeases) { database in
           var deletion = user.deletion(in: database, leasedAt: lease.issued)
           deletion.creationStatements = role?.creationStatements ?? []
           try database.deleteUser(deletion, leaving: &sessions)
+          savingWarning = try saveRevocation(of: deletion, in: database, of: user.connection)
         }
       }
     } catch {
@@ -85,7 +87,7 @@ extension DatabaseMount {
     context.probes.noteSuccess(user.connection)
     // Most revocations have no client that could read a warning.
     try note(sessions, of: user.username, in: user.connection)
-    return sessions?.warning
+    return sessions?.warning ?? savingWarning
   }
 
   func remainder(of lease: LeaseRequest) -> String? {

@@ -138,6 +138,16 @@ protocol BuiltInDatabasePlugin: DatabasePlugin {
   func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser?
 }
 
+/// A database that forgets the changes of its users at a restart, unless it is told to save them. See `UserSaving`.
+protocol VolatileDatabasePlugin: DatabasePlugin {
+  /// Identifies the server.
+  var address: String { get }
+
+  /// Saves all users, also those of other connections.
+  /// - Parameter revoked: users to delete first, because a restart may have brought them back.
+  func saveUsers(without revoked: [String]) throws(DatabaseError)
+}
+
 extension BuiltInDatabasePlugin {
   func database(ofUserCreatedBy statements: [String]) -> String? { nil }
 }

@@ -15,7 +15,7 @@ extension RedisConnection: PooledConnection {
 }
 
 /// `redis-database-plugin`. Its users are those of the access control lists of Redis and Valkey.
-struct RedisPlugin: BuiltInDatabasePlugin {
+struct RedisPlugin: BuiltInDatabasePlugin, VolatileDatabasePlugin {
   static let type = named("redis-database-plugin")
   /// OpenBao's name for the same plugin.
   static let valkeyType = named("valkey-database-plugin")
@@ -120,6 +120,19 @@ struct RedisPlugin: BuiltInDatabasePlugin {
       // Has no effect on a user that does not exist, so it can be repeated.
       try pool.withConnection(begin: { (connection) throws(RedisError) in
         try connection.send(["ACL", "DELUSER", user.name], timeout: Self.commandTimeout)
+      }) { _ in }
+    } catch { throw error.databaseError(hasBegun: true) }
+  }
+
+  var address: String { "\(details.host):\(details.port)" }
+
+  /// Never with `CONFIG REWRITE`, which would also make every other setting of the running server permanent.
+  func saveUsers(without revoked: [String]) throws(DatabaseError) {
+    do throws(RedisError) {
+      // Both commands can be repeated.
+      try pool.withConnection(begin: { (connection) throws(RedisError) in
+        if !revoked.isEmpty { try connection.send(["ACL", "DELUSER"] + revoked, timeout: Self.commandTimeout) }
+        try connection.send(["ACL", "SAVE"], timeout: Self.commandTimeout)
       }) { _ in }
     } catch { throw error.databaseError(hasBegun: true) }
   }

@@ -53,7 +53,7 @@ extension DatabaseMount {
     guard let reason = outcome.failure else {
       context.report(Self.event("rotate", "rotate-role/", name, dataFolder: "static-creds/"))
       if !role.isSelfManaged { context.probes.noteSuccess(role.connection) }
-      return outcome.warnings
+      return try outcome.warnings + savingWarnings(of: role.connection)
     }
     if pending != nil, !outcome.isUnfinished { return try rotate(name, creating: newRole) }
     context.report(Self.event("rotate-fail", "rotate-role/", name, dataFolder: "static-creds/", isModified: false))
@@ -146,6 +146,9 @@ private struct StaticPassword: RotationTarget {
   mutating func chooseAgain() throws { intent.password = try mount.newPassword(for: intent.role, connection) }
 
   func publish(unverifiedReason: String?) throws {
+    if let database = try? mount.databaseOfLeases(intent.role.connection) {
+      try mount.saveRotation(in: database, of: intent.role.connection)
+    }
     let due = try mount.storage.transaction { transaction in
       var role = try mount.staticRoles[name].get(in: &transaction) ?? intent.role
       role.previousPassword = unverifiedReason == nil ? nil : role.password

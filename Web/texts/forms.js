@@ -87,6 +87,29 @@ export const forms = {
   deleteHint: 'This cannot be undone.',
   deleteLogin: 'This cannot be undone. Tokens that were issued stay valid until they expire.',
   deleteKey: 'Everything that depends on it stops working. This cannot be undone.',
+  deleteConnection: {
+    /** @param {number} count */
+    leases: (count) =>
+      `${count === 1 ? '1 lease stays' : `${count} leases stay`} valid, but cannot be renewed. Coffer still revokes ` +
+      'each user when its lease ends. A new connection of this name takes over the leases.',
+    noLeases: 'It has no leases.',
+    /** @param {string[]} names */
+    roles: (names) => `These roles stop issuing credentials: ${names.join(', ')}.`,
+    /** @param {string[]} names */
+    staticRoles: (names) => `These static roles stop rotating and serving their passwords: ${names.join(', ')}.`,
+    rotated: 'Its password was rotated, so only Coffer knows it.',
+    perhapsRotated: 'If its password was rotated, only Coffer knows it.',
+    /** @param {boolean} hasLeases */
+    erased: (hasLeases) =>
+      `Coffer erases it ${hasLeases ? 'after the last lease' : 'now'}. To connect as that user again, set a new ` +
+      'password in the database.',
+    unknown: [
+      'Your policies do not let you see its leases and roles.',
+      'Leases stay valid, but cannot be renewed. Coffer still revokes each user when its lease ends.',
+      'Its roles stop issuing credentials, and its static roles stop rotating and serving their passwords.',
+      'If its password was rotated, only Coffer knows it. Coffer erases it once no lease is left.',
+    ],
+  },
   /** @param {string} name */
   deleted: (name) => `Deleted ${name}`,
 

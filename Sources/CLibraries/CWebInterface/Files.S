@@ -59,6 +59,7 @@
   FILE("parts/forms/as-code.js") \
   FILE("parts/forms/auth-kinds.js") \
   FILE("parts/forms/code-view.js") \
+  FILE("parts/forms/connection-deletion.js") \
   FILE("parts/forms/controls.js") \
   FILE("parts/forms/declarations.js") \
   FILE("parts/forms/deletion.js") \

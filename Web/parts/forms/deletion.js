@@ -5,7 +5,15 @@ import { forms as t } from '../../texts/forms.js';
 import { confirm } from '../confirm.js';
 import { confirmOwned } from '../ownership/owners.js';
 import { toast, warn } from '../toast.js';
+import { connectionConsequences } from './connection-deletion.js';
 import { pathOf } from './subject.js';
+
+/** @param {import('./subject.js').Location} location */
+function consequences(location) {
+  const { mount, kind } = location;
+  if (kind.block === 'database_connection') return connectionConsequences(pathOf(location));
+  return kind.isDangerous ? t.deleteKey : mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
+}
 
 /**
  * @param {import('./subject.js').Location} location
@@ -14,7 +22,7 @@ import { pathOf } from './subject.js';
  */
 export async function deleteObject(location, name) {
   const { isDangerous } = location.kind;
-  const text = isDangerous ? t.deleteKey : location.mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
+  const text = await consequences(location);
   if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete, name: isDangerous ? name : '' })))
     return false;
   if (!(await confirmOwned([{ path: pathOf(location), body: null }]))) return false;

@@ -54,7 +54,7 @@ extension DatabaseMount {
         != database.account(username, statements: []).name
       let leased = LeasedUser(
         username: username, role: name, connection: role.connection, revocationStatements: role.revocationStatements,
-        isOwn: isUnique)
+        isOwn: isUnique, database: database.database(ofUserCreatedBy: statements))
       let credential = try makeCredential(
         role.credential, username: username, connection: connection, now: call.now, until: end)
       return try create(
@@ -72,7 +72,7 @@ extension DatabaseMount {
     let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, now: now, delete: deleteNewUser) {
       var created = leased
-      let actual = try outlastingRootRotation(of: role.connection) {
+      let actual = try outlastingRootRotation(of: role.connection, opening: self.database) {
         try ($0 as? any BuiltInDatabasePlugin ?? database).createUser(user)
       }
       if let actual, leased.isOwn == true {

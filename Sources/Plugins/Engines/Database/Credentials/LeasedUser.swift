@@ -17,6 +17,8 @@ struct LeasedUser: Record {
   var number: Int64?
   /// See `CreatedUser.wasSeen`. Only for a user that is the lease's own.
   var wasSeen: Bool = false
+  /// The MongoDB database in which the user was created. Nil for leases of Vault and of releases before 0.7.0.
+  var database: String?
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
   /// For the record of a user that has no lease yet.
@@ -30,6 +32,7 @@ struct LeasedUser: Record {
       user.state(\.isOwn, "own_user").stored(.unlessDefault)
       user.state(\.number, "user_number").stored(.unlessDefault)
       user.state(\.wasSeen, "user_seen").stored(.unlessDefault)
+      user.state(\.database, "user_database").stored(.unlessDefault)
       // A lease of Vault must not be lost because of this member.
       user.state(\.revocationStatements, "revocation_statements")
         .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
@@ -41,7 +44,7 @@ struct LeasedUser: Record {
     UserDeletion(
       name: username, number: number, statements: revocationStatements,
       isOwn: isOwn ?? (database.isDefaultName(username, ofRole: role) || issued.map(isNamed) == true),
-      hasLease: issued != nil)
+      hasLease: issued != nil, database: self.database)
   }
 
   /// A name with the time of its lease was generated for that lease.
@@ -60,12 +63,19 @@ extension DatabaseMount {
   func revokeWithWarning(_ lease: LeaseRequest) throws -> String? {
     var user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
-    if let role = try roles[user.role].get() { user.revocationStatements = role.revocationStatements }
+    let role = try roles[user.role].get()
+    if let role { user.revocationStatements = role.revocationStatements }
+    // Also after a failure, because the lease may be deleted by force.
+    defer { noteEndOfLease(of: user) }
     var sessions: OpenSessions?
+    var savingWarning: String?
     do {
       try creations.revoke(lease) { _ in
-        try outlastingRootRotation(of: user.connection) { database in
-          try database.deleteUser(user.deletion(in: database, leasedAt: lease.issued), leaving: &sessions)
+        try outlastingRootRotation(of: user.connection, opening: databaseOfLeases) { database in
+          var deletion = user.deletion(in: database, leasedAt: lease.issued)
+          deletion.creationStatements = role?.creationStatements ?? []
+          try database.deleteUser(deletion, leaving: &sessions)
+          savingWarning = try saveRevocation(of: deletion, in: database, of: user.connection)
         }
       }
     } catch {
@@ -77,11 +87,11 @@ extension DatabaseMount {
     context.probes.noteSuccess(user.connection)
     // Most revocations have no client that could read a warning.
     try note(sessions, of: user.username, in: user.connection)
-    return sessions?.warning
+    return sessions?.warning ?? savingWarning
   }
 
   func remainder(of lease: LeaseRequest) -> String? {
-    guard let user = try? user(of: lease), let database = try? database(user.connection),
+    guard let user = try? user(of: lease), let database = try? databaseOfLeases(user.connection),
       database.keepsSessions(ofOwnUser: user.deletion(in: database, leasedAt: lease.issued).isOwn)
     else { return nil }
     return "the open sessions of \(user.username)" + (database is ExternalPlugin ? " (not checked)" : "")
@@ -98,7 +108,7 @@ extension DatabaseMount {
     guard LeasedUser.creationSchema.read(account, into: &user) else {
       throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
     }
-    let database = try database(user.connection)
+    let database = try databaseOfLeases(user.connection)
     let deletion = user.deletion(in: database, leasedAt: nil)
     // The creation may have failed because the user of another lease has this name.
     if !deletion.isOwn, try leasedUsers(of: user.connection).contains(user.username) { return }

@@ -47,6 +47,8 @@ package struct TokenEntry: Sendable, Equatable {
   var removedEntityID = ""
   /// For service tokens that another token has made. See `creatorID`.
   var recordedCreatorID: String?
+  /// For the same tokens. `TokenStore.originalLogin` works for all.
+  var recordedLogin: OriginalLogin?
   /// When the maker of the token logged in. `TokenStore.loginTime` works for all tokens.
   var inheritedLoginTime: Timestamp?
   package var type: TokenType

@@ -33,6 +33,10 @@ enum TokenRecord {
       w.name("cr")
       w.string(creator)
     }
+    if let login = entry.recordedLogin {
+      w.name("ol")
+      w.strings(login.texts)
+    }
     if let time = entry.inheritedLoginTime { number("li", time.nanoseconds) }
     if entry.type == .batch { number("b", 1) }
     number("t", entry.ttl.nanoseconds)
@@ -99,6 +103,7 @@ enum TokenRecord {
       case "ep": entry.isEntityVerified = value.integer == 1
       case "re": entry.removedEntityID = value.text
       case "cr": entry.recordedCreatorID = value.stringValue
+      case "ol": entry.recordedLogin = OriginalLogin(texts: value.list)
       case "li": entry.inheritedLoginTime = value.time
       case "b": entry.type = value.integer == 1 ? .batch : .service
       case "t": entry.ttl = value.span

@@ -122,6 +122,7 @@ extension TokenStore {
       identityPolicies = aliased.policies
     }
     if draft.entry.type == .service { draft.entry.recordedCreatorID = parent.creatorID }
+    if draft.entry.type == .service { draft.entry.recordedLogin = try originalLogin(of: parent) }
     let id = request.id.flatMap { $0.isEmpty || draft.entry.type == .batch ? nil : $0 }
     return try issue(
       draft.entry, id: id, parent: draft.isOrphan ? nil : parent, identityPolicies: identityPolicies,

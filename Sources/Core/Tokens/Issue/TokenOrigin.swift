@@ -44,7 +44,7 @@ extension TokenEntry {
   }
 
   /// True for the tokens of `auth/token/create`, `auth/token/create-orphan` and token roles.
-  var isMadeByToken: Bool { path.hasPrefix("auth/token/create") }
+  package var isMadeByToken: Bool { path.hasPrefix("auth/token/create") }
 
   /// Nil if the token's own record does not tell.
   fileprivate var loginTime: Timestamp? { inheritedLoginTime ?? (isMadeByToken ? nil : creationTime) }

@@ -46,6 +46,10 @@ package struct NamespaceTokens: Sendable {
 
   package func loginTime(of entry: TokenEntry) throws -> Timestamp? { try tokens.loginTime(of: checked(entry)) }
 
+  package func originalLogin(of entry: TokenEntry) throws -> OriginalLogin? {
+    try tokens.originalLogin(of: checked(entry))
+  }
+
   // MARK: Listing
 
   /// The accessors of all stored tokens, sorted.

@@ -15,6 +15,9 @@ All paths begin with `/v1/`. Send the token in the `X-Vault-Token` header, and f
 take their fields in the query. `PUT` is the same as `POST`, and `GET` with `?list=true` the same as `LIST`. A duration
 is a number of seconds, or a string such as `90s` or `24h`.
 
+A write with the header `If-None-Match: *` only creates. If the object exists, the status is 412 and nothing changes.
+That needs no right to read it. A path that cannot tell, such as an action or a path of a plugin, responds with 400.
+
 A failure has its messages in `errors`. Where these hide the cause, as for a provider that cannot be reached during its
 configuration, the response also has `reason`.
 

@@ -48,7 +48,9 @@ enum IdentityPaths {
   static func groupAlias(_ call: Call) throws -> [String] {
     let store = try call.identity.store
     let id = try call[IdentityFields.id] ?? ""
-    return (id.isEmpty ? [] : ["group-alias/id/" + id]) + of(store.group(aliasID: id))
-      + of(store.group(id: try call[IdentityFields.canonicalID] ?? ""))
+    let target = store.group(id: try call[IdentityFields.canonicalID] ?? "")
+    // The write replaces the alias that the group has.
+    let aliases = [id, target?.alias?.id ?? ""].filter { !$0.isEmpty }.map { "group-alias/id/" + $0 }
+    return aliases + of(store.group(aliasID: id)) + of(target)
   }
 }

@@ -20,6 +20,7 @@ struct PendingCall: Record {
   var maskedFields: JSONObject = [:]
   var wrapTTL: TimeSpan?
   var wrapsAsJWT: Bool = false
+  var isCreateOnly: Bool = false
   var tokenKey: String = ""
   var tokenReference: String = ""
 
@@ -32,6 +33,7 @@ struct PendingCall: Record {
     call.state(\.maskedFields, "masked_fields")
     call.state(\.wrapTTL, "wrap_ttl")
     call.state(\.wrapsAsJWT, "wraps_as_jwt")
+    call.state(\.isCreateOnly, "create_only")
     call.state(\.tokenKey, "token_key")
     call.state(\.tokenReference, "token_reference")
   }
@@ -52,8 +54,8 @@ extension PendingCall {
       path: exchange.request.path, mountID: exchange.mountSnapshot?.entry.uuid ?? "",
       route: "\(route.pattern)", otherPaths: exchange.controlledPaths, fields: exchange.fields,
       maskedFields: shown,
-      wrapTTL: exchange.request.wrapTTL, wrapsAsJWT: exchange.request.wrapsAsJWT, tokenKey: token.key,
-      tokenReference: token.reference)
+      wrapTTL: exchange.request.wrapTTL, wrapsAsJWT: exchange.request.wrapsAsJWT,
+      isCreateOnly: exchange.isCreateOnly, tokenKey: token.key, tokenReference: token.reference)
   }
 
   /// The same request again, from the client that unwraps it. It has no headers, because approvers have seen none.

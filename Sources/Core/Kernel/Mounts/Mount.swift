@@ -50,6 +50,8 @@ package final class Mount: Sendable {
   let writes = Gate()
   /// Held while the mount is moved or removed.
   let relocation = FiberMutex(())
+  /// See `Exchange.createOnly`.
+  let creation: FiberMutex<Void> = FiberMutex(())
   /// See `Exchange.compute`.
   let computation: FiberMutex<Void> = FiberMutex(())
   /// That of the entry, which never changes. Searches compare it without a lock.

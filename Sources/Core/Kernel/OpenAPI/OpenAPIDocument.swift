@@ -118,6 +118,7 @@ package struct OpenAPIDocument {
     if !route.help.isEmpty { operation["description"] = .string(route.help) }
     if route.sudoOperations.contains(kind) { operation["x-coffer-sudo"] = true }
     if kind == .update, route.traits.contains(.replacesObject) { operation["x-coffer-replaces"] = true }
+    if kind == .update, route.supportsCreateOnly { operation["x-coffer-create-only"] = true }
     guard !body.isEmpty else { return operation }
     // A route can use one field for two purposes, but an object can contain each name only once.
     var properties = JSONObject()

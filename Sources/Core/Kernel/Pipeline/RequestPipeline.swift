@@ -548,6 +548,7 @@ final class Exchange {
       try refuseUnauthenticatedWrapping(route)
       try refuseTidyingAhead()
       try registerCubbyhole()
+      if isCreateOnly { return try createOnly(route, in: mount) { try run(route) } }
       return try run(route)
     }
     guard operation.isWrite || route.operations.contains(operation) else {

@@ -43,6 +43,15 @@ def test_a_change_stops_an_approved_request(team, name):
     assert b'"ann"' not in team.root.answer("GET", "kv/data/new").body
 
 
+def test_a_write_that_only_creates_keeps_its_condition_while_it_waits(team):
+    path = "sys/policies/acl/new"
+    team.guard(rule(path, by="ops"))
+    held = team.approved("POST", path, {"policy": rule("ann")}, [("If-None-Match", "*")])
+    team.root.write(path, policy=rule("root"))
+    team.ann.cannot_unwrap(held, "exists already", 412)
+    assert team.root.read(path)["policy"] == rule("root")
+
+
 def test_a_second_policy_keeps_the_factor_unless_it_is_more_specific(team):
     for name in ("a", "z"):
         assert not team.guard(rule("kv/*"), name=name)

@@ -18,7 +18,9 @@ def result(tag, code=0):
 
 def entry(name, attribute, *values):
     texts = b"".join(element(0x04, value) for value in values)
-    return element(0x64, element(0x04, name), element(0x30, element(0x30, element(0x04, attribute), element(0x31, texts))))
+    return element(
+        0x64, element(0x04, name), element(0x30, element(0x30, element(0x04, attribute), element(0x31, texts)))
+    )
 
 
 BIND, DONE = result(0x61), result(0x65)
@@ -39,7 +41,7 @@ class Handler(socketserver.BaseRequestHandler):
                     return
                 # The request's identifier comes first, after a length of one or more bytes.
                 start = 2 + (request[1] & 0x7F if request[1] & 0x80 else 0)
-                identifier = request[start:start + 2 + request[start + 1]]
+                identifier = request[start : start + 2 + request[start + 1]]
                 data = b"".join(element(0x30, identifier, answer) for answer in answers)
                 if step == damaged_step:
                     # Then the connection ends, so nobody waits for the rest of a damaged message.

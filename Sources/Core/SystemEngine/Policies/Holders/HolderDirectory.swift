@@ -21,14 +21,16 @@ struct HolderDirectory {
 
   /// - Parameters:
   ///   - entity: reads only what concerns it.
+  ///   - method: reads no other auth method.
   ///   - policy: a name that counts even if no such policy is stored.
-  init(for entity: Entity? = nil, policy: String? = nil, _ call: Call) throws {
+  init(for entity: Entity? = nil, method: Mount? = nil, policy: String? = nil, _ call: Call) throws {
     let namespace = try call.namespace
     identity = namespace.identity
     accessRoles = try Self.accessRoles(of: namespace)
     let mounts = namespace.mounts.all(.auth)
     readMethods(
-      mounts.filter { mount in entity?.aliases.contains { $0.mountAccessor == mount.entry.accessor } ?? true },
+      method.map { [$0] }
+        ?? mounts.filter { mount in entity?.aliases.contains { $0.mountAccessor == mount.entry.accessor } ?? true },
       policyNames: try namespace.policies.names() + (policy.map { [$0] } ?? []), call)
     for group in entity.map({ namespace.identity.groups(of: $0.id) }) ?? namespace.identity.groups {
       let mount = group.alias.flatMap { alias in mounts.first { $0.entry.accessor == alias.mountAccessor } }
@@ -36,7 +38,7 @@ struct HolderDirectory {
       groups[group.id] = holder
       all.append(holder)
     }
-    if entity == nil { all += try Self.emergencyAccesses(call) + accessRoles }
+    if entity == nil, method == nil { all += try Self.emergencyAccesses(call) + accessRoles }
   }
 
   /// Whether the members of a group with this name can request temporary access.
@@ -49,9 +51,7 @@ struct HolderDirectory {
     switch holder.kind {
     case .entity:
       let inherited: [PolicyHolder] = [holder] + groups(ofEntity: holder.id)
-      var logins = (holder.entity?.aliases ?? []).flatMap {
-        methods[$0.mountAccessor]?.logins(of: $0) ?? []
-      }
+      var logins = (holder.entity?.aliases ?? []).flatMap { self.logins(of: $0) }
       if logins.allSatisfy({ $0.uncertain != nil }) { logins.append(PolicyCombination(sources: [])) }
       logins += holder.tokens.map { PolicyCombination(sources: [$0]) }
       let own = StringSet(inherited.groupIDs)
@@ -69,7 +69,9 @@ struct HolderDirectory {
     }
   }
 
-  private func groups(ofEntity id: String) -> [PolicyHolder] { identity.groups(of: id).compactMap { groups[$0.id] } }
+  func logins(of alias: Alias) -> [PolicyCombination] { methods[alias.mountAccessor]?.logins(of: alias) ?? [] }
+
+  func groups(ofEntity id: String) -> [PolicyHolder] { identity.groups(of: id).compactMap { groups[$0.id] } }
 
   /// The group, and all that contain it.
   private func lineage(ofGroup id: String) -> [PolicyHolder] {

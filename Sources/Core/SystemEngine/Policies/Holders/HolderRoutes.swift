@@ -16,8 +16,8 @@ private enum Fields {
 /// Who has which access. The responses tell about identities, roles and tokens of others, so they need `sudo`.
 extension SystemEngine {
   static let maxQuestionBytes: Int = 4096
-  private static let unexamined: [String] = [
-    "Batch tokens are not stored. An orphan one that the person has created works until it expires.",
+  static let unexamined: [String] = [
+    "Batch tokens are not stored. A child works until its parent ends, and an orphan until it expires.",
     "Wrapped responses do not name who asked for them. One that is no share link can be opened until it expires.",
   ]
 
@@ -133,7 +133,7 @@ extension SystemEngine {
     return report.reply(data)
   }
 
-  private static func listed(_ policies: some Sequence<PolicyName>) -> JSONValue {
+  static func listed(_ policies: some Sequence<PolicyName>) -> JSONValue {
     .array(
       policies.sorted { $0.namespace == $1.namespace ? $0.name < $1.name : $0.namespace < $1.namespace }
         .map { ["namespace": .string($0.namespace), "name": .string($0.name)] })
@@ -144,6 +144,7 @@ extension SystemEngine {
     let directory = try HolderDirectory(policy: name, call)
     let report = try HolderReport(directory, call)
     var holders = try report.rows(ofAllIn: directory, call) { holder in
+      if holder.kind == .token, !(holder.policies + holder.identityPolicies).contains(name) { return nil }
       let sources = directory.combinations(of: holder).flatMap(\.sources).filter {
         $0.policies.contains(name)
       }
@@ -174,13 +175,17 @@ extension SystemEngine {
     ])
   }
 
-  private static func whoCan(_ call: Call) throws -> Reply {
-    let path = String(
-      decoding: try call.required(Fields.path).utf8.drop { $0 == UInt8(ascii: "/") }, as: UTF8.self)
+  /// A path as a question gives it.
+  static func askedPath(_ text: String) throws -> String {
+    let path = String(decoding: text.utf8.drop { $0 == UInt8(ascii: "/") }, as: UTF8.self)
     guard path.utf8.count <= maxQuestionBytes, !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError.invalid("the path can have at most \(maxQuestionBytes) bytes, and no control characters")
     }
-    let destination = try call.authorisedDestination(of: path)
+    return path
+  }
+
+  private static func whoCan(_ call: Call) throws -> Reply {
+    let destination = try call.authorisedDestination(of: askedPath(call.required(Fields.path)))
     if try call[Fields.quick] == true { return try whoCan(at: destination.path, destination.call, isQuick: true) }
     return try destination.call.namespace.runningOneReport {
       try whoCan(at: destination.path, destination.call, isQuick: false)
@@ -190,9 +195,7 @@ extension SystemEngine {
   private static func rows(
     with access: inout PathAccess, _ directory: HolderDirectory, _ report: HolderReport, _ call: Call, isQuick: Bool
   ) throws -> [JSONValue] {
-    if access.needsTokens {
-      report.gaps.append("Rules alone do not decide about this path: only live tokens were tried.")
-    }
+    if access.needsTokens { report.gaps.append(PathAccess.onlyTokensTried) }
     return try report.rows(ofAllIn: directory, call, isQuick: isQuick) {
       row(of: $0, try access.verdict(of: $0, directory.combinations(of: $0)), access.actions, report)
     }

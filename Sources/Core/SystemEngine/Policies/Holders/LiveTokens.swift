@@ -37,7 +37,7 @@ struct LiveTokens {
   /// - Returns: what could not be read.
   func forEach(_ body: (PolicyHolder) throws -> Void) throws -> [String] {
     try forEachUnexpired(ownTokens) { token, entity in
-      if try ownTokens.hasValidAncestors(token, now: call.now) { try body(PolicyHolder(token, entity: entity)) }
+      if try ownTokens.hasValidAncestors(token, now: call.now) { try body(holder(token, entity)) }
     }
   }
 
@@ -47,7 +47,7 @@ struct LiveTokens {
       if let relation = entity?.id == wanted.id ? .own : relation(of: token, to: wanted),
         try ownTokens.hasValidAncestors(token, now: call.now)
       {
-        try body(PolicyHolder(token, entity: entity), relation)
+        try body(holder(token, entity), relation)
       }
     }
   }
@@ -57,17 +57,29 @@ struct LiveTokens {
   /// - Returns: what could not be read, or is not for the caller.
   func forEachBelow(of wanted: Entity, _ body: (TokenEntry, Relation, _ there: Call) throws -> Void) throws -> [String]
   {
+    try forEachBelow(relation: { token, _ in relation(of: token, to: wanted) }, body)
+  }
+
+  /// The same for all tokens that have a relation.
+  func forEachBelow<R>(
+    relation: (TokenEntry, NamespaceTokens) throws -> R?, _ body: (TokenEntry, R, _ there: Call) throws -> Void
+  ) throws -> [String] {
     var gaps: [String] = []
     for (id, tokens) in try call.subtree.tokensOfDescendants() {
       let unread = try forEachAlive(tokens) { token in
-        guard let relation = relation(of: token, to: wanted), try tokens.hasValidAncestors(token, now: call.now)
-        else { return }
-        if let there = try call.repeated(in: id) { return try body(token, relation, there) }
+        guard let found = try relation(token, tokens), try tokens.hasValidAncestors(token, now: call.now) else {
+          return
+        }
+        if let there = try call.repeated(in: id) { return try body(token, found, there) }
         gaps = (gaps + [Self.gapBelow]).withoutDuplicates()
       }
       gaps += unread
     }
     return gaps.withoutDuplicates()
+  }
+
+  private func holder(_ token: TokenEntry, _ entity: Entity?) throws -> PolicyHolder {
+    PolicyHolder(token, entity: entity, identityPolicies: try call.active.state.identityPolicies(of: token))
   }
 
   /// For a token without the entity's identity.

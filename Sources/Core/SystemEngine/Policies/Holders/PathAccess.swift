@@ -68,6 +68,7 @@ struct PathAccess {
 
   private struct CacheKey: Hashable {
     let policies: [ByteKey]
+    let identityPolicies: [ByteKey]
     let groupsBelow: [ByteKey]
     /// Nil if no template concerns the mount.
     var subject: ByteKey?
@@ -75,6 +76,7 @@ struct PathAccess {
     let lacksEntity: Bool
   }
 
+  static let onlyTokensTried: String = "Rules alone do not decide about this path: only live tokens were tried."
   /// With templates, each entity has a verdict of its own.
   private static let maxVerdicts: Int = 2000
 
@@ -158,7 +160,8 @@ struct PathAccess {
     of holder: PolicyHolder, policies: [String], below: [Membership], token: PolicyHolder? = nil
   ) throws -> Verdict {
     var key = CacheKey(
-      policies: policies.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
+      policies: policies.map(ByteKey.init), identityPolicies: (token?.identityPolicies ?? []).map(ByteKey.init),
+      groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
       approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token?.token?.lacksEntity == true)
     // A verdict without a subject exists only if these policies have no templates, so they need no second look.
     if let known = verdicts[key] { return known }

@@ -36,6 +36,8 @@ final class PolicyHolder {
   private(set) var token: TokenEntry?
   /// That of the token. Stored, because asking the entry copies it.
   private(set) var approvalID: String = ""
+  /// For a token: those of its entity's policies that it has, which need not be all.
+  private(set) var identityPolicies: [String] = []
   /// For an entity: those of its live tokens that matter to the report.
   private(set) var tokens: [PolicyHolder] = []
   /// For a token: how many others of its entity it stands for.
@@ -78,11 +80,12 @@ final class PolicyHolder {
       policies: group.policies, details: ["type": .string(group.kind.rawValue)])
   }
 
-  convenience init(_ token: TokenEntry, entity: Entity?) {
+  convenience init(_ token: TokenEntry, entity: Entity?, identityPolicies: [String] = []) {
     self.init(
       .token, name: token.displayName, id: token.accessor, path: "auth/token/accessors/", entity: entity,
       policies: token.policies)
     self.token = token
+    self.identityPolicies = identityPolicies
     approvalID = token.approvalID
   }
 

@@ -38,6 +38,6 @@ struct TokenSamples {
 
 extension PolicyHolder {
   fileprivate func hasSameAccess(as other: PolicyHolder) -> Bool {
-    policies == other.policies && approvalID == other.approvalID
+    policies == other.policies && identityPolicies == other.identityPolicies && approvalID == other.approvalID
   }
 }

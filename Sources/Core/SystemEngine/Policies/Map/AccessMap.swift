@@ -23,13 +23,15 @@ enum AccessMap {
       Covers one `holder`, one `path`, or else all secrets of KV engines. Each holder's row has `ways`, each with a \
       `path`, a `policy`, its `sources`, the `actions` and an `effect`: `allowed`, `approval`, `denied`, \
       `no_access`, or `mistake` for a rule without effect. The ways with the most specific path apply to a secret. \
-      Lists, metadata and root tokens are left out.
+      Lists, metadata and root tokens are left out. The map of a role also has those of its entities and live tokens \
+      that have more than the role gives.
 
       The limits are those of `sys/policies/who-can`, 400 paths for a holder in one engine, and 5,000 ways. Holders \
       of policies that the caller may not read are left out. In these cases `complete` is false.
       """,
     [.read: { try map($1) }])
 
+  static let moreBelow: String = "The namespaces below add policies. Their own maps show them."
   private static let machineMethods: StringSet = ["approle", "kubernetes", "cert", "aws", "azure", "gcp"]
   private static let caveats: [String] = [
     "The map shows who can read, change and delete values. It leaves out lists of names, metadata and root tokens.",
@@ -88,14 +90,22 @@ enum AccessMap {
       if below.contains(where: { !$0.policies.isEmpty })
         || holder.tokens.contains(where: { $0.token?.accessBelow != nil })
       {
-        report.gaps.append("The namespaces below add policies. Their own maps show them.")
+        report.gaps.append(moreBelow)
       }
       if holder.tokens.contains(where: { $0.token?.isRoot == true }) {
         report.gaps.append("The entity has a root token, which can do everything.")
       }
     }
-    let ways = try HolderWays(MapArea.all(in: namespace), in: call, isOfHolder: true, directory, report, call)
-    let rows = try report.rows([holder], judge: judge(ways, call))
+    var drawn = [holder]
+    var drawnFrom = directory
+    if holder.kind == .role, let mount = holder.mount {
+      let role = try RoleHolders(holder, of: mount, namespace.ask(.read, holder.path, for: call), call)
+      drawn = try role.drawn(gaps: &report.gaps, call)
+      drawnFrom = role.directory
+      report.gaps = report.gaps.withoutDuplicates()
+    }
+    let ways = try HolderWays(MapArea.all(in: namespace), in: call, isOfHolder: true, drawnFrom, report, call)
+    let rows = try report.rows(drawn, judge: judge(ways, call))
     report.gaps += ways.omissions
     return try reply(rows, subject: holder, directory, report, call)
   }

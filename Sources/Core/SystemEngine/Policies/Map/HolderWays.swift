@@ -90,7 +90,9 @@ final class HolderWays {
       let token = combination.sources.compactMap(\.token).first
       let names = StringSet(combination.all.flatMap(\.policies)).sorted()
       // A token adds nothing to the login that has issued it.
-      let isNew = seen.insert(([token?.approvalID ?? "", combination.uncertain?.path ?? ""] + names).map(ByteKey.init))
+      let granted = combination.sources.first { $0.kind == .token }.map { $0.policies + $0.identityPolicies } ?? names
+      let key = [token?.approvalID ?? "", combination.uncertain?.path ?? ""] + StringSet(granted).sorted()
+      let isNew = seen.insert(key.map(ByteKey.init))
       guard isNew.inserted || token == nil else { return [] }
       let below = target.memberships(below: home.id, entity: holder.entity, groupIDs: combination.sources.groupIDs)
       let choices = holder.kind == .tokenRole ? names.map { [$0] } : [names]

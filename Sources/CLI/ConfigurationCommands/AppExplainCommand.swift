@@ -1,3 +1,4 @@
+internal import Client
 internal import CommandFramework
 internal import ConfigurationAsCode
 internal import Primitives
@@ -7,13 +8,16 @@ struct AppExplainCommand: Command {
   let synopsis = "Show what an application's declaration leads to"
   let usage = "NAME [FOLDER | FILE...]"
   let details = """
-    Lists the objects and secrets of an application, and who can use them. Needs no server.
+    Lists the objects and secrets of an application, and who gets its policies. That needs no server.
+    With a token, it also asks the server who has access, as "policy who-can" does, and what the
+    application's logins get from entities and groups. That needs sudo. The exit status is 2 if the
+    server's answer is missing or incomplete.
 
         $ coffer app explain billing
     """
   let arity = Arity.atLeast(1)
   let argumentKinds: [ArgumentKind] = [.word([]), .file]
-  let sharedFlags: SharedFlags = []
+  let sharedFlags: SharedFlags = [.client]
   var flags: [any AnyFlag] { [ConfigurationFolder.variable] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -23,6 +27,17 @@ struct AppExplainCommand: Command {
       throw declared.unknownApplication(call.argument(0))
     }
     for line in lines { call.print(line) }
+    let client = try call.client()
+    guard !client.configuration.token.isEmpty else {
+      return call.print("\nEntities, groups and tokens on the server can have access, too. Log in to see them.")
+    }
+    let access = try call.attempt { () throws(APIError) in
+      try ApplicationAccess(app.name, in: part, client.entering(part.namespace))
+    }
+    for paragraph in access.paragraphs { call.print("\n" + paragraph) }
+    guard access.gaps.isEmpty else {
+      throw .remote((["The answer is incomplete."] + access.gaps.withoutDuplicates()).joined(separator: " "))
+    }
   }
 }
 

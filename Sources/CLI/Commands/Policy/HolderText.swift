@@ -1,9 +1,9 @@
 internal import CommandFramework
-internal import JSONText
+package import JSONText
 internal import Primitives
 
 /// Formats the server's responses about the holders of policies as paragraphs.
-enum HolderText {
+package enum HolderText {
   /// - Throws: after printing, if the response is incomplete. A script must not take it for the whole truth.
   static func print(
     _ response: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
@@ -48,12 +48,46 @@ enum HolderText {
     ].compactMap { $0 }
   }
 
-  static func access(_ response: JSONObject) -> [String] {
+  package static func access(_ response: JSONObject) -> [String] {
     accessToPath(response)
       + (response["copies"]?.arrayValue ?? []).flatMap { copy in
         [PlainText.oneLine("\(text(copy["to"])) is a copy of \(text(copy["from"])). Access to \(text(copy["path"])):")]
           + accessToPath(copy.objectValue ?? [:])
       }
+  }
+
+  /// For a response of `sys/policies/map`.
+  package static func ways(_ response: JSONObject) -> [String] {
+    let rows = (oneRowForEachPerson(response["holders"]).arrayValue ?? []).flatMap { holder in
+      (holder["ways"]?.arrayValue ?? []).map { way -> JSONValue in ["holder": holder, "way": way] }
+    }
+    return [
+      table(["Kind", "Holder", "Path", "Effect", "Actions", "Policy", "From"], .array(rows)) { row in
+        let holder = row["holder"] ?? .null
+        let way = row["way"] ?? .null
+        return [
+          text(holder["kind"]), name(holder), text(way["path"]), text(way["effect"]),
+          texts(way["actions"]).joined(separator: ", "), text(way["policy"]), sources(way),
+        ]
+      } ?? "No holder was found."
+    ]
+  }
+
+  /// For a response of `sys/policies/roles` with its sources.
+  package static func roleSources(_ response: JSONObject) -> [String] {
+    let tokens = ["live_tokens", "other_tokens"].flatMap { response[$0]?.arrayValue ?? [] }
+    let policies = StringSet(tokens.flatMap { texts($0["policies"]) }).sorted().joined(separator: ", ")
+    return [
+      response["exists"] == false ? "The server does not have this role." : nil,
+      table(["Policies", "From", "For"], response["grants"]) { row in
+        [
+          texts(row["policies"]).joined(separator: ", "), text(row["kind"]) + " " + name(row),
+          row["entity"].map { name($0) + (row["possible"] == true ? "?" : "") } ?? "all logins",
+        ]
+      },
+      table(["Policy", "In the namespace"], response["policies_below"]) { [text($0["name"]), text($0["namespace"])] },
+      tokens.isEmpty ? nil : PlainText.oneLine("Live tokens: \(tokens.count), with the policies \(policies)"),
+    ].compactMap { $0 }
   }
 
   private static func accessToPath(_ response: JSONObject) -> [String] {

@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 
 extension DeclaredConfiguration {
-  /// What an application's declaration leads to, and who can use it. Nil if there is no such application.
+  /// What an application's declaration leads to, without asking a server. Nil if there is no such application.
   package func explanation(of name: String) -> [String]? {
     guard let app = applications.first(where: { $0.name == name }) else { return nil }
     let objects = self.objects.filter { $0.app == name }
@@ -21,18 +21,27 @@ extension DeclaredConfiguration {
     }
     lines += folders.filter { $0.app == name }.map { "  all below \(namespace)\($0.address)" }
     let holders = PolicyHolders(self.objects)
-    lines += ["", "Who can use it"]
+    lines += ["", "Who can use it, as these files declare"]
     for object in objects where object.kind.name == "policy" {
       lines.append("  with the policy \"\(object.name)\":")
       let all = holders.holders(of: object.name)
       lines += all.map { "    \($0.description)" }
-      if all.isEmpty { lines.append("    nobody, as far as these files say") }
+      if all.isEmpty { lines.append("    nobody") }
     }
     let shares = app.shares.map { "  \($0.name), with \($0.with.joined(separator: ", "))" }
     if !shares.isEmpty { lines += ["", "Shared paths"] + shares }
     if !app.reads.isEmpty { lines += ["", "Read from other applications"] + app.reads.map { "  \($0)" } }
     return lines
   }
+
+  /// The API paths of an application's secrets and database logins, relative to its namespace.
+  package func credentialPaths(of name: String) -> [String] {
+    secrets.filter { $0.app == name }.map { "\($0.mount)/data/\($0.path)" }
+      + objects.filter { $0.app == name && $0.kind.name == "database_role" }.map { "\($0.mount)/creds/\($0.name)" }
+  }
+
+  /// The folders of an application, as `coffer kv` takes them in its namespace.
+  package func folderPaths(of name: String) -> [String] { folders.filter { $0.app == name }.map(\.address) }
 
   private static func remark(_ text: String) -> String { text.isEmpty ? "" : " (\(text))" }
 }

@@ -1,5 +1,7 @@
 """An application fits the layouts that teams have, and reads no more than it names."""
 
+import re
+
 import pytest
 
 from harness.client import Client
@@ -82,6 +84,23 @@ def test_a_folder_can_be_nested_and_have_declared_values(administrator):
     administrator.run("app manifests content-gen", says=["name: content-gen-openai", "path: blog/content-gen/openai"])
     paths = ["blog/content-gen/images/key", "blog/comments/key", "blog/key"]
     assert readable(administrator, "content-gen", "secret", paths) == paths[:1]
+
+
+def test_an_explanation_has_the_access_that_no_file_names(administrator):
+    apply(administrator, NESTED)
+    root = Client(administrator.server, administrator.token)
+    root.write("sys/policies/acl/peek", policy='path "secret/data/blog/content-gen/x" { capabilities = ["read"] }')
+    root.write("identity/group/name/auditors", policies=["peek"])
+    entity = root.write("identity/entity", name="the-pod", policies=["comments"])["id"]
+    account = {"canonical_id": entity, "mount_accessor": root.read("sys/auth")["kubernetes/"]["accessor"]}
+    root.write("auth/kubernetes/role/content-gen", alias_name_source="serviceaccount_name")
+    root.write("identity/entity-alias", name="content-gen/content-gen", **account)
+    orphan = root.login("auth/token/create-orphan", policies=["content-gen"], display_name="forgotten")
+    assert orphan.read("secret/data/blog/content-gen/openai")
+    done = administrator.run("app explain content-gen", says=["token-forgotten", "auditors"])
+    assert re.search(r"^comments +entity ", done.stdout, re.M)
+    administrator.run("app explain content-gen", variables={"VAULT_TOKEN": orphan.token}, status=2, says=["sudo"])
+    administrator.run("app explain content-gen", variables={"VAULT_TOKEN": ""}, says=["Log in to see them"])
 
 
 def test_the_mount_can_have_a_long_path(administrator):

@@ -28,6 +28,7 @@ import { signal } from './signals.js';
  * @property {boolean} [isSecret] The answer has values that may be saved again, so its numbers keep their spelling.
  * @property {boolean} [isUntrusted] A tenant may have chosen the path, so it must not lead to a token's own routes.
  * @property {boolean} [isNew] It is sent even if the same request is held already.
+ * @property {boolean} [isCreateOnly] The server refuses the write if it would replace something.
  * @property {boolean} [isFile] The answer is a file, and `data` its Blob.
  * @property {number[]} [accept] Statuses that are no errors here, such as 404 for an empty list.
  */
@@ -57,6 +58,11 @@ export class ApiError extends Error {
 
   get isSealed() {
     return this.status === 503 && /sealed|not initialized/i.test(this.message);
+  }
+
+  /** A write with `isCreateOnly` has found its object. */
+  get isTaken() {
+    return this.status === 412;
   }
 
   get isInvalidToken() {
@@ -153,6 +159,7 @@ export async function request(method, path, options = {}) {
   // A header takes one character for each byte.
   if (within) headers['X-Vault-Namespace'] = String.fromCharCode(...new TextEncoder().encode(within));
   if (options.isUntrusted) headers['X-Coffer-Untrusted-Path'] = 'true';
+  if (options.isCreateOnly) headers['If-None-Match'] = '*';
   if (options.wrapTTL) headers['X-Vault-Wrap-TTL'] = options.wrapTTL;
   if (options.body !== undefined) {
     headers['Content-Type'] = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
@@ -232,6 +239,16 @@ function addressOf(path, query) {
 export const read = (path, options) => request('GET', path, options);
 /** @param {string} path @param {any} [body] @param {Options} [options] */
 export const write = (path, body = {}, options = {}) => request('POST', path, { ...options, body });
+/**
+ * Writes a new object, and never replaces one.
+ * @param {string} path
+ * @param {any} body
+ * @param {Options & { taken?: Error }} [options] `taken` is thrown if the object exists
+ */
+export const create = (path, body, { taken, ...options } = {}) =>
+  write(path, body, { ...options, isCreateOnly: true }).catch((error) => {
+    throw error instanceof ApiError && error.isTaken ? (taken ?? error) : error;
+  });
 /** @param {string} path @param {Options} [options] */
 export const remove = (path, options) => request('DELETE', path, options);
 

@@ -2,6 +2,8 @@
 
 /** @param {number} count */
 const tokens = (count) => (count === 1 ? '1 live token' : `${count} live tokens`);
+/** @param {string[]} names */
+const policies = (names) => `${names.length === 1 ? 'the policy' : 'the policies'} ${names.join(', ')}`;
 
 export const applications = {
   title: 'Applications',
@@ -49,6 +51,8 @@ export const applications = {
     about: (kind, mount) => `${kind} that logs in at ${mount}`,
     edit: 'Edit the role',
     absent: 'There is no such role',
+    /** @param {number} count */
+    survivors: (count) => `A deleted role of this name has left ${tokens(count)}.`,
     unseen: 'This role does not exist, or you may not see it',
     /** @param {string} path */
     needs: (path) => `That needs read and sudo on ${path}.`,
@@ -103,12 +107,70 @@ export const applications = {
     revokeQuestion: (count, name) => ({
       title: `Revoke ${tokens(count)} of ${name}`,
       text:
-        'Their leases end with them, such as the database logins that running pods use. Coffer’s operator and agent ' +
-        'log in again by themselves. Other programs may need a restart.',
+        'These include the children and orphans that it has created. Their leases end with them, such as the ' +
+        'database logins that running pods use. Coffer’s operator and agent log in again by themselves. Other ' +
+        'programs may need a restart.',
       action: 'Revoke',
     }),
-    revoked: 'Checked: the tokens are revoked. Each new login gets the role’s present policies.',
-    notRevoked: 'Not all tokens are known to be revoked. Look at the application’s page, and try again.',
+    revoked: 'Checked: the tokens are revoked.',
+  },
+
+  sources: {
+    /** @param {string} path */
+    forbidden: (path) => `You may not see its identities and tokens. That needs read and sudo on ${path}.`,
+    defaultPolicy: 'Every login gets it. Edit that policy, or the role.',
+    /** @param {string} name @param {boolean} isPossible */
+    identity: (name, isPossible) =>
+      isPossible ? `the identity ${name}, which may log in with this role` : `its identity ${name}`,
+    /** @param {string} name @param {string} who */
+    direct: (name, who) => ({ text: `The policy ${name} of ${who}`, note: 'It is assigned directly.' }),
+    /** @param {string} name @param {string} who @param {string[]} names */
+    group: (name, who, names) => ({
+      text: `Membership in ${name} of ${who}`,
+      note: `It gives ${policies(names)}. Leaving the group also ends all other access that it gives.`,
+    }),
+    /** @param {string} name @param {string} who @param {string[]} names */
+    external: (name, who, names) => ({
+      text: `Membership in the external group ${name} of ${who}`,
+      note: `It gives ${policies(names)}. End it at the provider, or take the policy from the group.`,
+    }),
+    /** @param {string} holder @param {string} who @param {string[]} names */
+    other: (holder, who, names) => ({
+      text: `${holder}, which ${who} can use, too`,
+      note: `It gives ${policies(names)}. Others may depend on it, so change it on its own page.`,
+    }),
+    /** @param {string} name */
+    below: (name) => ({ text: `The policy ${name}`, note: 'Edit its group in that namespace.' }),
+    /** @param {number} count */
+    otherTokens: (count) => ({
+      text: `${tokens(count)} of its identities from other logins`,
+      note: 'Another application may depend on them. Their leases end with them.',
+    }),
+  },
+
+  remainder: {
+    /** @param {string} name */
+    title: (name) => `Tokens of ${name}`,
+    /** @param {string} name @param {string} what */
+    ended: (name, what) => `Checked: new logins of ${name} no longer have ${what}, and neither has a live token.`,
+    /** @param {string} name */
+    allEnded: (name) => `Checked: ${name} has no live token, and gets no policy but the default one.`,
+    /** @param {string[]} names */
+    kept: (names) => `Each new login still gets ${policies(names)}.`,
+    /** @param {number} count @param {boolean} areAll whether nothing else is left */
+    tokens: (count, areAll) => ({
+      text: areAll ? `${tokens(count)} ${count === 1 ? 'is' : 'are'} from before this change` : tokens(count),
+      note: 'A token keeps the policies that it was issued with.',
+    }),
+    removeMore: 'Remove what is left',
+    incomplete: 'There may be more:',
+    unknown: 'The access may not have ended:',
+  },
+
+  deletion: {
+    about: 'This cannot be undone. Tokens that are not revoked stay valid until they expire.',
+    /** @param {number} count */
+    revoke: (count) => `Revoke its ${tokens(count)}, with their leases`,
   },
 
   leases: {

@@ -204,11 +204,7 @@ export const people = {
     /** @param {string} name */
     policy: (name) => `The policy ${name}`,
     /** @param {string} name */
-    otherPolicy: (name) => `The policy ${name}, which comes from a parent group or the auth method`,
-    /** @param {string} name */
-    noPolicies: (name) => `No policy is assigned to ${name}, apart from the default one.`,
-    /** @param {string} name @param {string} what */
-    endedForLogins: (name, what) => `Checked: new logins of ${name} no longer have ${what}.`,
+    otherPolicy: (name) => `The policy ${name}, which comes from a parent group`,
     elsewhere: 'These cannot be ended here:',
     nothingChosen: 'Tick what should end.',
     /** @param {string} name @param {string} what */

@@ -302,7 +302,6 @@ export const secrets = {
     noSecretName: 'The secret needs a name.',
     wrongPath: 'A path cannot contain two slashes in a row, or a part that is “.” or “..”.',
     noMount: 'Begin the path with one of your key-value engines, such as secret/.',
-    mayExist: 'You may not read this path, so saving could replace a secret. To do that, open the path in the search.',
     exists: 'There is a secret with this name. Open it to change it.',
   },
 

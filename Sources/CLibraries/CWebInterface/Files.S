@@ -24,11 +24,16 @@
   FILE("parts/api-path.js") \
   FILE("parts/applications/address.js") \
   FILE("parts/applications/admitted.js") \
+  FILE("parts/applications/deletion.js") \
   FILE("parts/applications/deliveries.js") \
   FILE("parts/applications/live-tokens.js") \
   FILE("parts/applications/logins.js") \
+  FILE("parts/applications/remainder.js") \
+  FILE("parts/applications/removal.js") \
+  FILE("parts/applications/revocation.js") \
   FILE("parts/applications/role-table.js") \
   FILE("parts/applications/roles.js") \
+  FILE("parts/applications/sources.js") \
   FILE("parts/approvals/held.js") \
   FILE("parts/approvals/requests.js") \
   FILE("parts/approvals/waiting.js") \

@@ -12,8 +12,7 @@ import { bullets, facts } from '../page.js';
 import { message } from '../states.js';
 import { table } from '../table.js';
 import { time } from '../time.js';
-import { toast } from '../toast.js';
-import { revokeTokens } from './live-tokens.js';
+import { revokeRoleTokens } from './removal.js';
 import { isRefusedLately } from './role-table.js';
 
 /** @typedef {import('./roles.js').Report} Report */
@@ -55,13 +54,8 @@ function lastRefusal(report) {
 
 /** @param {Report} report @param {boolean} mayRevoke */
 export function logins(report, mayRevoke) {
-  const revoke = async () => {
-    const areGone = await revokeTokens(report);
-    if (areGone === null) return;
-    refresh();
-    if (!areGone) throw new Error(t.notRevoked);
-    toast(t.revoked);
-  };
+  const count = report.tokens.count + report.tokens.created;
+  const revoke = () => revokeRoleTokens(report).then(refresh);
   return [
     facts([
       [t.last, lastLogin(report)],
@@ -71,8 +65,8 @@ export function logins(report, mayRevoke) {
         h(
           'span',
           { class: 'row' },
-          String(report.tokens.count),
-          mayRevoke && button(t.revoke, revoke, { kind: 'link' }),
+          String(count),
+          count > 0 && mayRevoke && button(t.revoke, revoke, { kind: 'link' }),
         ),
       ],
     ]),

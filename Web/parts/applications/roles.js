@@ -27,7 +27,7 @@ import { mountType } from '../mounts/mounts.js';
  */
 /** @typedef {{ since: string, withheld: ('refusals' | 'leases')[], gaps: string[] }} Coverage */
 /**
- * @typedef {Role & Coverage & { tokens: { count: number, newest_issue_time: string | null },
+ * @typedef {Role & Coverage & { tokens: { count: number, created: number, newest_issue_time: string | null },
  *   leases: import('../inventories/leases.js').Lease[] | null }} Report
  * @typedef {{ roles: Role[], omissions: string[], coverage: Coverage | null }} Listing
  */
@@ -40,7 +40,7 @@ export const isApplication = ({ used_by: users }) => users !== 'people';
 export const isForPeople = ({ used_by: users }) => users !== 'programs';
 
 /** @param {{ path: string, type: string }} method @param {string} name @returns {Role} */
-const roleOf = ({ path: mount, type }, name) => ({
+export const roleOf = ({ path: mount, type }, name) => ({
   kind: 'role',
   name,
   path: `auth/${mount}${rolesIn(type)}/${name}`,

@@ -9,6 +9,7 @@ import { EMPTY, normalised } from './values.js';
  * @property {string} pattern
  * @property {Field[]} fields
  * @property {boolean} replaces A write resets the fields that it lacks.
+ * @property {boolean} supportsCreateOnly
  * @property {boolean} isReadable
  * @property {boolean} isDeletable
  * @property {boolean} isSudo
@@ -71,6 +72,7 @@ export async function routeAt(path) {
       .filter(([name, schema]) => !schema['x-coffer-refused'] && !isOlderName(name))
       .map(([name, schema]) => fieldOf(name, schema)),
     replaces: item.post?.['x-coffer-replaces'] ?? false,
+    supportsCreateOnly: item.post?.['x-coffer-create-only'] ?? false,
     isReadable: 'get' in item && !pattern.endsWith('/'),
     isDeletable: 'delete' in item,
     isSudo: item['x-vault-sudo'] ?? item.post?.['x-coffer-sudo'] ?? false,

@@ -2,7 +2,9 @@
 
 import { remove } from '../../lib/api.js';
 import { forms as t } from '../../texts/forms.js';
+import { roleOf } from '../applications/roles.js';
 import { confirm } from '../confirm.js';
+import { rolesIn } from '../mounts/auth-methods.js';
 import { confirmOwned } from '../ownership/owners.js';
 import { toast, warn } from '../toast.js';
 import { pathOf } from './subject.js';
@@ -13,8 +15,14 @@ import { pathOf } from './subject.js';
  * @returns {Promise<boolean>} whether it is deleted
  */
 export async function deleteObject(location, name) {
+  const { mount } = location;
+  const folder = mount.path.startsWith('auth/') && rolesIn(mount.type);
+  if (folder && pathOf(location) === `${mount.path}${folder}/${location.name}`) {
+    const { deleteRole } = await import('../applications/deletion.js');
+    return deleteRole(roleOf({ ...mount, path: mount.path.slice('auth/'.length) }, location.name.toLowerCase()));
+  }
   const { isDangerous } = location.kind;
-  const text = isDangerous ? t.deleteKey : location.mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
+  const text = isDangerous ? t.deleteKey : mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
   if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete, name: isDangerous ? name : '' })))
     return false;
   if (!(await confirmOwned([{ path: pathOf(location), body: null }]))) return false;

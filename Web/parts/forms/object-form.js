@@ -1,6 +1,6 @@
 // The form for one path of the API, generated from the server's declarations.
 
-import { ApiError, write } from '../../lib/api.js';
+import { ApiError } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { guardWith } from '../../lib/router.js';
 import { effect, signal } from '../../lib/signals.js';
@@ -17,10 +17,10 @@ import { NAME, words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { membersView } from './members.js';
-import { pathFor, requireAbsent, saveChanges } from './saving.js';
+import { pathFor, requireAbsent, saveChanges, saveNew } from './saving.js';
 import { pathOf, subjectAt } from './subject.js';
 import { Conflict } from './update.js';
-import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
+import { FieldError, isEmpty, NAME_FIELD } from './values.js';
 
 /** @typedef {import('../../lib/api.js').Answer} Answer */
 /** @typedef {import('./subject.js').Subject} Subject */
@@ -148,9 +148,12 @@ function editor(subject, options, reload) {
     }
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;
     // Some configurations exist from the start, with their defaults.
-    if (!options.isNew || route.pattern.endsWith('}')) await requireAbsent(subject, path);
+    const isNamedByPath = !options.isNew || route.pattern.endsWith('}');
+    if (isNamedByPath) await requireAbsent(subject, path);
+    // Entities and groups are written to their list, with the name in the body.
+    const mustBeAbsent = route.isReadable ? isNamedByPath : Boolean(options.isNew) && !route.tellsCreation;
     if (!(await mayChange(path))) return null;
-    return [await write(path, bodyOf(fields, changes), { showsWarnings: options.showsWarnings }), path];
+    return [await saveNew(subject, path, changes, { mustBeAbsent, showsWarnings: options.showsWarnings }), path];
   };
   const submit = async () => {
     inputs.blame(null);

@@ -1,6 +1,6 @@
 // Writes what a form has, without replacing what its user has not seen.
 
-import { ApiError, write } from '../../lib/api.js';
+import { ApiError, create, write } from '../../lib/api.js';
 import { may } from '../../lib/rights.js';
 import { forms as t } from '../../texts/forms.js';
 import { confirm } from '../confirm.js';
@@ -43,7 +43,19 @@ export async function requireAbsent({ mount, kind, route }, path) {
   const location = locationOf(mount, path);
   if (await mayRead(location, route.isSudo)) {
     if (await readObject(location, true)) throw new FieldError(NAME_FIELD, t.exists);
-  } else if (await may(path, false, 'update')) await confirmReplacing(path);
+  } else if (!route.supportsCreateOnly && (await may(path, false, 'update'))) await confirmReplacing(path);
+}
+
+/**
+ * @param {Subject} subject
+ * @param {string} path
+ * @param {Values} changes
+ * @param {{ mustBeAbsent: boolean, showsWarnings?: boolean }} options
+ */
+export function saveNew({ kind, route, fields }, path, changes, { mustBeAbsent, showsWarnings }) {
+  const body = bodyOf(fields, changes);
+  if (!mustBeAbsent || kind.isAction || !route.supportsCreateOnly) return write(path, body, { showsWarnings });
+  return create(path, body, { showsWarnings, taken: new FieldError(NAME_FIELD, t.exists) });
 }
 
 /** @param {Subject} subject @param {Values} changes */

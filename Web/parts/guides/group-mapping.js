@@ -1,6 +1,6 @@
 // The items that let a group of an OpenID provider log in, and give it policies.
 
-import { remove, write } from '../../lib/api.js';
+import { create, remove, write } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
 import { guides } from '../../texts/guides.js';
 import { differences, mountAt, noting, stored } from './items.js';
@@ -55,11 +55,11 @@ export function externalGroup(mount, alias, policies) {
     }),
     async create() {
       const add = () =>
-        noting(write('identity/group', { name, type: 'external', policies }), () => (hasOwnGroup = true));
+        noting(create('identity/group', { name, type: 'external', policies }), () => (hasOwnGroup = true));
       /** @type {Group} */
       const group = (await unfinished()) ?? (await add()).data;
       const body = { name: alias, mount_accessor: await accessor(), canonical_id: group.id };
-      await noting(write('identity/group-alias', body), () => (hasOwnAlias = true));
+      await noting(create('identity/group-alias', body), () => (hasOwnAlias = true));
     },
     async undo() {
       const group = await lookUp({ name });

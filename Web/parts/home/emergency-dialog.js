@@ -1,6 +1,6 @@
 // Creates an emergency access with an administrator's policies, and shows its code once.
 
-import { write } from '../../lib/api.js';
+import { create, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { person } from '../../lib/session.js';
 import { home } from '../../texts/home.js';
@@ -33,8 +33,11 @@ export async function setUpEmergencyAccess() {
       async perform() {
         const name = input.value.trim();
         // A write would end the code that somebody keeps in a safe.
-        if ((await stored(EMERGENCY + name))?.state === 'ready') throw new Error(t.taken(name));
-        const { code, expires } = (await write(EMERGENCY + name, { policies })).data;
+        const [earlier, taken] = [await stored(EMERGENCY + name), new Error(t.taken(name))];
+        if (earlier?.state === 'ready') throw taken;
+        const path = EMERGENCY + name;
+        const { code, expires } = (await (earlier ? write(path, { policies }) : create(path, { policies }, { taken })))
+          .data;
         // The code is shown even if this check fails, because there is no second chance.
         const isReady = await isWayBackIn(name).catch(() => false);
         return () => [

@@ -1,6 +1,6 @@
 // Creates a user with a password, and the entity that carries the name and the groups.
 
-import { read, remove, write } from '../../lib/api.js';
+import { create, read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
@@ -74,7 +74,7 @@ export async function addColleague(next, otherWords = {}) {
         const edits = colleague.groupIds.map((id) => ({ ...membersOf(id), add: [{ name }] }));
         await requireRights(edits, ['identity/entity', 'identity/entity-alias', userOf(colleague).path]);
         const isUndone = await requireLasting(edits, [userOf(colleague)]);
-        added = { id: await create(colleague), name };
+        added = { id: await enrol(colleague), name };
         const obstacle = await tryLogin(colleague).catch((error) => t.cannotLogIn(errorText(error)));
         return () => [
           obstacle ? message('warning', obstacle) : message('good', t.done(name)),
@@ -111,20 +111,24 @@ async function objectionTo(colleague) {
 }
 
 /** The user comes last, so that nobody can log in to a half of it. @param {Colleague} colleague @returns {Promise<string>} */
-async function create(colleague) {
+async function enrol(colleague) {
   const [{ name, method, groupIds }, user] = [colleague, userOf(colleague)];
   const login = mount('auth', method, { type: 'userpass', config: { listing_visibility: 'unauth' } });
   if ((await login.inspect(new Map())).state === 'missing') await login.create(new Map());
-  const id = (await write('identity/entity', { name })).data?.id;
-  if (!id) throw new Error(t.taken(name));
+  const taken = new Error(t.taken(name));
+  const { id } = (await create('identity/entity', { name }, { taken })).data;
   try {
-    await write('identity/entity-alias', {
-      name,
-      canonical_id: id,
-      mount_accessor: (await mountAt('auth', method))?.accessor,
-    });
+    await create(
+      'identity/entity-alias',
+      {
+        name,
+        canonical_id: id,
+        mount_accessor: (await mountAt('auth', method))?.accessor,
+      },
+      { taken },
+    );
     for (const group of groupIds) await applyEdit({ ...membersOf(group), add: [id] });
-    await write(user.path, user.body);
+    await create(user.path, user.body, { taken });
   } catch (error) {
     // The alias and the memberships go with it.
     await remove(`identity/entity/id/${id}`).catch(() => Promise.reject(new Error(t.leftOver(errorText(error), name))));

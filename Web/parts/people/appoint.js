@@ -1,6 +1,6 @@
 // Makes somebody an administrator of the page's namespace.
 
-import { remove, write } from '../../lib/api.js';
+import { create, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { people } from '../../texts/people.js';
@@ -101,7 +101,7 @@ async function admit({ id, isAbove }) {
   if (!isAbove && !(await confirmSurprises(await previewEdits(id, edits, creations), 'give'))) return null;
   const isUndone = await requireLasting(edits, creations);
   await allOrNothing([
-    ...creations.map((one) => () => write(one.path, one.body ?? {}).then(() => () => remove(one.path))),
+    ...creations.map((one) => () => create(one.path, one.body ?? {}).then(() => () => remove(one.path))),
     ...edits.map((edit) => () => applyEdit(edit)),
   ]);
   return isUndone;

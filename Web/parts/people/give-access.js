@@ -101,7 +101,7 @@ async function giveDialog(given, path) {
     };
     const introduction = () => {
       const recipient = picker.chosen();
-      return untracked(() => recipient?.before?.('give'));
+      return untracked(() => recipient?.before?.());
     };
     return {
       label: t.action,

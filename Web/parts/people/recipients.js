@@ -26,8 +26,8 @@ import { policiesOf } from './edits.js';
  * @property {string} [id] of a person's entity, if that exists
  * @property {() => Promise<{ list: { path: string, field: string }, entityId: string }>} prepare returns where its
  *   policies are, just before a change. Only a person has an `entityId`.
- * @property {(change: 'give' | 'remove') => Child} [before] what to know before a change
- * @property {(change: 'give' | 'remove') => Child} [after] and after it
+ * @property {() => Child} [before] what to know before a grant
+ * @property {(change: 'give' | 'remove') => Child} [after] and after a change
  */
 
 const t = people.give;
@@ -56,11 +56,10 @@ export function roleRecipient(role) {
   let admission = /** @type {import('../../lib/json.js').Json} */ (null);
   let showAgain = /** @type {(() => Promise<void>) | null} */ (null);
   /** @type {NonNullable<Recipient['before']>} */
-  const before = (change) => {
-    if (change === 'give') showAgain = async () => {};
+  const before = () => {
+    showAgain = async () => {};
     return loaded(readRole, (stored, reload) => {
       fields = stored;
-      if (change === 'remove') return timing(role, stored, change);
       admission = admissionIn(stored);
       showAgain = reload;
       return [
@@ -70,7 +69,7 @@ export function roleRecipient(role) {
           h('h3', null, applications.admitted.gets(role.name)),
           admitted(role, stored),
         ),
-        timing(role, stored, change),
+        timing(role, stored, 'give'),
       ];
     });
   };

@@ -1,4 +1,4 @@
-// Takes policies from a group or an application's role, and asks the server what is left. No policy is edited.
+// Takes policies from a group, and asks the server what is left. No policy is edited.
 
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
@@ -23,14 +23,13 @@ const t = people.remove;
 /**
  * @param {{ path: string, field: string }} list
  * @param {Scope} scope
- * @returns {Promise<Sources>} `others` are those that the group inherits, or that the auth method adds
+ * @returns {Promise<Sources>} `others` are those that the group inherits
  */
 async function sourcesIn({ path, field }, scope) {
   /** @type {string[]} */
   const held = ((await read(path, { quiet: true })).data[field] ?? []).map((/** @type {string} */ name) =>
     name.toLowerCase(),
   );
-  if (!scope.path && !scope.policies) return { own: held.filter((name) => name !== 'default'), others: [], gaps: [] };
   /** @type {import('../policies/path-access.js').Answer | null} */
   const answer = await (scope.path
     ? readReview('sys/policies/who-can', { path: scope.path })
@@ -44,20 +43,18 @@ async function sourcesIn({ path, field }, scope) {
   };
 }
 
-/** @param {import('./recipients.js').Recipient} recipient @param {Scope} [scope] */
-export async function removePolicies(recipient, scope = {}) {
+/** @param {import('./recipients.js').Recipient} recipient @param {Scope} scope a path, or one policy */
+export async function removePolicies(recipient, scope) {
   const [{ name }, { list }] = [recipient, await recipient.prepare()];
   const found = await sourcesIn(list, scope);
   if (found.own.length === 0) return resultDialog(t.title(name), () => verdict(recipient, scope, found));
-  const isNarrow = Boolean(scope.path || scope.policies);
   return taskDialog(t.title(name), () => {
-    // On an application's own page, nothing tells which policy is meant.
-    const chosen = signal(isNarrow ? found.own : []);
+    const chosen = signal(found.own);
     const edit = () => ({ ...list, remove: chosen.value });
     const toggle = (/** @type {string} */ policy) =>
       (chosen.value = found.own.filter((one) => chosen.peek().includes(one) !== (one === policy)));
     const box = (/** @type {string} */ policy) =>
-      check(t.policy(policy), { checked: isNarrow, onchange: () => toggle(policy) });
+      check(t.policy(policy), { checked: true, onchange: () => toggle(policy) });
     const effects = (/** @type {import('./edits.js').Edit} */ change) =>
       loaded(() => previewEdits('', [change]), consequences);
     return {
@@ -66,27 +63,19 @@ export async function removePolicies(recipient, scope = {}) {
       fields: [
         h('p', null, t.aboutPolicies(name)),
         h('div', { class: 'stack tight' }, found.own.map(box)),
-        recipient.before?.('remove'),
         h('div', null, () => chosen.value.length > 0 && effects(edit())),
       ],
       async perform() {
         const change = edit();
         if (change.remove.length === 0) throw new Error(t.nothingChosen);
         await requireRights([change]);
-        const preview = await previewEdits('', [change]);
-        // People who take their own access could not undo it.
-        if (
-          !(await (preview && costsOwnAccess(preview) ? confirmOwnLoss(preview) : confirmSurprises(preview, 'remove')))
-        )
-          return;
+        if (!(await confirmRemoval(await previewEdits('', [change])))) return;
         const isUndone = await requireLasting([change]);
         await applyEdit(change);
-        const checked = isNarrow ? scope : { policies: change.remove };
         const left = await sourcesIn(list, scope);
-        if (!isNarrow) left.own = left.own.filter((one) => change.remove.includes(one));
         return () => [
           isUndone && message('warning', people.undone),
-          verdict(recipient, checked, left),
+          verdict(recipient, scope, left),
           recipient.after?.('remove'),
         ];
       },
@@ -94,17 +83,20 @@ export async function removePolicies(recipient, scope = {}) {
   });
 }
 
-/** @param {import('../policies/consequences.js').Preview} preview */
-function confirmOwnLoss(preview) {
+/**
+ * People who take their own access could not undo it.
+ * @param {import('../policies/consequences.js').Preview | null} preview
+ */
+export function confirmRemoval(preview) {
+  if (!preview || !costsOwnAccess(preview)) return confirmSurprises(preview, 'remove');
   const { title, anyway: action } = access.consequences;
   return confirm({ title, text: consequences(preview), action, isWide: true, isDoubt: true });
 }
 
 /** @param {import('./recipients.js').Recipient} recipient @param {Scope} scope @param {Sources} sources */
-function verdict({ kind, name }, scope, { own, others, gaps }) {
+function verdict({ name }, scope, { own, others, gaps }) {
   const left = [...own.map(t.policy), ...others.map(t.otherPolicy)];
   if (left.length) return message('warning', h('b', null, t.remains(name, t.what(scope))), bullets(left));
   if (gaps.length) return message('warning', h('b', null, t.unknown), bullets(gaps));
-  if (!scope.path && !scope.policies) return message('info', t.noPolicies(name));
-  return message('good', (kind === 'application' ? t.endedForLogins : t.ended)(name, t.what(scope)));
+  return message('good', t.ended(name, t.what(scope)));
 }

@@ -26,7 +26,7 @@ import { lineagesOf, policiesIn } from './groups.js';
  */
 
 const t = people.sources;
-const REVOKE = 'auth/token/revoke-accessor';
+export const REVOKE = 'auth/token/revoke-accessor';
 /** @type {Record<string, string>} */
 const POLICY_FIELDS = { userpass: 'token_policies', ldap: 'policies' };
 
@@ -88,14 +88,14 @@ async function readersOf(path) {
 }
 
 /** An administrator learns beforehand what they may not end. @param {Source} source @returns {Promise<Source>} */
-async function ifAllowed(source) {
+export async function ifAllowed(source) {
   const { text, edit, needs } = source;
   const isAllowed = edit ? await mayEdit(edit) : !needs || (await may(needs[0], false, needs[1]));
   return isAllowed ? source : { text, note: people.edits.needs(edit?.path ?? needs?.[0] ?? ''), isRefused: true };
 }
 
 /** @param {Source} wording @param {import('./edits.js').Edit} edit @returns {Source} */
-const endedBy = (wording, edit) => ({ ...wording, edit, end: () => applyEdit(edit) });
+export const endedBy = (wording, edit) => ({ ...wording, edit, end: () => applyEdit(edit) });
 
 /** @param {string} id @returns {Promise<Source[] | null>} null if they are unknown */
 async function ofShares(id) {
@@ -190,14 +190,19 @@ function ofTokens(id, effective, counts, shares) {
     const concerned = (/** @type {Effective} */ answer) => pick(answer).filter(({ policies }) => counts(policies));
     const count = concerned(effective).length;
     const end = async () => {
-      // A child is gone with its parent. The check afterwards finds a token that has stayed.
-      for (const { id: accessor, namespace = present } of concerned(await effectiveOf(id)))
-        await write(namespace.slice(present.length) + REVOKE, { accessor }, { accept: [400], showsWarnings: true });
+      for (const token of concerned(await effectiveOf(id))) await revokeToken(token);
     };
     return count ? { ...wording(count), needs: /** @type {[string, string]} */ ([REVOKE, 'update']), end } : [];
   });
   return [temporary, own, shares, created].flat();
 }
+
+/**
+ * A child is gone with its parent. The check afterwards finds a token that has stayed.
+ * @param {import('../policies/holders.js').Holder} token
+ */
+export const revokeToken = ({ id: accessor, namespace = present }) =>
+  write(namespace.slice(present.length) + REVOKE, { accessor }, { accept: [400], showsWarnings: true });
 
 /** Goes on after a failure, because each source that ends helps. @param {Source[]} sources @returns {Promise<string[]>} the failures */
 export async function endAll(sources) {

@@ -3,10 +3,11 @@
 import { may } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { people } from '../../texts/people.js';
+import { removeRoleAccess } from '../applications/removal.js';
 import { loadDirectory, personAt } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { warn } from '../toast.js';
-import { groupRecipient, roleRecipient } from './recipients.js';
+import { groupRecipient } from './recipients.js';
 import { removeAccess } from './remove-access.js';
 import { removePolicies } from './remove-policies.js';
 import { sourcesOf } from './sources.js';
@@ -17,8 +18,7 @@ const t = people.remove;
 export async function removeAccessOf(holder, scope) {
   const { kind, id = '', name = '', person, path = '' } = holder;
   if (kind === 'group') return removePolicies(groupRecipient({ id, name }), scope);
-  if (kind === 'role')
-    return removePolicies(roleRecipient(/** @type {import('../applications/roles.js').Role} */ (holder)), scope);
+  if (kind === 'role') return removeRoleAccess(/** @type {import('../applications/roles.js').Role} */ (holder), scope);
   const someone = id ? { id, name, person } : personAt(await loadDirectory(), path);
   if (!someone) throw new Error(people.noDirectory);
   await removeAccess(someone, scope);

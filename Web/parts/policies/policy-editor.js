@@ -1,6 +1,6 @@
 // The editor of a policy. The server checks the text a moment after the last key.
 
-import { read, write } from '../../lib/api.js';
+import { create, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { onKeys } from '../../lib/keys.js';
@@ -36,6 +36,12 @@ export async function writePolicy(name, policy) {
   forgetRights();
 }
 
+/** @param {string} name @param {string} policy @param {string} taken the message if it exists */
+export async function createPolicy(name, policy, taken) {
+  await create(`sys/policies/acl/${name}`, { policy }, { taken: new Error(taken) });
+  forgetRights();
+}
+
 /**
  * Writes a policy only if nobody has changed it.
  * @param {string} name
@@ -43,7 +49,8 @@ export async function writePolicy(name, policy) {
  * @param {string} policy
  */
 export async function replacePolicy(name, expected, policy) {
-  if ((await readPolicy(name))?.trim() !== expected?.trim()) throw new Error(texts.changedMeanwhile(name));
+  if (expected === null) return createPolicy(name, policy, texts.changedMeanwhile(name));
+  if ((await readPolicy(name))?.trim() !== expected.trim()) throw new Error(texts.changedMeanwhile(name));
   await writePolicy(name, policy);
 }
 

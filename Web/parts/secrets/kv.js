@@ -11,7 +11,8 @@ import { KV_SETTINGS } from './kv-settings.js';
  */
 /**
  * @typedef {{ values: Record<string, any> | null, version: number, created: string, deleted: string, isDestroyed:
- *   boolean, isDenied?: boolean, isAbsent?: boolean, requestId?: string, custom?: Record<string, string> }} Content
+ *   boolean, isDenied?: boolean, isAbsent?: boolean, isNew?: boolean, requestId?: string,
+ *   custom?: Record<string, string> }} Content
  */
 
 /** @param {Mount} mount */
@@ -137,7 +138,7 @@ export async function readSecret(secret, { version, signal } = {}) {
 }
 
 /**
- * Writes a new version, if the newest one is still `cas`.
+ * Writes a new version, if the newest one is still `cas`. Version 1 of the engine knows only 0, for a new secret.
  * @param {Secret} secret
  * @param {Record<string, any>} values
  * @param {number} [cas]
@@ -146,7 +147,7 @@ export const writeSecret = (secret, values, cas) =>
   write(
     apiPath(secret, 'data'),
     secret.isVersioned ? { data: values, options: cas === undefined ? {} : { cas } } : values,
-    { isUntrusted: true },
+    { isUntrusted: true, isCreateOnly: !secret.isVersioned && cas === 0 },
   );
 
 /**

@@ -24,6 +24,10 @@ const t = secrets.edit;
  */
 export async function saveSecret(secret, content, values, can) {
   if (content.isDenied) return writeSecret(secret, values);
+  if (content.isNew && !secret.isVersioned)
+    return writeSecret(secret, values, 0).catch((error) => {
+      throw error instanceof ApiError && error.isTaken ? new Error(t.exists) : error;
+    });
   if (!secret.isVersioned) return sendUnversioned(secret, content, values);
   const base = content.values ?? {};
   let { version } = content;

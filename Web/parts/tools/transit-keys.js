@@ -1,6 +1,6 @@
 // Creates transit keys, and changes their settings.
 
-import { read, write } from '../../lib/api.js';
+import { create, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { go, refresh } from '../../lib/router.js';
@@ -69,16 +69,20 @@ export async function createKey(mount) {
       const path = `${mount}keys/${name}`;
       error.value = /^\w([\w.-]*\w)?$/.test(name) ? '' : t.badName;
       // The server would report success, and keep the old key with its old type.
-      if (!error.peek() && (await read(path, { accept: [404] })).data) error.value = t.exists;
+      if (!error.peek() && (await read(path, { accept: [403, 404] })).data) error.value = t.exists;
       if (error.peek()) return;
       const [type, parameter_set] = typed.type.split(' ');
-      await write(path, {
-        type,
-        parameter_set,
-        key_size: type === 'hmac' ? 32 : undefined,
-        derived: Boolean(typed.derived),
-        auto_rotate_period: Number(typed.auto_rotate_period),
-      });
+      await create(
+        path,
+        {
+          type,
+          parameter_set,
+          key_size: type === 'hmac' ? 32 : undefined,
+          derived: Boolean(typed.derived),
+          auto_rotate_period: Number(typed.auto_rotate_period),
+        },
+        { taken: new Error(t.exists) },
+      );
       close();
       await go(href(`tools/transit/${mount}${name}`));
     };

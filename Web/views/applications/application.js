@@ -6,15 +6,16 @@ import { forgetRights, may, readIfAllowed, rights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { admitted } from '../../parts/applications/admitted.js';
 import { deliveries } from '../../parts/applications/deliveries.js';
-import { mayRevoke } from '../../parts/applications/live-tokens.js';
 import { leases, logins } from '../../parts/applications/logins.js';
+import { removeRoleAccess, revokeRoleTokens } from '../../parts/applications/removal.js';
+import { mayRevoke } from '../../parts/applications/revocation.js';
 import { isApplication, readReport, reportPath, roleAt } from '../../parts/applications/roles.js';
+import { askSources } from '../../parts/applications/sources.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { loaded } from '../../parts/forms/loaded.js';
 import { facts, page, section } from '../../parts/page.js';
 import { giveAccessTo } from '../../parts/people/give-access.js';
 import { roleRecipient } from '../../parts/people/recipients.js';
-import { removePolicies } from '../../parts/people/remove-policies.js';
 import { accessMap } from '../../parts/policies/access-map.js';
 import { MAP, mapOf } from '../../parts/policies/access-paths.js';
 import { policyBadges } from '../../parts/policies/holders.js';
@@ -41,9 +42,12 @@ export async function load({ rest }, signal) {
     may(reportPath(named), true, 'read'),
     may(MAP, true, 'read'),
   ]);
-  if (!stored && !report && (can.read || mayReport)) return t.page.absent;
+  if (!stored && !report && (can.read || mayReport)) {
+    const survivors = (await askSources(named)).live_tokens?.length;
+    return survivors ? { role: named, survivors, mayRevoke: await mayRevoke() } : t.page.absent;
+  }
   const mayChange = can.read && can.edit;
-  return { role: report ?? named, stored, report, mayChange, mayMap, mayRevoke: await mayRevoke(report) };
+  return { role: report ?? named, stored, report, mayChange, mayMap, mayRevoke: await mayRevoke() };
 }
 
 /** @param {{ data: Awaited<ReturnType<typeof load>> }} shown */
@@ -52,18 +56,31 @@ export function render({ data }) {
     const action = linkButton(t.title, href('access/applications'));
     return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: data, action }));
   }
-  const { role, stored, report, mayChange, mayMap } = data;
+  const { role, stored = null, report, mayChange, mayMap, survivors } = data;
+  if (survivors) {
+    const action = data.mayRevoke && button(t.logins.revoke, () => revokeRoleTokens(role).then(refresh));
+    const text = t.page.survivors(survivors);
+    return h('div', { class: 'page' }, empty({ icon: 'warning', isPage: true, title: t.page.absent, text, action }));
+  }
   const policies = report?.policies ?? stored?.token_policies;
-  const task = (/** @type {typeof removePolicies} */ open) => () =>
-    open(roleRecipient(role)).then(forgetRights).then(refresh);
+  const task = (/** @type {() => Promise<unknown>} */ open) => () => open().then(forgetRights).then(refresh);
   return page(
     {
       title: role.name,
       about: t.page.about(t.page.kinds[role.used_by], role.mount),
       above: [isApplication(role) ? [t.title, 'access/applications'] : [people.title, 'access/people']],
       actions: [
-        mayChange && button(people.give.action, task(giveAccessTo), { kind: 'primary' }),
-        mayChange && button(people.remove.action, task(removePolicies)),
+        mayChange &&
+          button(
+            people.give.action,
+            task(() => giveAccessTo(roleRecipient(role))),
+            { kind: 'primary' },
+          ),
+        mayChange &&
+          button(
+            people.remove.action,
+            task(() => removeRoleAccess(role)),
+          ),
         mayChange && linkButton(t.page.edit, href(`access/logins/${role.path.slice('auth/'.length)}`)),
       ],
     },

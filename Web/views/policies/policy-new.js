@@ -1,13 +1,12 @@
 // A new policy.
 
-import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
 import { go, guardWith } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { field } from '../../parts/fields.js';
 import { requireConsent } from '../../parts/ownership/owners.js';
 import { page } from '../../parts/page.js';
-import { policyEditor, writePolicy } from '../../parts/policies/policy-editor.js';
+import { createPolicy, policyEditor } from '../../parts/policies/policy-editor.js';
 import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
 import { toast } from '../../parts/toast.js';
 import { access } from '../../texts/access.js';
@@ -24,10 +23,8 @@ export function render() {
     // The server stores names in lower case.
     const stored = name.peek().trim().toLowerCase();
     if (!stored) throw new Error(t.noName);
-    // Somebody may create policies without the right to read them. Any other failure proves nothing.
-    if ((await read(`sys/policies/acl/${stored}`, { accept: [403, 404] })).data) throw new Error(t.exists);
     await requireConsent([{ path: `sys/policies/acl/${stored}`, body: { policy: text } }]);
-    await writePolicy(stored, text);
+    await createPolicy(stored, text, t.exists);
     guardWith(null);
     policyChanges.value += 1;
     await go(href(`access/policies/${stored}`), { replace: true });

@@ -2,13 +2,12 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
-import { rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { isMoreThanName, textOf } from '../../parts/secrets/env-paste.js';
 import { errorBox, field } from '../../parts/fields.js';
-import { isPlainPath, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
+import { isPlainPath, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
 import { secrets } from '../../texts/secrets.js';
 import { editor } from './secret-edit.js';
@@ -25,7 +24,7 @@ export function render({ place: { rest }, can }) {
   const name = signal('');
   const t = secrets.edit;
   /** Nothing is there yet, and version 0 makes the server check that. */
-  const content = { values: null, version: 0, created: '', deleted: '', isDestroyed: false };
+  const content = { values: null, version: 0, created: '', deleted: '', isDestroyed: false, isNew: true };
   /** @type {import('../../parts/secrets/kv.js').Secret} */
   const secret = /** @type {any} */ ({});
   const rename = async (/** @type {string} */ text) => {
@@ -58,11 +57,6 @@ export function render({ place: { rest }, can }) {
       check: async () => {
         if (!name.peek()) throw new Error(t.noSecretName);
         if (!isPlainPath(name.peek())) throw new Error(t.wrongPath);
-        if (secret.isVersioned) return;
-        // Version 1 of the engine refuses to replace a secret only for people who may not update it.
-        const { read, update } = await rights(secretNeeds(secret));
-        if (read && (await readSecret(secret)).values) throw new Error(t.exists);
-        if (!read && update) throw new Error(t.mayExist);
       },
       done: () => go(href(`secrets/${secret.full}`), { replace: true }),
     }),

@@ -94,12 +94,13 @@ def test_a_grant_outlasts_the_service_account_and_can_be_removed(used, workloads
     person.press("Remove access: shop")
     person.await_text(f"The policy {GRANT}")
     person.confirm("Remove access")
-    person.await_text("Checked: new logins of shop no longer have access")
-    person.await_text("2 live tokens are from before this change")
+    person.await_text("1 live token is from before this change")
+    assert "Checked" not in person.text
     assert again.read(SHARED) and root.read("auth/kubernetes/role/shop")["token_policies"] == ["app-shop"]
     person.confirm("Revoke its tokens")
     person.confirm("Revoke")
     person.await_text("Checked: the tokens are revoked")
+    person.await_text("Checked: new logins of shop no longer have access")
     for client in (again, workloads.log_in("shop")):
         client.is_refused("GET", SHARED)
     assert workloads.pods["mail"].read(SHARED)
@@ -144,6 +145,10 @@ def test_a_grant_and_its_removal_change_only_the_policies_of_a_role(used, worklo
     person.press(f"The policy {GRANT}")
     person.await_text("Loses")
     person.confirm("Remove access")
+    if running:
+        person.await_text("1 live token is from before this change")
+        person.confirm("Revoke its tokens")
+        person.confirm("Revoke")
     person.await_text(f"Checked: new logins of job no longer have the policy {GRANT}")
     assert root.read(path) == before
     root.request("DELETE", f"sys/auth/{mount}")

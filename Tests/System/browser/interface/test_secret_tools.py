@@ -196,7 +196,7 @@ def test_does_not_replace_an_unreadable_secret_by_a_new_one(site, person):
     person.fill("Name of the secret", "config")
     person.fill("Name", "color")
     person.press("Save")
-    person.await_text("saving could replace a secret")
+    person.await_text("There is a secret with this name")
     assert site.root.read("older/app/config") == {"color": "green"}
 
 

@@ -68,7 +68,8 @@ struct PathAccess {
 
   private struct CacheKey: Hashable {
     let policies: [ByteKey]
-    let identityPolicies: [ByteKey]
+    /// Nil unless the token has only some of them.
+    let identityPolicies: [ByteKey]?
     let groupsBelow: [ByteKey]
     /// Nil if no template concerns the mount.
     var subject: ByteKey?
@@ -160,7 +161,8 @@ struct PathAccess {
     of holder: PolicyHolder, policies: [String], below: [Membership], token: PolicyHolder? = nil
   ) throws -> Verdict {
     var key = CacheKey(
-      policies: policies.map(ByteKey.init), identityPolicies: (token?.identityPolicies ?? []).map(ByteKey.init),
+      policies: policies.map(ByteKey.init),
+      identityPolicies: token.flatMap { $0.hasNamedPolicies ? $0.identityPolicies.map(ByteKey.init) : nil },
       groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
       approvalID: token.map { ByteKey($0.approvalID) }, lacksEntity: token?.token?.lacksEntity == true)
     // A verdict without a subject exists only if these policies have no templates, so they need no second look.

@@ -38,6 +38,8 @@ final class PolicyHolder {
   private(set) var approvalID: String = ""
   /// For a token: those of its entity's policies that it has, which need not be all.
   private(set) var identityPolicies: [String] = []
+  /// Such a token also lacks the policies of its groups in the namespaces below.
+  private(set) var hasNamedPolicies: Bool = false
   /// For an entity: those of its live tokens that matter to the report.
   private(set) var tokens: [PolicyHolder] = []
   /// For a token: how many others of its entity it stands for.
@@ -86,6 +88,7 @@ final class PolicyHolder {
       policies: token.policies)
     self.token = token
     self.identityPolicies = identityPolicies
+    hasNamedPolicies = token.namedIdentityPolicies != nil
     approvalID = token.approvalID
   }
 

@@ -39,5 +39,6 @@ struct TokenSamples {
 extension PolicyHolder {
   fileprivate func hasSameAccess(as other: PolicyHolder) -> Bool {
     policies == other.policies && identityPolicies == other.identityPolicies && approvalID == other.approvalID
+      && hasNamedPolicies == other.hasNamedPolicies
   }
 }

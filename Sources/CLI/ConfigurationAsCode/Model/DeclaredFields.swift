@@ -403,8 +403,9 @@ let declaredFields: StringMap<String> = [
     duration max_ttl=86400s
     """,
   "sys/config/owners/{name}": """
-    list pruned
+    list pruned removed
     map applications objects
+    text source
     """,
   "sys/quotas/config": """
     flag enable_rate_limit_audit_logging enable_rate_limit_response_headers

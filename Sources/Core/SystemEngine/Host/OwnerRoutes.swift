@@ -21,14 +21,16 @@ extension SystemEngine {
     Route(
       "config/owners/{name}", traits: [.keepsConfiguration, .replacesObject],
       fields: [.name("The name of the set of files.")] + ConfigurationOwner.fields,
-      summary: "The objects that a set of files declares",
+      summary: "The objects that a set of files declares", help: "A write responds with what it has stored.",
       [
         .read: { try owner($1).get().map { .data($0.responseFields) } ?? .none }, .update: { try writeOwner($1) },
         .delete: { try deleteOwner($1) },
       ]),
     Route(
       "internal/ui/owner", traits: .noPolicy, fields: [Fields.path.description],
-      summary: "The set of files that would undo a change at a path", [.read: { .data(try claim($1)) }]),
+      summary: "The set of files that would undo a change at a path",
+      help: "For a declared object, `owners` names all sets that declare it, in its namespace and in those above.",
+      [.read: { .data(try claim($1)) }]),
   ]
 
   private static func owner(_ call: Call) throws -> StoredRecord<ConfigurationOwner> {
@@ -36,13 +38,15 @@ extension SystemEngine {
   }
 
   private static func writeOwner(_ call: Call) throws -> Reply {
-    if try !owner(call).exists(), try call.namespace.configurationOwners.names().count >= maxOwners {
+    let earlier = try owner(call).get()
+    if earlier == nil, try call.namespace.configurationOwners.names().count >= maxOwners {
       throw EngineError.invalid("there are already \(maxOwners) owners: delete one")
     }
     var record = ConfigurationOwner()
     try record.update(from: call, isNew: true)
-    if try owner(call).get()?.encoded != record.encoded { try owner(call).put(record) }
-    return .none
+    if let earlier, call.fields["removed"] == nil { record.rememberObjects(of: earlier) }
+    if earlier?.encoded != record.encoded { try owner(call).put(record) }
+    return .data(record.responseFields)
   }
 
   private static func deleteOwner(_ call: Call) throws -> Reply {
@@ -73,6 +77,9 @@ extension SystemEngine {
         return claim
       }
     }
-    return claims.first { $0["declared"] == true } ?? claims.first ?? ["owner": .null]
+    let declaring = claims.filter { $0["declared"] == true }
+    guard var claim = declaring.first else { return claims.first ?? ["owner": .null] }
+    claim["owners"] = .array(declaring.compactMap { $0["owner"] })
+    return claim
   }
 }

@@ -62,13 +62,13 @@ notifications:
 
 # A pod keeps the server equal to these files (docs/start/configuration-as-code.md).
 configuration:
-  # NAME.hcl: TEXT
+  # NAME.hcl: TEXT. Policies and login roles that you remove from the files are deleted.
   files: {}
   # For ${var.NAME}.
   variables: {}
   # Secrets whose keys the files read as ${env.KEY}. The pod reads them when it starts, so restart it after a change.
   secretNames: []
-  # true: delete objects that the files do not declare, if they declare others of that kind.
+  # true: also delete objects that the files never declared, if they declare others of that kind.
   prune: false
   # For `coffer config apply`, such as -allow-destroy=old-kv.
   extraArgs: []

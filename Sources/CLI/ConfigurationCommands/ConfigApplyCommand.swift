@@ -8,16 +8,19 @@ struct ConfigApplyCommand: Command {
   let synopsis = "Change the server to what files declare"
   let usage = "[FOLDER | FILE...]"
   let details = """
-    Makes the changes that "config plan" shows. Objects that the files do not declare stay, unless
-    -prune is set. Namespaces, mounts, audit devices, keys and policies of emergency accesses are
-    deleted only if -allow-destroy names them.
+    Makes the changes that "config plan" shows. With -owner or -configmap, it deletes the policies and
+    login roles that these files declared before, and declare no longer. Without an owner, it names
+    those of a removed application, and exits with status 2.
+
+    Other objects that the files do not declare stay, unless -prune is set. Namespaces, mounts, audit
+    devices, keys and policies of emergency accesses are deleted only if -allow-destroy names them.
 
     Applications get their generated values once; values that exist never change.
 
     Secrets are sent when an object is created. To send one again, raise the "version" of its object.
     A rotation sends its new value to the objects that refer to it. If it could not, this command does.
 
-        $ coffer config apply
+        $ coffer config apply -owner=platform
         $ coffer config apply -allow-destroy=old-kv
 
     With -watch, the command keeps running. It applies the files when they change, undoes changes by
@@ -43,11 +46,12 @@ struct ConfigApplyCommand: Command {
     if call.isSet(WatchFlags.configMap) { throw .local("-output-policy needs the files instead of -configmap") }
     let options = ChangeFlags.comparison(call)
     let declared = try ConfigurationFolder.read(call, for: options, makesChanges: true)
+    let owner = try Ownership.given(call)
     try login.session { client throws(CommandFailure) in
-      let comparison = try ServerComparison(declared, client, options, for: call)
+      var comparison = try ServerComparison(declared, client, options, for: call)
+      comparison.planRemoval(owner: owner, call, warn: call.warn)
       comparison.printPlan(output)
       try comparison.apply(call.environment, for: call)
-      if call.isSet(Ownership.flag) { Ownership(call).announce(declared, client, warn: call.warn) }
       if output.isTable, !comparison.isEmpty { output.line("Success! Made all changes.") }
     }
   }

@@ -8,6 +8,8 @@ package enum ConfigurationFolder {
   static let variable = Flag<KeyValueFlag>(
     "var", "Value of a variable, as NAME=VALUE. Files contain it as ${var.NAME}. Repeatable.")
 
+  static let maxDepth: Int = 16
+
   static func read(_ call: Invocation, _ paths: [String]) throws(CommandFailure) -> DeclaredConfiguration {
     try declared(in: files(paths, call.environment), call, warn: call.warn)
   }
@@ -19,10 +21,13 @@ package enum ConfigurationFolder {
   ) throws(CommandFailure) -> DeclaredConfiguration {
     let declared = try read(call, call.arguments)
     try warnAboutOtherOwners(declared, call)
+    let owner = call[WatchFlags.watch] ? try Ownership(call) : try Ownership.given(call)
     try call.showPolicy { policy in
-      ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges).require(&policy)
-      if makesChanges, call.isSet(Ownership.flag) { policy.allow(.update, path: Ownership(call).path) }
-      if call[WatchFlags.watch] { policy.allow(.update, .delete, path: WatchContact.path(of: Ownership(call).name)) }
+      let rights = ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges)
+      rights.require(&policy)
+      guard let owner else { return }
+      rights.require(for: owner, &policy)
+      if call[WatchFlags.watch] { policy.allow(.update, .delete, path: WatchContact.path(of: owner.name)) }
     }
     return declared
   }
@@ -34,7 +39,7 @@ package enum ConfigurationFolder {
     var files: [SourceFile] = []
     for path in paths.isEmpty ? ["."] : paths {
       let path = environment.expanded(path)
-      let paths = path.lowercased().hasSuffix(".hcl") ? [path] : self.paths(path, environment.files, depth: 0)
+      let paths = isFile(path) ? [path] : self.paths(path, environment.files)
       if paths.isEmpty { throw .local("There are no .hcl files in \(path)") }
       for path in paths { files.append(try file(path, environment)) }
     }
@@ -57,9 +62,9 @@ package enum ConfigurationFolder {
   /// Warns about objects that a state file of OpenTofu or Terraform beside the files lists, too.
   private static func warnAboutOtherOwners(_ declared: DeclaredConfiguration, _ call: Invocation) throws(CommandFailure)
   {
-    for folder in call.arguments.isEmpty ? ["."] : call.arguments where !folder.lowercased().hasSuffix(".hcl") {
+    for folder in call.arguments.isEmpty ? ["."] : call.arguments where !isFile(folder) {
       let folder = call.environment.expanded(folder)
-      for path in paths(folder, call.environment.files, depth: 0, suffix: ".tfstate") {
+      for path in paths(folder, call.environment.files, suffix: ".tfstate") {
         guard let state = OpenTofuState(try file(path, call.environment).text) else { continue }
         for object in declared.objects where state.manages(object) {
           call.warn("\(object.title) is also managed by OpenTofu, see \(path). Let only one of the two manage it.")
@@ -68,11 +73,11 @@ package enum ConfigurationFolder {
     }
   }
 
+  static func isFile(_ path: String) -> Bool { path.lowercased().hasSuffix(".hcl") }
+
   /// The files below a folder. Hidden ones belong to other programs.
-  private static func paths(
-    _ folder: String, _ files: FileAccess, depth: Int, suffix: String = ".hcl"
-  ) -> [String] {
-    guard depth < 16 else { return [] }
+  static func paths(_ folder: String, _ files: FileAccess, depth: Int = 0, suffix: String = ".hcl") -> [String] {
+    guard depth < maxDepth else { return [] }
     let folder = folder.withoutTrailingSlash
     return files.names(folder).sorted().filter { !$0.hasPrefix(".") }.flatMap { name in
       if name.hasSuffix("/") { return paths("\(folder)/\(name)", files, depth: depth + 1, suffix: suffix) }

@@ -124,8 +124,9 @@ This shows whether the files of your values were applied, or why not:
     kubectl -n {{ $namespace }} events --for configmap/{{ $name }}
 {{- if not (include "coffer.hasPreset" .) }}
 
-They need this role, with a policy that allows their changes:
+They need this role. Its policy must allow their changes, and deleting what you remove from them:
 
+    coffer config apply -watch -owner={{ $name }} -output-policy FOLDER | coffer policy write POLICY -
     coffer write auth/kubernetes/role/coffer-configuration token_policies=POLICY \
       bound_service_account_names={{ $name }} bound_service_account_namespaces={{ $namespace }} \
       audience={{ include "coffer.configuration.audience" . }}

@@ -16,6 +16,9 @@ package struct RoleLogin {
   private let call: Invocation
   package var client: APIClient
 
+  /// The path of the auth method.
+  package var mountPath: String { call[Self.mount] }
+
   package init(_ call: Invocation) throws(CommandFailure) {
     let logsIn = call.isSet(Self.role)
     if logsIn, call[Self.role].isEmpty { throw .local("-role cannot be empty") }

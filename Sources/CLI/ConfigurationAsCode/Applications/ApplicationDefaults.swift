@@ -19,6 +19,8 @@ package struct ApplicationDefaults: Sendable {
 
   init() {}
 
+  var isDeclared: Bool { !declared.isEmpty }
+
   mutating func set(_ name: String, _ value: JSONValue) throws(ConfigurationFileError) {
     guard values[name] != nil else {
       throw ConfigurationFileError(

@@ -154,7 +154,7 @@ struct ApplicationExpansion {
     let below = folders(app).flatMap {
       [("\($0.mount)/data/\($0.path)/*", ["read"]), ("\($0.mount)/metadata/\($0.path)/*", ["list"])]
     }
-    return Self.policy(paths.map { ($0, ["read"]) } + below, "What the application \"\(app.name)\" reads.")
+    return Self.policy(paths.map { ($0, ["read"]) } + below, PolicyHeading.reader.text(app.name))
   }
 
   private func opsPolicy(_ app: Application) -> String {
@@ -172,11 +172,11 @@ struct ApplicationExpansion {
     if let folder = defaults.folder("kv_path", app.name) {
       rules.append(("\(value("kv_mount", app))/metadata/\(folder)/", ["list"]))
     }
-    return Self.policy(rules, "For those who operate the application \"\(app.name)\".")
+    return Self.policy(rules, PolicyHeading.operators.text(app.name))
   }
 
-  private static func policy(_ rules: [(String, [String])], _ comment: String) -> String {
-    "# \(comment)\n" + rules.map { RequestRendering.rule(path: $0, $1) + "\n" }.joined()
+  private static func policy(_ rules: [(String, [String])], _ heading: String) -> String {
+    heading + "\n" + rules.map { RequestRendering.rule(path: $0, $1) + "\n" }.joined()
   }
 
   // MARK: Roles

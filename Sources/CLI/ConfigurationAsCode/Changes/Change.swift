@@ -64,6 +64,10 @@ package struct Change: Sendable {
   }
 }
 
+extension Change {
+  package init(deleting object: ConfigurationObject) { self.init(action: .delete, object: object, previous: object) }
+}
+
 /// Canonical values of a field before and after a change.
 package struct FieldChange: Sendable, Equatable {
   package let field: String

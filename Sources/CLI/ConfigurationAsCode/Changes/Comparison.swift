@@ -199,7 +199,7 @@ package struct Comparison: Sendable {
     return ObjectOrder.sorted(extra).reversed().compactMap { object in
       // Objects disappear with their mount.
       if let owner = object.ownerPath, mounts.contains(owner) { return nil }
-      var change = Change(action: .delete, object: object, previous: object)
+      var change = Change(deleting: object)
       if object.kind.holdsData { change.refusal = refusalToDestroy(object, "its data would be deleted") }
       return change
     }

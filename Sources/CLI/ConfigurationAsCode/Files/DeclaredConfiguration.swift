@@ -40,6 +40,9 @@ package struct DeclaredConfiguration: Sendable {
   /// This namespace and all below it, parents first.
   package var tree: [DeclaredConfiguration] { [self] + children.flatMap(\.tree) }
 
+  /// Whether the files have nothing but comments and variables.
+  package var isEmpty: Bool { objects.isEmpty && rotations.isEmpty && versionStore == nil && !defaults.isDeclared }
+
   /// Parts of declarations that cannot work, each with its position.
   package var warnings: [String] {
     tree.flatMap { part in

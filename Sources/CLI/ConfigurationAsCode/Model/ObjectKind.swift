@@ -71,6 +71,15 @@ package struct ObjectKind: Sendable {
     ].contains(name)
   }
 
+  /// Whether the objects are roles that admit those whom another system vouches for. Unlike AppRoles and users they
+  /// have no credentials of their own, so declaring one again undoes its deletion.
+  package var isLoginRole: Bool {
+    ["kubernetes_role", "jwt_role", "cert_role", "aws_role", "azure_role", "gcp_role"].contains(name)
+  }
+
+  /// Whether an object is deleted when its owner no longer declares it.
+  package var endsWithDeclaration: Bool { name == "policy" || isLoginRole }
+
   package var hasMount: Bool { owner != .server }
   package var hasName: Bool { path.contains("{name}") }
 

@@ -56,7 +56,7 @@ package struct ServerReader {
   }
 
   /// Returns the server's form of a declared object, or nil if it has none.
-  func stored(_ object: ConfigurationObject) throws(APIError) -> ConfigurationObject? {
+  package func stored(_ object: ConfigurationObject) throws(APIError) -> ConfigurationObject? {
     if object.kind.isPlain { return try one(object.kind, mount: object.mount, name: object.name) }
     let all = try read([object.kind], of: object.ownerPath.map { [$0] }).objects
     let path = DeclaredPlugins(declared: [object], existing: all).storedPath(of: object)

@@ -31,24 +31,27 @@ struct AccessPlan {
   private(set) var gaps: [String] = []
 
   /// Without the server's answer the plan goes on, with a note.
-  init(_ namespaces: [NamespaceComparison], warn: (String) -> Void) {
-    for part in namespaces {
-      let writes = part.changes.compactMap(Self.write)
-      let place = part.declared.namespace.isEmpty ? "" : " in " + part.declared.namespace
+  init(_ comparison: ServerComparison, warn: (String) -> Void) {
+    let all = comparison.allChanges
+    for namespace in (comparison.namespaces.map(\.declared.namespace) + all.map(\.object.namespace)).withoutDuplicates()
+    {
+      let changes = all.filter { $0.object.namespace == namespace }
+      let writes = changes.compactMap(Self.write)
+      let place = namespace.isEmpty ? "" : " in " + namespace
       func note(_ gap: String) {
         gaps.append("Who gains and who loses\(place) is incomplete: \(gap)")
         warn("Who gains and who loses\(place) is incomplete: \(gap)")
       }
-      guard part.exists else {
+      if comparison.namespaces.contains(where: { $0.declared.namespace == namespace && !$0.exists }) {
         // A policy alone gives nobody anything.
-        if part.changes.contains(where: { $0.object.kind.name != "policy" && Self.write($0) != nil }) {
+        if changes.contains(where: { $0.object.kind.name != "policy" && Self.write($0) != nil }) {
           note("The namespace does not exist yet, so its roles and groups were not compared.")
         }
         continue
       }
       if writes.isEmpty { continue }
       do throws(APIError) {
-        let response = try part.client.put(Self.path, ["changes": .array(writes)])?.data
+        let response = try comparison.client.entering(namespace).put(Self.path, ["changes": .array(writes)])?.data
         // A server of an earlier release ignores the field, and so finds nobody.
         guard response?["compared_changes"] != nil else { throw .malformed("the server is too old") }
         for gap in response?["gaps"]?.arrayValue ?? [] { note(gap.cell) }
@@ -56,7 +59,7 @@ struct AccessPlan {
         where row["represented"] != true
           && Self.effects.contains(where: { row[$0.field]?.arrayValue?.isEmpty == false })
         {
-          row["namespace"] = .string(part.declared.namespace)
+          row["namespace"] = .string(namespace)
           holders.append(row)
         }
       } catch {

@@ -40,6 +40,7 @@ struct ChangeRun {
       }
       writers[part.declared.namespace] = ChangeWriter(part.client, store: part.declared.versionStore, resolve: resolve)
     }
+    var removal = comparison.removal.map { RemovalRun(recording: $0, comparison.client) }
     var postponed: [Change] = []
     for change in comparison.changes {
       let object = change.object
@@ -55,8 +56,12 @@ struct ChangeRun {
     reportGeneratedValues()
     for change in postponed { make(change, writers) }
     if !isServerAway { complete(writers) }
-    if !isServerAway, !made.isEmpty { confirm() }
+    let isConfirmed = !isServerAway && (made.isEmpty || confirm())
     if !isServerAway { releaseCopies() }
+    removal?.finish(areOthersMade: isConfirmed && made.count == comparison.changes.count)
+    made += removal?.made ?? []
+    failures += removal?.failures ?? []
+    warnings += removal?.warnings ?? []
   }
 
   /// - Parameter writers: one for each namespace.
@@ -87,11 +92,15 @@ struct ChangeRun {
   }
 
   /// The server responds to most writes without content, and so can a proxy that has not passed them on.
-  private mutating func confirm() {
+  /// - Returns: whether the server could be asked.
+  private mutating func confirm() -> Bool {
     let next: ServerComparison
     do throws(APIError) {
       next = try ServerComparison(comparison.declared, comparison.client, comparison.options) { _ in }
-    } catch { return fail("confirmation", "Error checking whether the server has the changes: \(error)") }
+    } catch {
+      fail("confirmation", "Error checking whether the server has the changes: \(error)")
+      return false
+    }
     let remaining = StringMap(next.changes.map { ($0.object.completePath, $0) }) { $1 }
     let states = StringMap(next.namespaces.map { ($0.declared.namespace, $0.state) }) { $1 }
     func tookEffect(_ change: Change) -> Bool {
@@ -108,6 +117,7 @@ struct ChangeRun {
       fail(change.object.title, "The change of \(change.object.title) was accepted, but had no effect. \(cause).")
     }
     made = made.filter(tookEffect)
+    return true
   }
 
   private mutating func addValues(_ random: RandomSource) {

@@ -65,55 +65,18 @@ struct NamespaceComparison {
     guard changes.contains(where: { EmergencyPolicies.isDeletion($0) && !options.isDestroyable($0.object) }) else {
       return
     }
-    let emergency = try emergencyPolicies()
-    let own = try ownPolicies()
-    changes = changes.filter { change in
-      guard EmergencyPolicies.isDeletion(change), !options.isDestroyable(change.object) else { return true }
-      let accesses = emergency?.accesses(endedBy: change) ?? []
-      guard !accesses.isEmpty || own.contains(change.object.name.lowercased()) else { return true }
-      let user = accesses.isEmpty ? "this command's token" : "the emergency access \(accesses.joined(separator: ", "))"
-      warn(
-        "Kept \(change.object.title), because \(user) needs it. "
-          + "Declare it, or delete it with -allow-destroy=\(declared.namespace)\(change.object.shortPath)")
-      return false
-    }
-  }
-
-  /// Nil for a tenant, which has no emergency accesses.
-  private func emergencyPolicies() throws(APIError) -> EmergencyPolicies? {
-    guard declared.namespace.isEmpty else { return nil }
-    do throws(APIError) { return try EmergencyPolicies.read(client) } catch {
-      guard error.code == .onlyInRootNamespace else { throw error }
-      return nil
-    }
-  }
-
-  /// Empty for a token that may not look itself up.
-  private func ownPolicies() throws(APIError) -> StringSet {
     let token: JSONObject?
-    do throws(APIError) { token = try client.stored("auth/token/lookup-self")?.data } catch {
+    do throws(APIError) { token = try LoginNeeds.token(of: client) } catch {
       guard error.status == 403, error.isFromServer else { throw error }
-      return []
+      token = nil
     }
-    var names = try policiesOfGroups(token?["external_namespace_policies"]?.objectValue ?? [:])
-    if declared.namespace.isEmpty {
-      names += ["policies", "identity_policies"].flatMap { token?[$0]?.arrayValue ?? [] }
-    }
-    return StringSet(names.compactMap { $0.stringValue?.lowercased() })
-  }
-
-  /// What the groups of this namespace give a token from above. Tenants can add anybody to their groups, so the
-  /// policies from other namespaces count only if the token may not ask for the ID of this one.
-  private func policiesOfGroups(_ byNamespaceID: JSONObject) throws(APIError) -> [JSONValue] {
-    guard !byNamespaceID.isEmpty, let parent = client.inParentNamespace,
-      let name = client.configuration.namespace.split(separator: "/").last
-    else { return [] }
-    do throws(APIError) {
-      let id = try parent.stored("sys/namespaces/\(name)")?.data?["id"]?.stringValue
-      return id.flatMap { byNamespaceID[$0]?.arrayValue } ?? []
-    } catch {
-      guard error.status == 403, error.isFromServer else { throw error }
-      return byNamespaceID.members.flatMap { $0.value.arrayValue ?? [] }
+    let needs = try LoginNeeds(in: declared.namespace, client, token: token, readsEmergencyAccesses: true)
+    changes = changes.filter { change in
+      guard EmergencyPolicies.isDeletion(change), !options.isDestroyable(change.object),
+        let objection = needs.objection(to: change)
+      else { return true }
+      warn(objection)
+      return false
     }
   }
 

@@ -16,6 +16,8 @@ package struct ServerComparison {
   /// Of all namespaces, in the order in which they must be made.
   let changes: [Change]
   let secretChanges: [SecretChange]
+  /// Nil for a comparison that does not ask what was removed from the files.
+  private(set) var removal: Removal?
   /// Only for commands. A watch leaves them to `CopyWatch`.
   private(set) var copyChanges: [CopyChange] = []
   /// Only for commands. A watch leaves them to `RotationWatch`.
@@ -70,7 +72,17 @@ package struct ServerComparison {
 
   static let readingFailed = "Error reading the server's configuration"
 
-  var undeclared: [ConfigurationObject] { namespaces.flatMap(\.undeclared) }
+  mutating func planRemoval(owner: Ownership?, _ call: Invocation, warn: (String) -> Void) {
+    removal = Removal(after: self, owner: owner, files: FileSelection(call), warn: warn)
+  }
+
+  /// With the deletions of what was removed from the files.
+  var allChanges: [Change] { changes + (removal?.changes ?? []) }
+
+  var undeclared: [ConfigurationObject] {
+    let deleted = StringSet((removal?.changes ?? []).map(\.object.completePath))
+    return namespaces.flatMap(\.undeclared).filter { !deleted.contains($0.completePath) }
+  }
 
   /// The copies that are marked on the server, but that the files no longer declare.
   var endedCopies: [(namespace: String, copy: FieldCopy)] {
@@ -126,7 +138,7 @@ package struct ServerComparison {
   }
 
   var count: Int {
-    changes.count + secretChanges.count + copyChanges.count + endedCopies.count + changedRotations.count
+    allChanges.count + secretChanges.count + copyChanges.count + endedCopies.count + changedRotations.count
       + unfinishedRotations.count
   }
   var isEmpty: Bool { count == 0 }
@@ -139,7 +151,7 @@ package struct ServerComparison {
       if let gaps = access?.gaps, !gaps.isEmpty { plan["access_gaps"] = .strings(gaps) }
       return output.structured(.object(plan))
     }
-    for change in changes { for line in ChangeText.lines(change) { output.line(line) } }
+    for change in allChanges { for line in ChangeText.lines(change) { output.line(line) } }
     printSecrets(output)
     if isEmpty { return output.line("No changes.") }
     for line in access?.lines ?? [] { output.line(line) }
@@ -150,7 +162,7 @@ package struct ServerComparison {
       (changedRotations.count, "to rotate regularly"), (unfinishedRotations.count, "to finish rotating"),
     ]
     let rest = others.filter { $0.count > 0 }.map { ", \($0.count) \($0.text)" }.joined()
-    output.line("\nPlan: \(ChangeText.summary(changes))\(added)\(rest).")
+    output.line("\nPlan: \(ChangeText.summary(allChanges))\(added)\(rest).")
   }
 
   func printSecrets(_ output: Output) {
@@ -164,7 +176,7 @@ package struct ServerComparison {
 
   var json: JSONValue {
     var json: JSONObject = [
-      "changes": .array(changes.map { .object(ChangeText.json($0)) }),
+      "changes": .array(allChanges.map { .object(ChangeText.json($0)) }),
       "values": .array(secretChanges.map { ["secret": .string($0.secret.title), "keys": .strings($0.keys)] }),
     ]
     if !copyChanges.isEmpty { json["copies"] = .array(copyChanges.map(\.json)) }

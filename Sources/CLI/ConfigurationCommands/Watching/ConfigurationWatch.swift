@@ -15,6 +15,7 @@ struct ConfigurationWatch {
   private let call: Invocation
   private var login: RoleLogin
   private let source: WatchedFiles
+  private let owner: Ownership
   private var state: WatchState
   private var reporter: WatchReporter
   private var contact: WatchContact
@@ -59,14 +60,14 @@ struct ConfigurationWatch {
     self.login.client.pendingRequests = PendingRequests(clock: call.environment.clock)
     copies = CopyWatch(self.login, clock: call.environment.clock)
     state = WatchState(interval: call[WatchFlags.interval])
-    contact = WatchContact(
-      self.login, name: Ownership(call).name, interval: state.interval)
+    contact = WatchContact(self.login, name: try Ownership(call).name, interval: state.interval)
 
     let variables = call.environment.variables
     let pod = variables["POD_NAME"] ?? ""
     let podID = variables["POD_UID"] ?? ""
     guard call.isSet(WatchFlags.configMap) || !pod.isEmpty && !podID.isEmpty else {
       source = .folders(call.arguments)
+      owner = try Ownership(call)
       reporter = WatchReporter(log: log, events: nil, subject: nil)
       return
     }
@@ -75,9 +76,11 @@ struct ConfigurationWatch {
     if call.isSet(WatchFlags.configMap) {
       let name = try Self.configMap(call, namespace: api.access.namespace)
       source = .configMap(name, api)
+      owner = try Ownership(call, configMap: (name, login.mountPath))
       subject = KubernetesObject(.configMap, name)
     } else {
       source = .folders(call.arguments)
+      owner = try Ownership(call)
       subject = KubernetesObject(.pod, ObjectName(namespace: api.access.namespace, name: pod))
       subject.metadata["uid"] = .string(podID)
     }
@@ -151,7 +154,7 @@ struct ConfigurationWatch {
       return reporter.recordRest(now: call.environment.clock.now())
     }
     var current: [String] = []
-    let outcome = WatchRun(call: call, login: login) { current.append($0) }.outcome(files)
+    let outcome = WatchRun(call: call, login: login, owner: owner) { current.append($0) }.outcome(files)
     for warning in current where !warnings.contains(warning) { reporter.log.warn(warning) }
     warnings = StringSet(current)
     if let declared = outcome.declared { rotations.follow(declared, in: state.files ?? []) }

@@ -5,7 +5,7 @@ internal import Primitives
 enum WatchFlags {
   static let watch = Flag<Bool>("watch", "Keep running, and apply the files whenever they or the server change.")
   static let configMap = Flag<String>(
-    "configmap", "With -watch: take the files from this ConfigMap, as NAME or NAMESPACE/NAME.")
+    "configmap", "With -watch: take the files from this ConfigMap, as NAME or NAMESPACE/NAME. It is their -owner, too.")
   static let interval = Flag<TimeSpan>(
     "interval", default: .minutes(1),
     """

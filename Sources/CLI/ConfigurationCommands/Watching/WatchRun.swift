@@ -7,6 +7,7 @@ internal import Primitives
 struct WatchRun {
   let call: Invocation
   let login: RoleLogin
+  let owner: Ownership
   let warn: (String) -> Void
 
   func outcome(_ files: Result<[SourceFile], CommandFailure>) -> WatchOutcome {
@@ -17,11 +18,11 @@ struct WatchRun {
       step = "login"
       try login.session { client throws(CommandFailure) in
         step = "comparison"
-        let comparison: ServerComparison
+        var comparison: ServerComparison
         do throws(APIError) {
           comparison = try ServerComparison(declared, client, ChangeFlags.comparison(call), warn: warn)
         } catch { throw .remote("\(ServerComparison.readingFailed): \(error)") }
-        Ownership(call).announce(declared, client, warn: warn)
+        comparison.planRemoval(owner: owner, call, warn: warn)
         step = "references"
         try apply(comparison, &outcome)
       }
@@ -30,7 +31,7 @@ struct WatchRun {
   }
 
   private func apply(_ comparison: ServerComparison, _ outcome: inout WatchOutcome) throws(CommandFailure) {
-    let wanted = comparison.changes.map(Self.item) + comparison.secretChanges.map(Self.item)
+    let wanted = comparison.allChanges.map(Self.item) + comparison.secretChanges.map(Self.item)
     outcome.pending = wanted.map(\.title)
     outcome.declared = comparison.declared
     outcome.undeclared = comparison.undeclared.map(\.title)
@@ -41,6 +42,7 @@ struct WatchRun {
     }
     guard outcome.failures.isEmpty else { return }
     let run = try ChangeRun(comparison, call.environment)
+    for warning in run.warnings { warn(warning) }
     outcome.made = run.made.map(Self.item) + run.madeSecrets.map(Self.item)
     outcome.failures = run.failures
     outcome.secretsWithCopies = comparison.declared.secretsWithCopies

@@ -31,7 +31,7 @@ enum WatchedFiles {
     }
   }
 
-  /// A checkout changes one file after the other, and with `-prune` half of it would delete objects.
+  /// A checkout changes one file after the other, and with an owner or `-prune` half of it would delete objects.
   private static func settled(
     _ paths: [String], known: [SourceFile]?, _ environment: CommandEnvironment
   ) throws(CommandFailure) -> [SourceFile] {

@@ -19,6 +19,7 @@ app "billing" {
   generate "key" {}
 }
 """
+POLICY = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
 # As in docs/start/configuration-as-code.md.
 RIGHTS = [
     {"apiGroups": [""], "resources": ["configmaps"], "resourceNames": ["files"], "verbs": ["get"]},
@@ -47,7 +48,7 @@ def root(api_server, module_servers):
         token_reviewer_jwt=api_server.token("reviewer", "coffer"),
         disable_local_ca_jwt=True,
     )
-    root.write("sys/policies/acl/git", policy='path "*" { capabilities = ["create", "read", "update", "list"] }')
+    root.write("sys/policies/acl/git", policy=POLICY)
     root.write(
         "auth/kubernetes/role/git",
         bound_service_account_names="git",
@@ -87,6 +88,9 @@ def test_a_watch_follows_a_config_map_and_reports_in_events(api_server, root):
         assert root.read("auth/kubernetes/role/billing")["bound_service_account_namespaces"] == ["shop"]
         store(APPLICATION.replace("namespaces", "namepsaces"))
         await_event(api_server, "ApplyFailed", 'a.hcl:4: an application has no field "namepsaces"')
+        store(APPLICATION.partition('app "billing"')[0])
+        await_event(api_server, "Applied", 'deleted kubernetes_role "kubernetes" "billing"')
+        assert root.request("LIST", "sys/policies/acl")["data"]["keys"] == ["default", "git", "root"]
         assert watch.stop() == 0
     assert "DriftCorrected" in api_server.kubectl("-n", "coffer", "describe", "configmap", "files")
     assert len(root.read("auth/token/accessors?list=true")["keys"]) == 1, "only the root token is left"

@@ -218,6 +218,22 @@ def test_an_incident_needs_a_second_person(team, people, tmp_path):
         assert paths >= {"sys/access/request/db-admin", "sys/control-group/authorize", "postgres/creds/billing"}
 
 
+def test_an_application_that_leaves_the_files_loses_its_access(team, tmp_path):
+    (tmp_path / "defaults.hcl").write_text('app_defaults { kv_mount = "secret" }')
+    blog, secret = tmp_path / "blog.hcl", "secret/data/blog/config"
+    with step("marketing declares a blog in files of its own"):
+        blog.write_text('app "blog" {\n  generate "key" {}\n}')
+        team.run("config", "apply", "-owner=marketing", tmp_path)
+        application = team.administrator.login("auth/token/create", policies=["blog"])
+        values = application.read(secret)["data"]
+    with step("it removes the blog, which loses its role and its rights, but not its secret"):
+        blog.unlink()
+        team.run("config", "apply", "-owner=marketing", tmp_path)
+        application.is_refused("GET", secret)
+        assert team.administrator.answer("GET", "auth/kubernetes/role/blog").status == 404
+        assert team.administrator.read(secret)["data"] == values
+
+
 def test_an_application_hears_that_its_configuration_has_changed(team):
     secret = "secret/data/billing/config"
     with step("the application subscribes to changes of its configuration, which it may only read"):

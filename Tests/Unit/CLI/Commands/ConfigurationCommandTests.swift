@@ -125,6 +125,20 @@ import Testing
     #expect(fixture.errors.contains("Kept policy \"ops\", because the emergency access oncall needs it") != isNamed)
   }
 
+  @Test func aDeletionThatOnlyAProxyHasAnsweredFailsAndStaysInTheRecord() {
+    fixture.files["a/team.hcl"] = Array(policy.utf8)
+    let text = JSONText(["request_id": "r", "data": ["policy": .string(policy)]] as JSONObject).string
+    fixture.onOthers(200, #"{"request_id":"r","data":{}}"#)
+    onPolicies(policy)
+    fixture.on("GET /v1/sys/config/owners/git", 200, #"{"request_id":"r","data":{"removed":["sys/policies/acl/old"]}}"#)
+      .on("GET /v1/sys/policies/acl/old", 200, text).on("DELETE /v1/sys/policies/acl/old", 204)
+      .on("GET /v1/sys/policies/acl/old", 200, text)
+    #expect(fixture.run("config", "apply", "-owner=git", "a") == 2)
+    #expect(fixture.errors.contains("had no effect") && !fixture.output.contains("Success"), "\(fixture.errors)")
+    let writes = fixture.requests.indices.filter { fixture.requests[$0].method == "POST" }
+    #expect(writes.map { fixture.body($0).contains(#""removed":["sys/policies/acl/old"]"#) } == [true])
+  }
+
   @Test func printsAllRulesThatACommandNeeds() {
     fixture.files["a/x.hcl"] = Array(
       """

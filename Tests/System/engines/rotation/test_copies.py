@@ -96,10 +96,10 @@ def test_refusals(owner):
         f'namespace "team" {{\n{DEFAULTS}{app("a", f"../{SOURCE}#key")}}}': 1,
     }.items():
         owner.save("apps.hcl", DEFAULTS + text)
-        owner.run("config apply", status=status)
+        owner.run("config apply -owner=apps", status=status)
     assert [owner.answer("GET", each + "secret/data/a/config").status for each in ("", "team/")] == [404, 404]
     owner.save("apps.hcl", f'namespace "team" {{\n{DEFAULTS}{app("a", "secret/own#key")}}}')
-    owner.run("config apply")
+    owner.run("config apply -owner=apps")
     assert owner.read("team/secret/data/a/config")["data"] == {"KEY": "theirs"}
     owner.write("sys/audit/file", type="file", options={"file_path": str(owner.folder / "audit.log")})
     owner.run("emergency revoke -dry-run team/secret/own", says=["Its copy secret/a/config#KEY"])

@@ -100,7 +100,7 @@ class APIServer(Kubernetes):
         etcd, port = free_port(), free_port()
         self.url = f"https://127.0.0.1:{port}"
         self.openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "ca.key", "-out", "ca.crt",
-                     "-days", "2", "-subj", "/CN=cluster")
+                     "-days", "2", "-subj", "/CN=cluster", "-addext", "keyUsage=critical,digitalSignature,keyCertSign")
         self.openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "server.key", "-out", "server.csr", "-subj", "/CN=api")
         self.write("names", "subjectAltName=IP:127.0.0.1,DNS:localhost\n")
         self.openssl("x509", "-req", "-in", "server.csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2", "-extfile", "names",

@@ -7,7 +7,7 @@ internal import Primitives
 /// What a run does about the policies and login roles that its files no longer declare.
 ///
 /// The owner's record on the server names what the files declared before. An object stays in that record until a run
-/// has seen that it is gone, or that another owner declares it. So whatever fails, or is spared for now, is tried again.
+/// has seen that it is gone, or that another owner declares it. So what fails, or is spared for now, is tried again.
 /// Without an owner nothing can be deleted, and the run can only name what applications have left.
 final class Removal {
   /// Roles come before policies.

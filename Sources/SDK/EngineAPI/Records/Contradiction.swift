@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A restriction that has no effect, because of the record's other fields. A write must not create or change one. One
 /// that is stored stays as it is, because enforcing it could lock people out, and is a problem until it is corrected.
 package struct Contradiction: Sendable, Equatable {

@@ -1,4 +1,4 @@
-"""The stages of the Containerfile. Debian's buildah runs it, on a base from debootstrap with the Python of the tests."""
+"""The stages of the Containerfile. Debian's buildah runs it, on a base from debootstrap with our Python."""
 
 import json
 import os

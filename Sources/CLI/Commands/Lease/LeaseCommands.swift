@@ -80,9 +80,11 @@ struct LeaseRevokeCommand: Command {
         failure: "Error revoking leases with prefix \(id)",
         success: call[sync] ? "Success! Revoked any leases with prefix: \(id)" : queued)
     } else {
+      // A token that was given by mistake must not reach a log.
+      let shown = id.hasPrefix("hvs.") ? "hvs.…" : id
       try call.revoke(
         APIRequest("PUT", "sys/leases/revoke", body: ["lease_id": .string(id), "sync": .bool(call[sync])]),
-        failure: "Error revoking lease \(id)", success: call[sync] ? "Success! Revoked lease: \(id)" : queued)
+        failure: "Error revoking lease \(shown)", success: call[sync] ? "Success! Revoked lease: \(id)" : queued)
     }
   }
 }

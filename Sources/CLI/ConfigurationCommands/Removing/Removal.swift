@@ -76,7 +76,9 @@ final class Removal {
         }
         guard let object = try reader.object(at: recorded) else { continue }
         if let other = try otherOwner(of: object) {
-          warnings.append("Kept \(object.title), because the owner \"\(other)\" declares it.")
+          warnings.append(
+            "Kept \(object.title), because the owner \"\(other)\" declares it. "
+              + "If its files are gone, delete sys/config/owners/\(other).")
           continue
         }
         objects.append(object)
@@ -134,7 +136,7 @@ final class Removal {
     }
     guard !titles.isEmpty, owner?.isExplicit != true || earlier != nil else { return }
     let text = "These still give access, although the files do not declare them: \(Self.list(titles)). Delete them"
-    if owner?.isExplicit == true { return warnings.append(text + ", or apply their files with an -owner.") }
+    if owner?.isExplicit == true { return warnings.append(text + ", or give their files an owner of their own.") }
     fail(
       "leftovers",
       text + ", or apply their files with an -owner. Under an owner, the command itself deletes what you remove later")

@@ -147,6 +147,9 @@ extension SystemEngine {
     let sync = try call[Fields.sync] ?? true
     try refuseNamespacePath(before: id, call)
     let exists = try call.leases.summary(id, now: call.now) != nil
+    if !exists, id.hasPrefix("hvs."), !id.contains("/") {
+      throw EngineError.invalid("this is a token, not a lease: use auth/token/revoke, or \"token revoke\"")
+    }
     if !exists, try !call.leases.names(below: id, limit: 1).isEmpty {
       throw EngineError.invalid(
         "this is a folder of leases, not a lease: use revoke-prefix, or \"lease revoke -prefix\"")

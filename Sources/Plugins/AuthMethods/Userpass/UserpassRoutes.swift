@@ -89,12 +89,14 @@ extension UserpassMethod {
     func endLogins() throws -> Bool {
       try call.origin.endLogins(mountAccessor: context.accessor, name: name, loginFolder: call.mountPoint + "login/")
     }
+    let exists = try users[name].exists()
     // A damaged record must not keep its user.
     let type = (try? users[name].get())?.token.kind
     // The user is not gone before its access is, even after a crash. The second time is for logins in between.
     _ = try endLogins()
     try users[name].delete()
     let hasBatchTokens = try endLogins() || type == .batch || type == .defaultBatch
+    guard exists else { return .unchanged(because: "no user has this name") }
     let warning = "batch tokens cannot be revoked: those of this user work until they expire"
     return .warnings([], ignored: hasBatchTokens ? [warning] : [])
   }

@@ -8,6 +8,7 @@ from concurrent import futures
 import pytest
 
 from harness.databases import PostgreSQL
+from harness.ports import free_port
 from harness.postgresql import Way
 from harness.waiting import eventually
 
@@ -137,6 +138,21 @@ def test_a_new_connection_takes_over_but_inherits_no_setting(mount):
     assert mount.stored() == ["connections/"]
     mount.write("sys/leases/renew", lease_id=second.lease)
     mount.end(second)
+
+
+def test_a_takeover_at_another_address_names_the_leases(mount):
+    def write(port):
+        fields = connection(port, username=mount.path, password="first") | {"verify_connection": False}
+        answer = mount.ask("POST", f"{mount.path}/config/main", fields, expected=[204])
+        return answer.headers.get("x-coffer-warning", "")
+
+    user = mount.user()
+    mount.delete()
+    assert write(mount.database.port) == ""
+    mount.delete()
+    assert "1 lease of a deleted connection" in write(free_port())
+    mount.connect()
+    mount.end(user)
 
 
 def test_other_users_of_its_login_do_not_lock_it_out(mount):

@@ -28,6 +28,7 @@ def test_a_wrong_form_is_refused(root, cli, lease):
         (["lease", "revoke", "ssh/creds/door"], "-prefix"),
         (["lease", "revoke", "-sync", "ssh/creds/door/"], "-prefix"),
         (["lease", "revoke", "auth/token/create"], "-prefix"),
+        (["lease", "revoke", token.token], '"token revoke"'),
     ]:
         done = cli.run(*words)
         assert (done.returncode, done.stdout) == (2, "") and advice in done.stderr and token.token not in done.stderr
@@ -48,6 +49,7 @@ def test_what_matches_nothing_keeps_its_status_and_says_so(root, cli, lease):
         assert cli.output(*words) == "Nothing was revoked.\n", words
     assert cli.output("policy", "delete", "unknown") == "Nothing was deleted.\n"
     assert cli.output("delete", "sys/policies/acl/unknown") == "Nothing was changed.\n"
+    assert cli.output("delete", "auth/userpass/users/typo") == "Nothing was changed.\n"
     assert cli.output("write", "sys/leases/revoke", "lease_id=unknown") == "Nothing was changed.\n"
     assert root.write("sys/leases/lookup", lease_id=lease)["id"] == lease
 

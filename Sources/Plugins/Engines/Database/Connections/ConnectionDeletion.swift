@@ -38,6 +38,17 @@ extension DatabaseMount {
     return Reply(.none, warnings: warnings, status: 204).reporting(Self.event("config-delete", "config/", name))
   }
 
+  /// Only the administrator knows whether another address leads to the same database, which may have moved.
+  func takeoverWarnings(of name: String, by account: DatabaseAccount) throws -> [String] {
+    guard try deletedConnections[name].exists(), let earlier = try? databaseOfLeases(name).ownAccount,
+      !earlier.servers.contains(where: account.servers.contains), let users = try userCounts()[name]
+    else { return [] }
+    return [
+      "This takes over \(users) lease\(users == 1 ? "" : "s") of a deleted connection to another address. If that is "
+        + "another database, drop their users there yourself: revocations now go to this one."
+    ]
+  }
+
   /// The kernel deletes the lease only after its revocation, so a later round has to look.
   func noteEndOfLease(of user: LeasedUser) {
     externalCreations.forget(user.username)

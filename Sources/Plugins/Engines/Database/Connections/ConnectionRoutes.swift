@@ -93,6 +93,7 @@ extension DatabaseMount {
       throw EngineError.invalid("error creating database object: " + error.message)
     }
 
+    let takeover = existing == nil ? try takeoverWarnings(of: name, by: account) : []
     var batch = WriteBatch()
     batch.put(Folder.connections + name, record.encoded)
     // An interrupted rotation of the previous password is obsolete once the operator sets a new one.
@@ -123,7 +124,7 @@ extension DatabaseMount {
     let event = Self.event("config-write", "config/", name)
     let ignored = type(record).map { record.ignoredProtections($0) } ?? []
     let statements = type(record)?.isExternal == true ? [] : [Self.rootRotationStatements]
-    let reply = try Reply.written(statements, call, ignored: ignored).reporting(event)
+    let reply = try Reply.written(statements, call, ignored: ignored + takeover).reporting(event)
     guard record.urlContainsPassword(urlFormat(record)) else { return reply }
     let warning =
       "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password "

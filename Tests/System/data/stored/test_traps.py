@@ -49,6 +49,12 @@ def test_a_stored_deny_can_be_repeated_but_not_joined_by_another(root):
     root.is_refused("POST", "sys/policies/acl/most", {"policy": more}, 400, "secret/data/more")
 
 
+def test_an_explanation_names_the_stored_deny_where_it_was_meant(root):
+    for secret, is_named in (("payroll", True), ("other", False)):
+        printed = CommandLine(root.server).output("policy", "explain", "-policy=most", "read", f"secret/data/{secret}")
+        assert printed.startswith("Allowed") and ("protects nothing" in printed) == is_named
+
+
 def test_stored_filters_can_be_repeated_and_are_problems_until_corrected(root):
     def problems():
         root.write("sys/problems/check")

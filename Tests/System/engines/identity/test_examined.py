@@ -116,12 +116,10 @@ def test_a_plan_names_new_and_widened_roles(root):
     assert "incomplete" not in printed
 
 
-def test_a_deny_without_data_gets_a_warning(root):
+def test_a_deny_without_data_is_refused_and_named_in_the_plan(root):
     text = "".join(rule(path, "deny") for path in ("kv/ops/*", "kv/data/hr/*", "kv/+/hr", "next/ops/*", "next/+/hr"))
-    written = run_pasted(root, f"echo '{text}' | coffer policy write team - 2>&1")
-    assert written.count("protects nothing") == 1 and '"kv/data/ops/*"' in written and "Success" in written
-    doctor = run_pasted(root, "coffer doctor 2>&1 || true")
-    assert doctor.count("protects nothing") == 1 and "[warning] policies: team, line 1, kv/ops/*" in doctor
+    written = run_pasted(root, f"echo '{text}' | coffer policy write team - 2>&1 || echo status $?")
+    assert written.count("protects nothing") == 1 and '"kv/data/ops/*"' in written and "status 2" in written
     files = f'policy "team" {{ policy = {json.dumps(text)} }}\nmount "next" {{ type = "kv-v2" }}'
     planned = run_pasted(root, f"cd; cat > a.hcl <<'END'\n{files}\nEND\ncoffer config plan a.hcl 2>&1")
     assert planned.count("protects nothing") == 2 and '"next/data/ops/*"' in planned

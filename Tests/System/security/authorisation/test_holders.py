@@ -208,7 +208,7 @@ def test_every_type_of_auth_method_is_read(root, issuer):
         "auth/github/map/teams/a": {"value": "other, Team"},
         "auth/github/map/users/a": {"value": "team"},
         "auth/token/roles/glob": {"allowed_policies_glob": "te*"},
-        "auth/token/roles/all-but": {"disallowed_policies": "other"},
+        "auth/token/roles/all-but": {"allowed_policies_glob": "*", "disallowed_policies": "other"},
         "auth/token/roles/choice": {"allowed_policies": "team,never"},
         "sys/emergency-access/a": {"policies": "team"},
     }
@@ -216,7 +216,8 @@ def test_every_type_of_auth_method_is_read(root, issuer):
     policy(root, "never", rule(SECRET, "deny"))
     for path, fields in holders.items():
         root.write(path, **fields)
-    root.write("auth/token/roles/not", disallowed_policies="team")
+    root.write("auth/token/roles/not", allowed_policies_glob="*", disallowed_policies="team")
+    root.write("auth/token/roles/none", disallowed_policies="other")
     assert rows(root.read("sys/policies/holders/TEAM")).keys() == holders.keys()
     assert who_can(root, SECRET).keys() == {*holders, root.read("auth/token/lookup-self")["accessor"]}
 

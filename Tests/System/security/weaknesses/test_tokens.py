@@ -106,7 +106,7 @@ def test_children_keep_the_addresses(bench, kind):
     ],
 )
 def test_orphans_have_no_entity(bench, route, fields, inherits):
-    """Only a child has the policies of its maker's entity."""
+    """Only a child has its maker's entity, and only if it names no policies does it get those of the entity."""
     bench.write("secret/data/hr", {"data": {"a": "b"}})
     bench.write("sys/policies/acl/hr", {"policy": 'path "secret/data/hr" { capabilities = ["read"] }'})
     bench.write("auth/token/roles/child", {"allowed_policies": "dev"})
@@ -116,8 +116,11 @@ def test_orphans_have_no_entity(bench, route, fields, inherits):
     bench.write("identity/entity/id/" + boss["entity_id"], {"policies": ["hr"]})
     made = bench.write("auth/token/" + route, {"policies": ["dev"], **fields}, token=boss["client_token"]).json["auth"]
     assert made["entity_id"] == (boss["entity_id"] if inherits else "")
-    assert ("hr" in made["policies"]) == inherits
-    assert bench.read("secret/data/hr", made["client_token"]).status == (200 if inherits else 403)
+    assert "hr" not in made["policies"] and bench.read("secret/data/hr", made["client_token"]).status == 403
+    made = bench.write("auth/token/" + route, fields, token=boss["client_token"]).json["auth"]
+    has_all = route == "create" and inherits
+    assert ("hr" in made["policies"]) == has_all
+    assert bench.read("secret/data/hr", made["client_token"]).status == (200 if has_all else 403)
 
 
 def wrap(bench, ttl):

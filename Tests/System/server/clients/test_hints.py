@@ -5,7 +5,6 @@ import subprocess
 
 import pytest
 
-from harness import people
 from harness.client import Client
 from harness.waiting import HANG_LIMIT
 
@@ -140,7 +139,9 @@ def test_a_script_for_vault_gets_no_hints(root, terminal, tmp_path):
     ):
         assert as_vault(root, tmp_path, *command.split()).stderr == ""
     terminal.put("deny.hcl", rule("secret/shop/*", "deny"))
-    assert "protects nothing" in as_vault(root, tmp_path, "policy", "write", "quiet", "deny.hcl").stderr
+    with pytest.raises(subprocess.CalledProcessError) as refusal:
+        as_vault(root, tmp_path, "policy", "write", "quiet", "deny.hcl")
+    assert "protects nothing" in refusal.value.stderr
 
 
 @pytest.mark.parametrize("flag", ["-wrap-ttl", "-field"])
@@ -167,12 +168,3 @@ def test_backups_name_their_next_step(servers, terminal, tmp_path):
     [advice] = [finding["advice"] for finding in findings if finding["check"] == "snapshots"]
     terminal.run(*advice.partition(" coffer ")[2].replace("/var/lib", str(tmp_path)).split(), **there)
     assert Client(server, server.root).read("sys/storage/raft/snapshot-auto/config/nightly")["retain"] == 14
-
-
-def test_a_token_that_inherits_more_than_its_policies_gets_a_warning(root, terminal):
-    root.write("sys/policies/acl/owner", policy=rule("*", "read", "update", "sudo"))
-    owner = people.person(root, "olga")
-    root.write(f"identity/entity/id/{owner.entity}", policies=["owner"])
-    create = ["token", "create", "-policy=narrow", "-field=token"]
-    assert "of its entity: owner." in terminal.run(*create, who=owner).stderr
-    assert "entity" not in terminal.run(*create, "-orphan", who=owner).stderr

@@ -61,7 +61,6 @@ CASES = [
     ),
     ("ldap/config", DIRECTORY | {"max_ttl": "1h"}, "max_ttl", {"max_ttl": 0}),
     ("ldap/config", DIRECTORY | {"certificate": "CA"}, "certificate", {"starttls": True}),
-    ("auth/ldap/config", {"url": "ldap://PEER", "userfilter": STAFF}, "userfilter", {"discoverdn": True}),
     ("auth/ldap/config", DIRECTORY | {"certificate": "CA"}, "certificate", {"url": "ldaps://PEER"}),
     ("auth/jwt/role/a", JWT_ROLE | {"max_age": "1h"}, "max_age", {"role_type": "oidc"}),
     ("auth/jwt/config", {"jwt_validation_pubkeys": "CA", "jwks_ca_pem": "CA"}, "jwks_ca_pem", {"jwks_ca_pem": ""}),
@@ -139,10 +138,13 @@ def test_a_write_warns_of_a_restriction_without_effect(root, fill, path, fields,
         assert warning(root, path, fill(fields | remedy)) == ""
 
 
-def test_a_read_warns_of_a_stored_user_filter_without_effect(root, fill):
-    root.write("sys/auth/direct", type="ldap")
-    root.write("auth/direct/config", **fill({"url": "ldap://PEER", "userfilter": STAFF}))
-    assert "userfilter has no effect" in root.answer("GET", "auth/direct/config").headers.get("x-coffer-warning", "")
+@pytest.mark.parametrize("cure", [{"discoverdn": True}, {"binddn": "cn=coffer", "bindpass": "secret"}], ids=str)
+def test_a_user_filter_needs_a_search(root, fill, cure):
+    path = "auth/" + next(iter(cure))
+    root.write(f"sys/{path}", type="ldap")
+    settings = fill({"url": "ldap://PEER", "userfilter": STAFF})
+    root.is_refused("POST", f"{path}/config", settings, 400, "binddn and bindpass, or discoverdn")
+    root.write(f"{path}/config", **settings, **cure)
 
 
 @pytest.mark.parametrize(

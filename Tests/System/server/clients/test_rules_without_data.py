@@ -26,7 +26,7 @@ AREAS = [
 # The rules without effect, with the path that each one needs.
 WRONG = [
     ("secret/shop/*", "read", "secret/data/shop/*"),
-    ("secret/ops/db", "deny", "secret/data/ops/db"),
+    ("secret/ops/db", "delete", "secret/data/ops/db"),
     ("secret/names/*", "list", "secret/metadata/names/*"),
     ("secret/config/app", "read", "secret/data/config/app"),
     ("secret/a/data/*", "read", "secret/data/a/data/*"),
@@ -85,11 +85,11 @@ def test_write_doctor_and_plan_agree(terminal):
 
 
 def test_the_response_to_a_write_stays_short_and_empty(root, terminal):
-    text = "".join(rule(f"secret/app{number}/*", "read") for number in range(100)) + rule("secret/last", "deny")
+    text = "".join(rule(f"secret/app{number}/*", "read") for number in range(100))
     assert root.write("sys/policies/acl/many", policy=text) is None
     terminal.put("many.txt", text)
     errors = terminal.run("policy", "write", "many", "many.txt").stderr
-    assert "protects nothing" in errors.splitlines()[0] and "further rules lack data/" in errors and len(errors) < 2200
+    assert "grants nothing" in errors.splitlines()[0] and "further rules lack data/" in errors and len(errors) < 2200
     terminal.run("policy", "delete", "many")
 
 
@@ -107,9 +107,7 @@ def test_a_hidden_mount_stays_hidden(root, terminal):
     [
         ({"secret/shop/*": "read"}, "secret/shop/db", "Allowed", '"secret/data/shop/db"'),
         ({"secret/shop/*": "read"}, "secret/data/shop/db", "Denied", '"secret/data/shop/*"'),
-        ({"secret/*": "read", "secret/shop/*": "deny"}, "secret/data/shop/db", "Allowed", "protects nothing"),
         ({"child/kv/shop/*": "read"}, "child/kv/shop/db", "Allowed", "kv/data/shop/db"),
-        ({"secret/*": "read", "secret/shop/*": "deny"}, "secret/data/other", "Allowed", ""),
         ({"secret/shop/*": "read", "secret/data/shop/*": "read"}, "secret/data/shop/db", "Allowed", ""),
         ({"secret/shop/*": "read", "secret/data/shop/*": "create"}, "secret/data/shop/db", "Denied", ""),
         ({"plain/shop/*": "read"}, "plain/shop/db", "Allowed", ""),

@@ -2,7 +2,9 @@
 
 import pytest
 
+from data.stored.archives import HERE, StoredNode, unpack
 from harness import people
+from harness.client import Client
 
 from .test_answers import paths
 from .test_environments import api_calls
@@ -24,18 +26,25 @@ def ann_with(root, *rules):
     return people.person(root, "ann", "team")
 
 
-def ends(person, query):
+def ends(person, query, **login):
     """Who is drawn with what, without the stops between."""
-    person.log_in(to="/ui/access/map?" + query)
+    person.log_in(to="/ui/access/map?" + query, **login)
     return {(stops[0], stops[-1]) for stops in (path.split(" > ") for path in paths(person))}
 
 
-def test_a_deny_without_data_is_a_mistake(root, person):
-    ann = ann_with(root, ("*", "read"), ("infrastructure/*", "deny"))
-    assert ann.read("secret/data/infrastructure/db")
-    expected = {("ann", "secret/: read"), ("ann", f"secret/infrastructure/: {NO_EFFECT}")}
-    assert ends(person, f"person={ann.entity}") == expected
-    assert "secret/data/infrastructure/*" in person.text and "Denied" not in person.text
+def test_a_deny_without_data_is_a_mistake(binary, servers, site, person, tmp_path):
+    # Only stored data can have such a rule.
+    kept = unpack(HERE / "98e6e4b-traps.tar.gz", tmp_path)
+    node = StoredNode(binary, kept, "data", "node1")
+    servers.callback(node.remove)
+    node.start(flags=[f"-restore={kept}/traps.snap"])
+    root, person.address = Client(node, node.root), site.address_of(node)
+    root.write("sys/auth/userpass", type="userpass")
+    ann = people.person(root, "ann", "most")
+    assert ann.read("secret/data/payroll")
+    expected = {("ann", "secret/: read"), ("ann", f"secret/payroll: {NO_EFFECT}")}
+    assert ends(person, f"person={ann.entity}", token=node.root) == expected
+    assert "secret/data/payroll" in person.text and "Denied" not in person.text
     person.follow(f"/ui/access/people/{ann.entity}")
     person.await_text("These rules have no effect")
     assert "Denied" not in person.text

@@ -5,7 +5,6 @@ import http.client
 import os
 import signal
 import subprocess
-import sys
 import urllib.parse
 
 import pytest
@@ -13,7 +12,7 @@ import pytest
 from harness.api_server import ISSUER
 from harness.client import Client
 from harness.program import Program
-from harness.programs import Missing
+from harness.programs import Missing, find
 from harness.server_certificate import ServerCertificate
 from harness.speed import speed_limit, takes_at_most
 from harness.waiting import HANG_LIMIT, eventually
@@ -396,13 +395,8 @@ def test_the_link_works_once_and_only_for_this_user(terminal, server_in_pod):
                 return connection.getresponse()
 
         assert get("/").status == 404
-        visit = f"import urllib.request; urllib.request.urlopen({url!r})"
-        assert (
-            "403"
-            in subprocess.run(
-                [sys.executable, "-c", visit], user="nobody", cwd="/", env={}, capture_output=True, text=True
-            ).stderr
-        )
+        visit = [find("curl"), "--silent", "--output", os.devnull, "--write-out", "%{http_code}", url]
+        assert subprocess.check_output(visit, user="nobody", cwd="/", env={}, text=True) == "403"
         response = get(address.path)
         assert (response.status, response.headers["Location"]) == (303, ask(shell, "echo $VAULT_ADDR") + "/ui/")
         holder = Client(server_in_pod, response.headers["Set-Cookie"].partition(";")[0].partition("=")[2])

@@ -19,6 +19,7 @@ package func runProgram() -> Never {
     environment.writeError(note, color: .yellow)
   }
   environment.commit = Version.commit
+  environment.engineTypes = { Parts.engines }
   let status = runCommand(
     Array(CommandLine.arguments.dropFirst()), of: .program, programName: calledName, environment: environment)
   // Without exit handlers: they would free the memory of libraries that other threads still use.

@@ -27,6 +27,7 @@ enum ChangeFlags {
     comparison.destroyable = StringSet(call[allowDestroy].map { $0.trimming("/") })
     comparison.adopting = StringSet(call[adopt])
     comparison.fillsPlaceholders = call[placeholders]
+    comparison.engineTypes = call.environment.engineTypes()
     return comparison
   }
 }

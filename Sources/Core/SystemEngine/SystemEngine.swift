@@ -8,7 +8,7 @@ package struct SystemEngine: Engine {
 
   package static let type = EngineType(
     name: "system", mountClass: .secret, version: "v1.0.0+builtin", isSingleton: true, hasExpiries: true,
-    make: { _ in MountedEngine(SystemEngine()) })
+    engine: SystemEngine.self, make: { _ in MountedEngine(SystemEngine()) })
 
   /// The engine searches the routes in this order. The health checks of load balancers come first, because they are the
   /// most frequent requests. Routes without the trait `everyNamespace` are only for the root.

@@ -15,7 +15,7 @@ extension TokenEndpoints {
       [.read: { engine, call in try engine.role(call.capture("role_name")).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles) { engine, role, call in
       let warnings = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
-      return .warnings(warnings, ignored: role.ignoredSettings)
+      return .warnings(warnings, notes: role.ignoredSettings)
     },
   ]
 

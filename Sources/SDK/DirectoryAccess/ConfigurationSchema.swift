@@ -1,4 +1,5 @@
 package import EngineAPI
+internal import LDAPClient
 internal import Primitives
 internal import SecretMemory
 
@@ -31,6 +32,12 @@ extension LDAPConfiguration: Record {
     ldap.field(\.clientCertificate, "client_tls_cert", "The server's own certificate for the directory, in PEM.")
       .freeText().shown(.never)
     ldap.field(\.clientKey, "client_tls_key", "The private key of client_tls_cert, in PEM.").freeText()
+    for (name, path) in [("certificate", \Self.authorities), ("client_tls_cert", \Self.clientCertificate)] {
+      ldap.contradiction(
+        name, beside: ["url", "rotation_url"], "with an ldap:// url and without starttls=true",
+        cure: "set starttls=true or use ldaps://, or passwords travel in the clear"
+      ) { !$0[keyPath: path].isEmpty && $0.hasUnencryptedServer }
+    }
     ldap.field(\.minTLSVersion, "tls_min_version", "The lowest version of TLS: tls10, tls11, tls12 or tls13.")
     ldap.field(\.maxTLSVersion, "tls_max_version", "The highest version of TLS: tls10, tls11, tls12 or tls13.")
     ldap.field(\.connectTimeout, "connection_timeout", "The time limit for connecting to each server.")
@@ -82,5 +89,10 @@ extension LDAPConfiguration: Record {
         deprecated: true))
 
     ldap.rule { configuration, _ in try configuration.check() }
+  }
+
+  private var hasUnencryptedServer: Bool {
+    !usesStartTLS
+      && [url, rotationURL].contains { (try? connectionSettings(urls: $0))?.servers.allSatisfy(\.isSecure) == false }
   }
 }

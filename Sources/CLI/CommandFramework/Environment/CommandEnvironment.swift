@@ -1,4 +1,5 @@
 package import Client
+package import EngineAPI
 package import HTTPClientAPI
 package import Primitives
 
@@ -53,6 +54,8 @@ package struct CommandEnvironment {
   package var version: String
   /// The commit of a build that is not a release.
   package var commit: String = ""
+  /// The engines of this program, which tell a plan what the server would refuse.
+  package var engineTypes: () -> [EngineType] = { [] }
   /// Writes to the terminal without erasing the line of progress.
   var writeProgressBytes: (([UInt8]) -> Void)?
   let progressLine: ProgressLine = .init()

@@ -78,7 +78,7 @@ struct AutopilotSetConfigCommand: Command {
     "max-trailing-logs", default: 0, "Number of log entries that a healthy node may be behind.")
   private let quorum = Flag<Int64>("min-quorum", default: 0, "Minimum number of nodes, which are never removed.")
   private let stabilization = Flag<TimeSpan>(
-    "server-stabilization-time", "How long a node must be healthy before it gets a vote.")
+    "server-stabilization-time", "No effect: a node gets its vote when it has caught up with the log.")
   private let upgrades = Flag<Bool>(
     "disable-upgrade-migration", "Do not switch to nodes with newer versions automatically.")
   private let drToken = Flag<String>("dr-token", "Disaster recovery operation token.")

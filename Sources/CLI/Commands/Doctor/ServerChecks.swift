@@ -302,7 +302,9 @@ struct ServerChecks {
       findings.append(authMethod(Invocation.trimmed(mount.name)).about(mount: "auth/" + mount.name))
     }
     for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
-      findings += authority(Invocation.trimmed(mount.name)).map { $0.about(mount: mount.name) }
+      let path = Invocation.trimmed(mount.name)
+      let roles = isQuick ? [] : VerbatimRoles(client: client).findings(in: path)
+      findings += (authority(path) + roles).map { $0.about(mount: mount.name) }
     }
     for (table, prefix) in [("auth", "auth/"), ("secret", "")] {
       for mount in mounts[table]?.objectValue?.members ?? [] where RunningPlugin(mount: mount.value) != nil {

@@ -13,6 +13,9 @@ struct WriteCommand: Command {
     file, K=- reads it from standard input, and K=\\@TEXT is a string that begins with @. @FILE or -
     without a key reads a JSON object.
 
+    Some paths replace the whole object. If that would reset a field that you leave out, the command
+    asks first on a terminal, and warns elsewhere.
+
         $ coffer write cubbyhole/notes first=done
         $ coffer write sys/policies/acl/team policy=@team.hcl
         $ coffer write -f transit/keys/orders
@@ -21,7 +24,8 @@ struct WriteCommand: Command {
   let argumentKinds: [ArgumentKind] = [.path]
   let takesData = true
   let sharedFlags: SharedFlags = [.client, .format, .field]
-  private let force = Flag<Bool>("force", aliases: ["f"], "Allow a request without data.")
+  private let force = Flag<Bool>(
+    "force", aliases: ["f"], "Allow a request without data, and reset fields without a question.")
   var flags: [any AnyFlag] { [force] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -32,9 +36,10 @@ struct WriteCommand: Command {
     let client = try call.client()
     var request = APIRequest("PUT", path, body: data.isEmpty && call[force] ? nil : data)
     request.acceptsBareObject = true
-    let (secret, isUnchanged) = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try client.change(request)
+    let result = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
+      try send(request, client, call)
     }
+    guard let (secret, isUnchanged) = result else { throw .local("Nothing was changed.") }
     if isUnchanged, secret == nil { return output.unchanged() }
     // Logins can also use `write`.
     if let secret, secret.auth?.multiFactor != nil {
@@ -43,6 +48,24 @@ struct WriteCommand: Command {
       return MultiFactorLogin.explain(call, output)
     }
     try output.written(secret, path)
+  }
+
+  /// Nil if the user would rather keep the fields that the write would reset.
+  private func send(_ request: APIRequest, _ client: APIClient, _ call: Invocation) throws(APIError)
+    -> (secret: Secret?, isUnchanged: Bool)?
+  {
+    let terminal = call.environment
+    guard terminal.isInputTerminal, terminal.isErrorTerminal, !call[force], !call[ClientFlags.nonInteractive],
+      client.showsInstead == nil
+    else { return try client.change(request) }
+    var careful = client
+    careful.configuration.headers.append(("X-Coffer-Keep-Omitted", "true"))
+    do throws(APIError) { return try careful.change(request) } catch {
+      guard case .refused(let response) = error, response.status == 428, error.isFromServer else { throw error }
+      let reason = PlainText.oneLine(response.errors.joined(separator: "; "))
+      terminal.writeErrorBytes(Array("\(request.path): \(reason).\nReset these fields? Type yes: ".utf8))
+      return terminal.readLine(false)?.trimmingWhitespace() == "yes" ? try client.change(request) : nil
+    }
   }
 }
 

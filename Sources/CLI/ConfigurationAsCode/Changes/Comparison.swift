@@ -1,3 +1,4 @@
+package import EngineAPI
 internal import HCL
 internal import JSONText
 package import Primitives
@@ -17,6 +18,9 @@ package struct Comparison: Sendable {
 
   /// Whether values that a person would have to enter get placeholders.
   package var fillsPlaceholders = false
+
+  /// They know which settings contradict each other.
+  package var engineTypes: [EngineType] = []
 
   package init() {}
 
@@ -71,6 +75,9 @@ package struct Comparison: Sendable {
       change.refusal = change.refusal ?? missing(change, groups) ?? withoutKey(change)
       if !plugins.provide(for: object) { change.refusal = change.refusal ?? unsupported(change, server.catalog) }
       change.refusal = change.refusal ?? occupied(change, mountTypes) ?? connections.refusal(change)
+      change.refusal =
+        change.refusal
+        ?? change.contradiction(mountType: object.ownerPath.flatMap { mountTypes[$0] }, among: engineTypes)
       if change.refusal == nil, !adopting.contains(object.app), adoption.isAdoption(change) {
         change.refusal =
           "the application \"\(object.app)\" has not made this object. "

@@ -102,6 +102,13 @@ package struct ChangeWriter {
       default: out[field.name] = field.canonical(value)
       }
     }
+    // Tuning keeps the options that it does not contain.
+    if isTuned, var options = out["options"]?.objectValue, let stored = change.previous?.canonical("options") {
+      for name in stored.objectValue?.names ?? [] where options[name] == .none && name != "version" {
+        options[name] = ""
+      }
+      out["options"] = .object(options)
+    }
     guard change.sendsSecrets else { return out }
     do throws(ConfigurationFileError) {
       for (field, reference) in object.references { out[field] = .string(try resolve(reference)) }

@@ -106,6 +106,7 @@ extension IdentityEngine {
     }
     let settings = try kind.settings(in: call, replacing: existing?.settings)
     let method = MFAMethod(id: try existing?.id ?? call.identity.store.newID(), name: name, settings: settings)
+    try call.noteResets(among: kind.fields, from: existing?.responseFields, to: method.responseFields)
     try call.mfa.configuration.put(method)
     return hasID ? .none : .data(["method_id": .string(method.id)])
   }

@@ -40,7 +40,7 @@ package struct AutopilotSettings: Record {
       .ignoredIfEmpty().atLeast(0, "min_quorum cannot be negative").stored(.unlessDefault)
     settings.field(
       \.stabilizationTime, "server_stabilization_time",
-      "The time that a new node must be healthy before it becomes a voter."
+      "Has no effect: a new node becomes a voter when it has caught up with the log."
     ).inGoNotation().stored(.unlessDefault)
     settings.rule { settings, _ in
       guard settings.removesDeadNodes, settings.minQuorum < 3 else { return }

@@ -57,6 +57,8 @@ final class Exchange {
   var captures: StringMap<String> { match?.captures ?? [:] }
   var fields: JSONObject = [:]
   var cachedToken: CachedToken?
+  /// Set before a write runs.
+  private var resets: ResetFields?
   /// Nil until the token's entity is checked.
   private var access: TokenAccess?
   /// The policies that the token's entity adds.
@@ -503,7 +505,7 @@ final class Exchange {
       wrapTTL: request.wrapTTL, identity: identityOfCaller, nameFilter: nameFilter,
       origin: Session(
         node: node, state: state, namespace: namespace, inbound: request, token: caller, acl: approvedACL,
-        approved: approved, loginAttempt: loginAttempt))
+        approved: approved, loginAttempt: loginAttempt, resets: resets))
   }
 
   /// Evaluated only when an engine calls it, because few do.
@@ -579,7 +581,8 @@ final class Exchange {
 
   private func performAndPublish() throws -> Outcome {
     let reply: Reply
-    do { reply = try perform() } catch let need as ApprovalNeeded { return try hold(need) }
+    if operation.isWrite, !traits.contains(.nonBlocking) { resets = ResetFields(request) }
+    do { reply = try perform().warning(of: resets) } catch let need as ApprovalNeeded { return try hold(need) }
     auditedChanges = reply.auditedChanges
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {
       return try finish(consume reply)
@@ -597,6 +600,7 @@ final class Exchange {
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
     if operation.isWrite || operation == .patch, !route.traits.contains(.freeFields), let mountSnapshot {
       try ForeignRestriction.check(fields, of: route, in: mountSnapshot.entry)
+      try refuseMisspeltFields(route)
     }
     try requireApproval()
     if let listing = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }

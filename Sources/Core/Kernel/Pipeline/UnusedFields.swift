@@ -3,10 +3,27 @@ internal import JSONText
 internal import Primitives
 internal import ServerLogging
 
-/// Tells clients and operators about fields that had no effect. One of them may be a misspelt restriction.
+extension MountedEngine.BoundRoute {
+  /// Whether writes store a role, a configuration or the like.
+  fileprivate var storesSettings: Bool {
+    let path = pattern.description
+    return traits.isDisjoint(with: [.unauthenticated, .rawBody, .external, .pluginFields])
+      && (operations.contains(.delete) || path.contains("config") || path.hasSuffix("/tune"))
+  }
+}
+
+/// Fields that a route does not know. A misspelt setting is refused, and the others get a warning.
 extension Exchange {
   private static let maxNames = 20
   private static let maxLogged = 1000
+
+  func refuseMisspeltFields(_ route: MountedEngine.BoundRoute) throws(EngineError) {
+    guard fields.members.contains(where: { !route.fieldNames.contains($0.name) }), route.storesSettings else { return }
+    // Clients write back what they have read.
+    let read = StringSet(route.fields.compactMap(\.responseName)).subtracting(route.fieldNames)
+    let sent = JSONObject(members: fields.members.filter { !read.contains($0.name) })
+    try call.refuseMisspelt(sent, among: route.fields.map(\.name))
+  }
 
   /// - Parameter text: how a name appears.
   func unusedFieldWarnings(as text: (String) -> String = { String(decoding: $0.utf8.prefix(256), as: UTF8.self) })

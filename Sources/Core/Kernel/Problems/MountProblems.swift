@@ -6,7 +6,7 @@ extension Namespace {
   /// The problems that the engines of this namespace report. Their subjects begin with the namespace's path. A
   /// tenant gets few places in the server's list, and its own `doctor` shows all.
   package func mountProblems() throws -> [ServerProblem] {
-    try workingMounts.flatMap { mount in try mount.engine.problems().map { serverProblem($0, of: mount) } }
+    try workingMounts.flatMap { mount in try mount.problems().map { serverProblem($0, of: mount) } }
   }
 
   /// Repeats the check that has found the problem with this ID, even if that sends a refused password.
@@ -14,7 +14,7 @@ extension Namespace {
   package func checkAgain(_ id: String) throws -> ServerProblem? {
     for mount in workingMounts {
       func find() throws -> EngineProblem? {
-        try mount.engine.problems().first { serverProblem($0, of: mount).id == id }
+        try mount.problems().first { serverProblem($0, of: mount).id == id }
       }
       guard let problem = try find() else { continue }
       guard try mount.engine.checkAgain(problem) else {
@@ -34,6 +34,13 @@ extension Namespace {
     found.isConsequence = problem.isConsequence
     found.scope = id.isRoot ? ServerProblem.Scope(mount.entry.requestPath) : .init(path.description, limit: 3)
     return found
+  }
+}
+
+extension Mount {
+  fileprivate func problems() throws -> [EngineProblem] {
+    let options = engine.external == nil ? MountOptions(of: entry).contradictions : []
+    return try engine.problems() + options.map { $0.problem(of: "options") }
   }
 }
 

@@ -21,11 +21,14 @@ package final class Session: CallOrigin {
   /// For a question about policies, which has no token, and for an approved request.
   private let acl: CompiledACL?
   let loginAttempt: LoginAttempt?
+  private let resets: ResetFields?
 
   init(
     node: Node, state: ActiveState?, namespace: Namespace?, inbound: InboundRequest, token: CachedToken?,
-    acl: CompiledACL? = nil, approved: ApprovedRequest? = nil, loginAttempt: LoginAttempt? = nil
+    acl: CompiledACL? = nil, approved: ApprovedRequest? = nil, loginAttempt: LoginAttempt? = nil,
+    resets: ResetFields? = nil
   ) {
+    self.resets = resets
     self.loginAttempt = loginAttempt
     self.approved = approved
     self.acl = acl
@@ -59,6 +62,8 @@ package final class Session: CallOrigin {
   }
 
   package func noteLogin(_ change: (inout LoginNotes) -> Void) { loginAttempt?.state.withLock { change(&$0.notes) } }
+
+  package func noteResets(of fields: [String]) throws { try resets?.note(fields) }
 
   /// Nil without a token.
   func callersACL() throws -> CompiledACL? {

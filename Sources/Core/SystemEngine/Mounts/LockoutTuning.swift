@@ -11,6 +11,8 @@ enum LockoutTuning {
     "lockout_counter_reset_duration", "The time without a failed login after which the count restarts at zero.")
   private static let disable = Field.bool("lockout_disable", "Disable user lockout.")
 
+  static let names: [String] = [threshold.name, duration.name, counterReset.name, disable.name]
+
   /// Applies the settings in `changes`. Other settings keep their values.
   static func apply(_ changes: JSONObject, to entry: inout MountEntry) throws(EngineError) {
     if changes.members.isEmpty { return }

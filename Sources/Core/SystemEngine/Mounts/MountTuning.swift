@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
+internal import PluginAPI
 internal import Primitives
 
 /// The settings of a mount. A request that enables a mount has them in `config`, a request that tunes it at the top
@@ -45,18 +46,18 @@ enum MountTuning {
     }
   }
 
-  /// Warnings about limits among a mount's options. The mount stores and returns them, but no engine reads them.
-  static func ignoredOptions(of entry: MountEntry) -> [String] {
-    let kvPlace =
-      entry.type == "kv" && entry.options?["version"] == "2" ? "write it to \(entry.requestPath)config" : nil
-    let cures: [(names: [String], text: String)] = [
-      (["cas_required", "max_versions", "delete_version_after"], kvPlace ?? "only KV version 2 has this setting"),
-      ([defaultTTL.name, maxTTL.name], "tune the setting of this name"),
-    ]
-    return cures.flatMap { cure in
-      cure.names.filter { !["", "0", "0s", "false"].contains(entry.options?[$0] ?? "") }
-        .map { "the mount option \($0) has no effect: \(cure.text)" }
-    }
+  /// Refuses misspelt names inside the objects of a request, and limits among a built-in engine's options.
+  /// - Parameter stored: the mount before it was tuned.
+  static func check(_ entry: MountEntry, replacing stored: MountEntry?, _ call: Call) throws {
+    let config = call.fields["config"]?.objectValue ?? [:]
+    try call.refuseMisspelt(config, among: fields.map(\.name))
+    let lockoutSettings = (call.fields[lockout.name] ?? config[lockout.name])?.objectValue ?? [:]
+    try call.refuseMisspelt(lockoutSettings, among: LockoutTuning.names)
+    // Only a plugin knows what its options mean.
+    guard try call.namespace.mounts.isBuiltIn(PluginType(entry.mountClass), entry.type) else { return }
+    let added = (entry.options ?? [:]).filter { stored?.options?[$0.key] == nil }
+    try call.refuseMisspelt(JSONObject(added.map { ($0.key, .string($0.value)) }), among: MountOptions.names)
+    try MountOptions(of: entry).check(replacing: stored.map { MountOptions(of: $0) }, in: call)
   }
 
   /// Applies the `config` of a mount that is being enabled.

@@ -9,7 +9,7 @@ private enum Fields {
   static let type = Field.string("type", "The type of the engine.", required: true)
   static let config = Field.object("config", "The settings of the mount. They are the fields of tune.").holdingFields
   static let local = Field.bool("local", "Exclude the mount from replication.")
-  static let sealWrap = Field.bool("seal_wrap", "Has no effect. Accepted for compatibility.")
+  static let sealWrap = Field.bool("seal_wrap", "Has no effect: the barrier encrypts all data.")
   static let entropy = Field.bool("external_entropy_access", "Has no effect. Accepted for compatibility.")
   static let pluginName = Field.string("plugin_name", "The engine's type if `type` is `plugin`.", deprecated: true)
     .olderName(of: "type")
@@ -38,7 +38,8 @@ extension SystemEngine {
       otherPaths: { try otherPaths(.secret, $1) },
       [
         .read: { try read(.secret, $1) }, .update: { try write(.secret, $1) }, .delete: { try disable(.secret, $1) },
-      ]),
+      ]
+    ).refusing(contradictionsOf: MountOptions.self),
   ]
 
   static let authMountRoutes: [Route<SystemEngine>] = [
@@ -49,7 +50,8 @@ extension SystemEngine {
       summary: "One auth method: enable, read, tune (below /tune), disable",
       help: "Disabling revokes the method's service tokens. " + batchTokenException,
       otherPaths: { try otherPaths(.auth, $1) },
-      [.read: { try read(.auth, $1) }, .update: { try write(.auth, $1) }, .delete: { try disable(.auth, $1) }]),
+      [.read: { try read(.auth, $1) }, .update: { try write(.auth, $1) }, .delete: { try disable(.auth, $1) }]
+    ).refusing(contradictionsOf: MountOptions.self),
   ]
 
   private static let batchTokenException: String =
@@ -180,6 +182,7 @@ extension SystemEngine {
     if configuration.maxTTL == .zero && configuration.defaultTTL > systemMaximum {
       throw EngineError.invalid("given default lease TTL greater than system max lease TTL of \(systemMaximum.seconds)")
     }
+    try MountTuning.check(entry, replacing: nil, call)
     if entry.isVersionedKV { try call.refuseIneffectiveDenials(below: entry.requestPath) }
     if found.isPlugin {
       try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
@@ -194,7 +197,7 @@ extension SystemEngine {
       try namespace.configure(entry.requestPath + "config/auto-tidy", tidy, for: call)
     }
     session.node.log.info("enabled", [("path", entry.requestPath), ("type", entry.type)])
-    return Reply(.none, warnings: try ignoredSettings(of: entry, call), status: 204)
+    return .none
   }
 
   // MARK: Tune
@@ -212,9 +215,9 @@ extension SystemEngine {
     let config = call.fields[Fields.config.name]?.objectValue ?? [:]
     try MountTuning.refuseLimits(in: config, belonging: "outside of \"config\" when a mount is tuned")
     var upgrade: String?
-    var warnings: [String] = []
     let changedOptions = try call[MountTuning.options]
     try namespace.mounts.tune(mount) { entry in
+      let stored = entry
       try MountTuning.tune(with: call.fields, &entry)
       if let description = try call[MountTuning.description] { entry.description = description }
       if let requested = try call[MountTuning.pluginVersion] {
@@ -228,18 +231,9 @@ extension SystemEngine {
       // An empty object does not change null options.
       if let changedOptions, !changedOptions.isEmpty { upgrade = try Self.changeOptions(of: &entry, changedOptions) }
       if upgrade != nil, entry.options?["version"] == "2" { try call.refuseIneffectiveDenials(below: path) }
-      warnings = try ignoredSettings(of: entry, call)
+      try MountTuning.check(entry, replacing: stored, call)
     }
-    return .warnings(upgrade.map { [$0] } ?? [], ignored: warnings)
-  }
-
-  /// Warnings about what seems to protect a mount, but does not.
-  private static func ignoredSettings(of entry: MountEntry, _ call: Call) throws -> [String] {
-    let isSealWrapped = try call[Fields.sealWrap] == true
-    // Only a plugin knows what its options mean.
-    let isBuiltIn = try call.namespace.mounts.isBuiltIn(PluginType(entry.mountClass), entry.type)
-    return (isBuiltIn ? MountTuning.ignoredOptions(of: entry) : [])
-      + (isSealWrapped ? ["seal_wrap has no effect: the barrier encrypts all data, and the seal only its key"] : [])
+    return .warnings(upgrade.map { [$0] } ?? [])
   }
 
   /// - Returns: a warning if the change starts an upgrade of the mount.

@@ -122,7 +122,7 @@ extension SystemEngine {
       guard let entry = items.first(where: { $0.version == version })?.entry else {
         let others = items.map { $0.version.isEmpty ? "one without a version" : $0.version }.joined(separator: ", ")
         let warning = "nothing was removed, because the plugin has no such entry. It has: \(others)"
-        return .warnings([], ignored: items.isEmpty ? [] : [warning])
+        return .warnings([], notes: items.isEmpty ? [] : [warning])
       }
       let users = try users(of: entry, in: catalog, call)
       guard users.isEmpty else {

@@ -62,7 +62,7 @@ enum PluginRegistration {
     }
     session.node.log.info(
       "registered a plugin", [("type", entry.type.rawValue), ("name", entry.name), ("version", entry.versionText)])
-    return .warnings([], ignored: warnings)
+    return .warnings([], notes: warnings)
   }
 
   /// A file that was replaced in place can report a new version, and then gets a second entry, which no mount uses.

@@ -44,7 +44,9 @@ extension SystemEngine {
   private static func setRateLimit(_ call: Call) throws -> Reply {
     let state = try call.active.state
     var rule = try RateLimit(from: call)
-    try setScope(of: &rule, replacing: state.quotas.rule(rule.name), call)
+    let stored = state.quotas.rule(rule.name)
+    try setScope(of: &rule, replacing: stored, call)
+    try rule.check(replacing: stored, in: call, resetting: RateLimit.fields)
     try state.quotas.set(rule)
     return .none
   }
@@ -93,7 +95,9 @@ extension SystemEngine {
 
   private static func setLeaseCount(_ call: Call) throws -> Reply {
     var rule = try LeaseCount(from: call)
-    try setScope(of: &rule, replacing: try call.active.state.leaseCounts.rule(rule.name)?.rule, call)
+    let stored = try call.active.state.leaseCounts.rule(rule.name)?.rule
+    try setScope(of: &rule, replacing: stored, call)
+    try rule.check(replacing: stored, in: call, resetting: LeaseCount.fields)
     try call.active.state.leaseCounts.set(rule)
     return .none
   }
@@ -114,7 +118,9 @@ extension SystemEngine {
     configuration.exemptPaths = []
     configuration.absoluteExemptPaths = []
     try configuration.update(from: call)
-    try call.active.state.quotas.configure { $0 = configuration }
+    let quotas = try call.active.state.quotas
+    try configuration.check(replacing: quotas.configuration, in: call, resetting: Quotas.Configuration.fields)
+    try quotas.configure { $0 = configuration }
     return .none
   }
 }

@@ -40,12 +40,6 @@ struct Role: Record {
       .checked("invalid role_id supplied, or failed to generate a role_id") { !$0.isEmpty }
   }
 
-  /// Warnings about limits that no login is subject to.
-  var ignoredSettings: [String] {
-    guard !bindsSecretID, secretIDUses > 0 || secretIDTTL > .zero else { return [] }
-    return ["secret_id_num_uses and secret_id_ttl have no effect with bind_secret_id=false"]
-  }
-
   /// Rejects a role without any constraint, because its RoleID alone would be enough to log in.
   func checkConstraints() throws(EngineError) {
     if !bindsSecretID, secretIDBlocks.isEmpty, token.boundCIDRs.isEmpty {

@@ -64,7 +64,7 @@ extension AppRoleMethod {
         "token_max_ttl is greater than the backend mount's maximum TTL value; issued tokens' max TTL value will be "
           + "truncated")
     }
-    return .warnings(warnings, ignored: role.ignoredSettings)
+    return .warnings(warnings)
   }
 
   func checkPeriod(_ role: Role) throws(EngineError) {
@@ -108,15 +108,14 @@ extension AppRoleMethod {
 
   /// Changes an existing role in a transaction, for the endpoints of single fields.
   func change(_ call: Call, _ body: (inout Role) throws -> Void) throws -> Reply {
-    let ignored = try storage.transaction { (transaction: inout Transaction) -> [String] in
+    try storage.transaction { (transaction: inout Transaction) in
       let stored = try role(call, &transaction, orThrow: .unsupportedPath)
       var role = stored
       try body(&role)
       try role.token.check()
       try role.checkConstraints()
       try save(role, replacing: stored, &transaction)
-      return role.ignoredSettings
     }
-    return Reply(.none, warnings: ignored, status: 204)
+    return .none
   }
 }

@@ -4,7 +4,9 @@ internal import X509
 
 /// Logins with TLS client certificates.
 package enum Cert {
-  package static let type = EngineType(name: "cert", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
+  package static let type = EngineType(
+    name: "cert", mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: CertMethod.self
+  ) {
     MountedEngine(CertMethod(context: $0))
   }
 }

@@ -23,10 +23,7 @@ extension CertMethod {
         `required_extensions` must match.
         """,
       [.read: { engine, call in try engine.role(name(call)).map { .data($0.responseFields) } ?? .none }]
-    ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in
-      let warnings = engine.warnings(about: role.token)
-      return .warnings(warnings, ignored: role.ocsp.ignoredSettings)
-    },
+    ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in .warnings(engine.warnings(about: role.token)) },
     Route(
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",
       [.list: { engine, call in try ListPage(call).reply(crlFolder, in: engine.storage) }]),

@@ -12,15 +12,6 @@ struct OCSPSettings: Record {
   private(set) var maxAge = TimeSpan.zero
   private(set) var maxRetries: Int64 = 4
 
-  /// Warnings about settings that suggest a check which does not happen.
-  var ignoredSettings: [String] {
-    let namesServers = servers?.contains { !$0.isEmpty } ?? false
-    guard !isEnabled, namesServers || queriesAllServers || maxAge > .zero || !authorities.text.isEmpty else {
-      return []
-    }
-    return ["the settings for OCSP have no effect without ocsp_enabled=true"]
-  }
-
   static let schema: RecordSchema<OCSPSettings> = RecordSchema("the OCSP settings", durations: .seconds) { ocsp in
     ocsp.field(\.isEnabled, "ocsp_enabled", "Ask an OCSP responder whether a certificate was revoked.")
     ocsp.field(
@@ -50,5 +41,14 @@ struct OCSPSettings: Record {
       \.maxRetries, "ocsp_max_retries", "How often to ask a responder again that does not answer, up to 10 times."
     )
     .atLeast(0, "ocsp_max_retries can not be a negative number").essential()
+    func needsOCSP(_ name: String, isSet: @escaping (OCSPSettings) -> Bool) {
+      ocsp.contradiction(name, "without ocsp_enabled=true", cure: "set that, or remove \(name)") {
+        !$0.isEnabled && isSet($0)
+      }
+    }
+    needsOCSP("ocsp_ca_certificates") { !$0.authorities.text.isEmpty }
+    needsOCSP("ocsp_servers_override") { $0.servers?.contains { !$0.isEmpty } ?? false }
+    needsOCSP("ocsp_query_all_servers") { $0.queriesAllServers }
+    needsOCSP("ocsp_this_update_max_age") { $0.maxAge > .zero }
   }
 }

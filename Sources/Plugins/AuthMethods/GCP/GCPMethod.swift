@@ -10,7 +10,7 @@ internal import TokenIssuers
 /// the labels of a machine.
 package enum GCPLogins {
   package static func type(_ cloud: GoogleCloud) -> EngineType {
-    EngineType(name: "gcp", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
+    EngineType(name: "gcp", mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: GCPMethod.self) {
       MountedEngine(GCPMethod(context: $0, cloud: cloud))
     }
   }

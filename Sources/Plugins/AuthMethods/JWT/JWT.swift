@@ -11,7 +11,7 @@ package enum JWT {
   package static let oidcType = engineType("oidc")
 
   private static func engineType(_ name: String) -> EngineType {
-    EngineType(name: name, mountClass: .auth, version: "v1.0.0+builtin.coffer") {
+    EngineType(name: name, mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: JWTMethod.self) {
       MountedEngine(JWTMethod(context: $0))
     }
   }

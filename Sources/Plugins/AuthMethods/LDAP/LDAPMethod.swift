@@ -12,7 +12,7 @@ package enum LDAP {
   package static let offlineType: EngineType = makeType(connects: false)
 
   private static func makeType(connects: Bool) -> EngineType {
-    EngineType(name: "ldap", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
+    EngineType(name: "ldap", mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: LDAPMethod.self) {
       MountedEngine(
         LDAPMethod(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
           guard connects else { throw LDAPError(.usage, "a copy of a snapshot calls no other system") }

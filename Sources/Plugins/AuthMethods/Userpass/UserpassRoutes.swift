@@ -98,6 +98,6 @@ extension UserpassMethod {
     let hasBatchTokens = try endLogins() || type == .batch || type == .defaultBatch
     guard exists else { return .unchanged(because: "no user has this name") }
     let warning = "batch tokens cannot be revoked: those of this user work until they expire"
-    return .warnings([], ignored: hasBatchTokens ? [warning] : [])
+    return .warnings([], notes: hasBatchTokens ? [warning] : [])
   }
 }

@@ -9,7 +9,7 @@ internal import StorageAPI
 /// of existing users.
 package enum AWSSecrets {
   package static func type(_ aws: AWSAccess) -> EngineType {
-    EngineType(name: "aws", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
+    EngineType(name: "aws", mountClass: .secret, version: "v1.0.0+builtin.coffer", engine: AWSMount.self) {
       MountedEngine(AWSMount(context: $0, aws: aws))
     }
   }

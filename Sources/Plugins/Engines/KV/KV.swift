@@ -33,14 +33,6 @@ enum KVError {
 }
 
 extension KV {
-  /// The warning for a write without check-and-set, if the mount's options seem to forbid it.
-  static func ignoredCASOption(_ settings: MountSettings) -> [String] {
-    guard let text = settings.options["cas_required"], Bool(go: text) == true else { return [] }
-    return [
-      "the write had no check-and-set: cas_required has no effect as a mount option, only in the config of version 2"
-    ]
-  }
-
   /// The folder for the path of a list: empty, or with a slash at its end.
   static func folder(_ path: String) -> String {
     path.isEmpty || path.utf8.last == UInt8(ascii: "/") ? path : path + "/"

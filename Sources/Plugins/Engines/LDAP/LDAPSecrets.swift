@@ -9,7 +9,9 @@ internal import StorageAPI
 /// The LDAP secrets engine. It rotates the passwords of existing accounts of a directory, lends accounts of a library,
 /// and creates accounts on demand.
 package enum LDAPSecrets {
-  package static let type = EngineType(name: "ldap", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
+  package static let type = EngineType(
+    name: "ldap", mountClass: .secret, version: "v1.0.0+builtin.coffer", engine: LDAPMount.self
+  ) {
     MountedEngine(
       LDAPMount(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
         try LDAPConnection.open(settings, access: access)

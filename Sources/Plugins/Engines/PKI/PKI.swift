@@ -6,7 +6,9 @@ internal import StorageAPI
 
 /// The PKI engine: a certificate authority.
 package enum PKI {
-  package static let type = EngineType(name: "pki", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
+  package static let type = EngineType(
+    name: "pki", mountClass: .secret, version: "v1.0.0+builtin.coffer", engine: PKIMount.self
+  ) {
     MountedEngine(PKIMount(context: $0))
   }
 }

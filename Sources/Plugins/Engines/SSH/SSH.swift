@@ -4,7 +4,9 @@ internal import StorageAPI
 
 /// The SSH secrets engine: a certificate authority for the keys of users and hosts, and one-time passwords.
 package enum SSH {
-  package static let type = EngineType(name: "ssh", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
+  package static let type = EngineType(
+    name: "ssh", mountClass: .secret, version: "v1.0.0+builtin.coffer", engine: SSHMount.self
+  ) {
     MountedEngine(SSHMount(context: $0))
   }
 }

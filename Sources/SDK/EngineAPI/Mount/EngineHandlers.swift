@@ -6,6 +6,7 @@ protocol EngineHandlers: AnyObject, Sendable {
 
   var erased: any Engine { get }
   func run(_ route: RouteTable.Entry, _ call: Call) throws -> Reply
+  func problems() throws -> [EngineProblem]
   func keepsCase(_ route: RouteTable.Entry) throws -> Bool
   func exists(_ route: RouteTable.Entry) -> Function<Bool>?
   func otherPaths(_ route: RouteTable.Entry) -> Function<[String]>?
@@ -17,6 +18,7 @@ protocol EngineHandlers: AnyObject, Sendable {
 final class TypedHandlers<E: Engine>: EngineHandlers {
   let engine: E
   private let routes: [Route<E>] = E.routes
+  private let contradictions: StoredContradictions<E> = StoredContradictions()
 
   init(_ engine: E) { self.engine = engine }
 
@@ -31,6 +33,8 @@ final class TypedHandlers<E: Engine>: EngineHandlers {
     if try route.permits?(call) == false { throw EngineError.denied }
     return try handler(self, call)
   }
+
+  func problems() throws -> [EngineProblem] { try engine.problems() + contradictions.problems(of: engine) }
 
   func keepsCase(_ route: RouteTable.Entry) throws -> Bool { try routes[route.index].keepsCase?(engine) ?? false }
 

@@ -17,12 +17,15 @@ package struct EngineType: Sendable {
   package let hasExpiries: Bool
   /// The database plugins (`plugin_name`) that mounts of this type support, for the plugin catalogue.
   package let databasePlugins: [String]
+  /// Needed if its schemas declare contradictions. See `contradiction(at:in:replacing:)`.
+  let engine: (any Engine.Type)?
   /// Creates the engine for a mount. If the type has variants, the mount's options select one.
   package let make: @Sendable (MountContext) throws -> MountedEngine
 
   package init(
     name: String, mountClass: MountClass, version: String, isSingleton: Bool = false, hasExpiries: Bool = false,
-    databasePlugins: [String] = [], make: @escaping @Sendable (MountContext) throws -> MountedEngine
+    databasePlugins: [String] = [], engine: (any Engine.Type)? = nil,
+    make: @escaping @Sendable (MountContext) throws -> MountedEngine
   ) {
     self.name = name
     self.mountClass = mountClass
@@ -30,6 +33,7 @@ package struct EngineType: Sendable {
     self.isSingleton = isSingleton
     self.hasExpiries = hasExpiries
     self.databasePlugins = databasePlugins
+    self.engine = engine
     self.make = make
   }
 }

@@ -88,7 +88,7 @@ package final class MountedEngine: Sendable {
   package func checkAgain(_ problem: EngineProblem) throws -> Bool { try probes?.checkAgain(problem) ?? false }
 
   package func problems() throws -> [EngineProblem] {
-    let own = try handlers.erased.problems()
+    let own = try handlers.problems()
     return try probes?.problems(with: own) ?? own
   }
 

@@ -10,6 +10,7 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   private var adjustments: [(Value) throws -> Value] = []
   private var emptyError: String?
   private var changeError: String?
+  private var resettingField: String?
   private var ignoresEmpty: Bool = false
 
   init(_ field: Field<Sent>, _ defaultValue: Value, _ units: StoredUnits, _ parse: @escaping (Sent) throws -> Value) {
@@ -53,8 +54,10 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   }
 
   /// See `FieldDescription.resetsIfMissing`.
-  @discardableResult package func resetIfMissing() -> Self {
+  /// - Parameter other: only a write with this field resets it.
+  @discardableResult package func resetIfMissing(beside other: String? = nil) -> Self {
     description.resetsIfMissing = true
+    resettingField = other
     return self
   }
 
@@ -97,6 +100,8 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
       }
   }
 
+  func compared(_ value: Value) -> JSONValue { description.isSecret ? .bool(!isEmpty(value)) : value.shown }
+
   func update(_ value: inout Value, from call: Call, isNew: Bool) throws {
     do { try assign(&value, from: call, isNew: isNew) } catch let error as EngineError {
       throw error.concerning(field.name)
@@ -109,7 +114,7 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
       // An empty text need not be valid for the type.
       let parsed: Value? = ignoresEmpty && (sent as? String)?.isEmpty == true ? .none : .some(try parse(sent))
       if let parsed, !ignoresEmpty || !isEmpty(parsed) { value = try adjustments.reduce(parsed) { try $1($0) } }
-    } else if description.resetsIfMissing {
+    } else if description.resetsIfMissing, resettingField.map({ call.fields[$0] != nil }) ?? true {
       value = defaultValue
     }
     if let emptyError, isEmpty(value) { throw EngineError.invalid(emptyError) }

@@ -24,9 +24,16 @@ extension Record {
   package static var fields: [FieldDescription] { schema.fields }
 
   /// A new record with the fields of a request.
-  package init(from call: Call) throws {
+  /// - Parameters:
+  ///   - stored: the record that it replaces.
+  ///   - complete: the last changes, before the two are compared.
+  package init(
+    from call: Call, replacing stored: Self? = nil, complete: (inout Self) throws -> Void = { _ in }
+  ) throws {
     self.init()
-    try update(from: call, isNew: true)
+    try Self.schema.update(&self, from: call, isNew: true)
+    try complete(&self)
+    try check(replacing: stored, in: call, resetting: Self.fields)
   }
 
   /// Changes the fields that the request contains, and runs the schema's rules. An error changes nothing.
@@ -34,7 +41,31 @@ extension Record {
   package mutating func update(from call: Call, isNew: Bool = false) throws {
     var changed = self
     try Self.schema.update(&changed, from: call, isNew: isNew)
+    try changed.check(replacing: self, in: call, resetting: Self.fields.filter(\.resetsIfMissing))
     self = changed
+  }
+
+  /// Refuses new contradictions, and tells the client which of these fields have changed by their omission.
+  package func check(replacing stored: Self?, in call: Call, resetting fields: [FieldDescription] = []) throws {
+    try call.refuse(contradictions, unlessAmong: stored?.contradictions ?? [])
+    guard let stored else { return }
+    try call.noteResets(among: fields) { Self.schema.value($0, of: self) != Self.schema.value($0, of: stored) }
+  }
+
+  package var contradictions: [Contradiction] {
+    Self.schema.contradictions.filter { $0.holds(self) }.map { declared in
+      let values = ([declared.name] + declared.others).map { Self.schema.value($0, of: self) }
+      return Contradiction(declared.name, declared.circumstance, cure: declared.cure, values: values)
+    }
+  }
+
+  /// A record with those of the fields that are valid. A plan lacks secrets, so the rules can fail.
+  init(approximating fields: JSONObject) {
+    self.init()
+    let call = Call(
+      id: "", operation: .update, mountPoint: "", path: "", captures: [:], fields: fields, rawBody: [], headers: [:],
+      remoteAddress: "", now: Timestamp(seconds: 0), principal: nil, wrapTTL: nil, origin: Conversion())
+    Self.schema.approximate(&self, from: call)
   }
 
   /// The `data` of the response to a read. It has no secrets.

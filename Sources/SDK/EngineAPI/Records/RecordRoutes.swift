@@ -35,7 +35,9 @@ extension Route {
     check: WriteCheck<R>? = nil
   ) -> Route {
     guard let name = pattern.lastCapture else { preconditionFailure("\(pattern) has no name for a record") }
-    return adding(operations, mode, check) { engine, call in collection(engine)[call.capture(name)] }
+    let route = adding(operations, mode, check) { engine, call in collection(engine)[call.capture(name)] }
+    if R.schema.contradictions.isEmpty { return route }
+    return route.reporting(in: { try collection($0).names() }) { try collection($0)[$1].get()?.contradictions ?? [] }
   }
 
   /// The same for a record that a mount has once, such as its configuration.
@@ -44,7 +46,9 @@ extension Route {
     _ operations: Set<Operation> = [.create, .read, .update, .delete], writes mode: WriteMode = .partial,
     check: WriteCheck<R>? = nil
   ) -> Route {
-    adding(operations, mode, check) { engine, _ in record(engine) }
+    let route = adding(operations, mode, check) { engine, _ in record(engine) }
+    if R.schema.contradictions.isEmpty { return route }
+    return route.reporting(contradictions: { engine, _ in try record(engine).get()?.contradictions ?? [] })
   }
 
   private func adding<R>(
@@ -54,10 +58,7 @@ extension Route {
     let defaults: [Operation: Handler] = [
       .read: { engine, call in try place(engine, call).get().map { .data($0.responseFields) } ?? .none },
       .update: { engine, call in
-        try place(engine, call).write(mode) { record, isNew in
-          try record.update(from: call, isNew: isNew)
-          return try check?(engine, &record, call) ?? .none
-        }
+        try place(engine, call).write(mode, call) { try check?(engine, &$0, call) ?? .none }
       },
       .delete: { engine, call in
         try place(engine, call).delete()
@@ -71,16 +72,20 @@ extension Route {
     if mode == .whole { route.traits.insert(.replacesObject) }
     route.handlers.merge(defaults.filter { operations.contains($0.key) }) { own, _ in own }
     if operations.contains(.create), exists == nil { route.exists = { try place($0, $1).exists() } }
-    return route
+    return route.refusing(contradictionsOf: R.self)
   }
 }
 
 extension StoredRecord {
-  fileprivate func write(_ mode: WriteMode, _ edit: (inout R, _ isNew: Bool) throws -> Reply) throws -> Reply {
-    if mode == .partial { return try change(edit) }
-    var record = R()
-    let reply = try edit(&record, true)
-    try put(record)
+  fileprivate func write(_ mode: WriteMode, _ call: Call, check: (inout R) throws -> Reply) throws -> Reply {
+    if mode == .partial {
+      return try change { record, isNew in
+        try record.update(from: call, isNew: isNew)
+        return try check(&record)
+      }
+    }
+    var reply = Reply.none
+    try put(R(from: call, replacing: try replaced()) { reply = try check(&$0) })
     return reply
   }
 }

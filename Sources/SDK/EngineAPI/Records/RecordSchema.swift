@@ -6,6 +6,7 @@ internal import StorageAPI
 package final class RecordSchema<R: Record>: @unchecked Sendable {
   package let fields: [FieldDescription]
   let damaged: StoreError
+  let contradictions: [ContradictionDeclaration<R>]
   private let parts: [SchemaPart<R>]
 
   /// - Parameters:
@@ -20,6 +21,7 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
     let builder = SchemaBuilder<R>(StoredUnits(durations: durations, times: times))
     declare(builder)
     parts = builder.parts
+    contradictions = builder.contradictions
     fields = parts.flatMap { $0.fields?() ?? [] }
     damaged = .damaged("the record of \(subject) cannot be read: restore a snapshot")
     assert(StringSet(fields.map(\.name)).count == fields.count, "\(subject) has two fields with the same name")
@@ -27,6 +29,22 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
 
   package func update(_ record: inout R, from call: Call, isNew: Bool) throws {
     for part in parts { try part.update?(&record, call, isNew) }
+  }
+
+  /// Takes all values that it can, and ignores the rest.
+  func approximate(_ record: inout R, from call: Call) {
+    for part in parts {
+      if let approximate = part.approximate {
+        approximate(&record, call)
+      } else {
+        try? part.update?(&record, call, true)
+      }
+    }
+  }
+
+  /// The value of a field, for comparisons. For a secret, only whether there is one.
+  func value(_ name: String, of record: R) -> JSONValue? {
+    parts.lazy.compactMap { $0.value?(record, name) }.first
   }
 
   package func shown(_ record: R) -> JSONObject {
@@ -52,6 +70,9 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
 struct SchemaPart<R> {
   var fields: (() -> [FieldDescription])?
   var update: ((inout R, Call, _ isNew: Bool) throws -> Void)?
+  /// Only for a part that has parts itself.
+  var approximate: ((inout R, Call) -> Void)?
+  var value: ((R, _ name: String) -> JSONValue?)?
   var show: ((R, inout JSONObject) -> Void)?
   var store: ((R, inout JSONObject) -> Void)?
   var read: ((JSONObject, inout R) -> Bool)?

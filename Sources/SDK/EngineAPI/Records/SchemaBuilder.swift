@@ -6,6 +6,7 @@ package final class SchemaBuilder<R: Record> {
   private let defaults: R = R()
   private let units: StoredUnits
   private(set) var parts: [SchemaPart<R>] = []
+  private(set) var contradictions: [ContradictionDeclaration<R>] = []
 
   init(_ units: StoredUnits) { self.units = units }
 
@@ -33,6 +34,7 @@ package final class SchemaBuilder<R: Record> {
     let declaration = FieldDeclaration(field, defaults[keyPath: path], units, parse)
     var part = Self.part(path, declaration)
     part.fields = { declaration.descriptions }
+    part.value = { record, name in name == field.name ? declaration.compared(record[keyPath: path]) : .none }
     part.update = { record, call, isNew in try declaration.update(&record[keyPath: path], from: call, isNew: isNew) }
     parts.append(part)
     return declaration
@@ -71,6 +73,9 @@ package final class SchemaBuilder<R: Record> {
   ) {
     var part = SchemaPart<R>(fields: { schema.fields })
     part.update = { record, call, isNew in try schema.update(&record[keyPath: path], from: call, isNew: isNew) }
+    part.approximate = { record, call in schema.approximate(&record[keyPath: path], from: call) }
+    part.value = { record, name in schema.value(name, of: record[keyPath: path]) }
+    contradictions += schema.contradictions.map { $0.inside(path) }
     part.show = { record, object in object.merge(schema.shown(record[keyPath: path])) }
     part.store = { record, object in
       let inner = schema.stored(record[keyPath: path])
@@ -88,6 +93,27 @@ package final class SchemaBuilder<R: Record> {
   /// - Parameter fields: those that only this rule reads from the request.
   package func rule(reading fields: [FieldDescription] = [], _ apply: @escaping (inout R, Call) throws -> Void) {
     parts.append(SchemaPart(fields: { fields }, update: { record, call, _ in try apply(&record, call) }))
+  }
+
+  /// A field that has no effect in some records. See `Contradiction`. The declaration is all that it takes for the
+  /// refusal of a write, the same error in a plan, the problem of a stored record, and a sentence in the field's help.
+  /// - Parameters:
+  ///   - others: the fields that take the effect away.
+  ///   - circumstance: names them, such as `with allow_any_name=true`.
+  ///   - container: the field of requests in which this one stands, such as `options`.
+  ///   - holds: must be false for a field at its default, which Terraform sends.
+  package func contradiction(
+    _ name: String, in container: String? = nil, beside others: [String] = [], _ circumstance: String, cure: String,
+    if holds: @escaping (R) -> Bool
+  ) {
+    contradictions.append(
+      ContradictionDeclaration(
+        name: name, field: container ?? name, others: others, circumstance: circumstance, cure: cure, holds: holds))
+  }
+
+  /// The values of what contradictions name, but no `field` declares.
+  package func otherValues(_ value: @escaping (R, _ name: String) -> JSONValue?) {
+    parts.append(SchemaPart(value: value))
   }
 
   /// Refuses to read a stored record in which the values above do not fit together.

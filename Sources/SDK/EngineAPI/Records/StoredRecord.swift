@@ -21,6 +21,11 @@ package struct StoredRecord<R: Record>: Sendable {
     return try storage.get(key).map { try R(encoded: $0.bytes) }
   }
 
+  /// For a write that replaces the record. That also repairs a damaged one.
+  package func replaced() throws -> R? {
+    do { return try get() } catch StoreError.damaged { return nil }
+  }
+
   package func put(_ record: R) throws { try storage.put(key, record.encoded) }
   package func delete() throws { try storage.delete(key) }
 

@@ -120,9 +120,9 @@ package struct Reply: Sendable {
   /// The response to a write that has no data: none without warnings.
   package static func warnings(_ texts: [String]) -> Reply { texts.isEmpty ? .none : .data(.null, warnings: texts) }
 
-  /// The same with warnings about settings without effect. Alone, those keep the status 204, which clients rely on.
-  package static func warnings(_ texts: [String], ignored: [String]) -> Reply {
-    texts.isEmpty ? Reply(.none, warnings: ignored, status: 204) : .warnings(texts + ignored)
+  /// The same with warnings that Vault does not have. Alone, those keep the status 204, which clients rely on.
+  package static func warnings(_ texts: [String], notes: [String]) -> Reply {
+    texts.isEmpty ? Reply(.none, warnings: notes, status: 204) : .warnings(texts + notes)
   }
 
   /// Only a warning: an envelope with `data: null`.

@@ -32,6 +32,12 @@ package protocol CallOrigin: Sendable {
 
   /// Does nothing unless the request is a login.
   func noteLogin(_ change: (inout LoginNotes) -> Void)
+
+  /// See `Call.noteResets`.
+  func noteResets(of fields: [String]) throws
+
+  /// Whether the write converts a record of another server, which may have what a client could not write.
+  var isConversion: Bool { get }
 }
 
 extension CallOrigin {
@@ -41,6 +47,8 @@ extension CallOrigin {
   package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
   package func noteLogin(_ change: (inout LoginNotes) -> Void) {}
+  package func noteResets(of fields: [String]) throws {}
+  package var isConversion: Bool { false }
 
   package func endMemberships(
     mountAccessor: String, name: String, except groups: [String],
@@ -52,6 +60,13 @@ extension CallOrigin {
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
     throw EngineError.denied
   }
+}
+
+/// The origin of a call that has the fields of a record which exists elsewhere.
+package struct Conversion: CallOrigin {
+  package let isConversion: Bool = true
+
+  package init() {}
 }
 
 /// An authorised request, as an engine sees it.

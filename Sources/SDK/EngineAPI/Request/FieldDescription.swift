@@ -10,7 +10,7 @@ package enum FieldKind: String, Sendable {
 package struct FieldDescription: Sendable {
   package let name: String
   package let kind: FieldKind
-  package let help: String
+  package internal(set) var help: String
   package var isRequired = false
   package var isDeprecated = false
   /// The value never appears in logs or examples.

@@ -1,3 +1,4 @@
+internal import JSONText
 package import Primitives
 
 /// Properties of a route that the kernel acts on. No other code has special cases for routes.
@@ -96,6 +97,8 @@ package struct RouteTraits: OptionSet, Sendable {
   /// The handler calls a plugin (see `ExternalEngine`). It gets only requests of clients, without their tokens, and
   /// responds to requests for help itself.
   package static let external: RouteTraits = RouteTraits(rawValue: 1 << 46)
+  /// Fields that the route does not declare can belong to a plugin, so only the handler can tell a misspelt one.
+  package static let pluginFields: RouteTraits = RouteTraits(rawValue: 1 << 48)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.
@@ -155,6 +158,9 @@ package struct Route<E: Engine>: Sendable {
   /// excess requests are refused. So a system that does not respond cannot block requests that do not need it. Audit
   /// devices and the store do not count.
   package let outboundOperations: Set<Operation>
+  /// Those of an object with these fields.
+  var contradictions: (@Sendable (JSONObject) -> [Contradiction])?
+  var contradictionSources: [StoredContradictions<E>.Source] = []
 
   package init(
     _ pattern: RoutePattern, names: NameForm? = nil, keepsCase: (@Sendable (E) throws -> Bool)? = nil,

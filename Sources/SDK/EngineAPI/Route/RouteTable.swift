@@ -1,3 +1,4 @@
+internal import JSONText
 internal import Primitives
 
 /// What the kernel knows about the routes of one type of engine. All its mounts share the table, because some engines
@@ -27,6 +28,7 @@ final class RouteTable: Sendable {
     let hasExistenceCheck: Bool
     let hasOtherPaths: Bool
     let permits: (@Sendable (Call) throws -> Bool)?
+    let contradictions: (@Sendable (JSONObject) -> [Contradiction])?
     private let handlers: [(operation: Operation, run: Handler)]
 
     init<E: Engine>(_ route: Route<E>, at index: Int) {
@@ -46,6 +48,7 @@ final class RouteTable: Sendable {
       canKeepCase = route.keepsCase != nil
       hasExistenceCheck = route.exists != nil
       permits = route.permits
+      contradictions = route.contradictions
       hasOtherPaths = route.otherPaths != nil
       // `as?` would look the generic type up for each request, which costs about 1,100 instructions.
       let mountType = ObjectIdentifier(TypedHandlers<E>.self)

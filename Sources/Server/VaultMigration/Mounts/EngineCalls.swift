@@ -6,8 +6,6 @@ internal import VaultRecords
 
 /// Calls the routes of a mounted engine, so that settings that Vault stores as its API takes them need no other code.
 struct EngineCalls {
-  private struct NoOrigin: CallOrigin {}
-
   let engine: MountedEngine
   let context: MountContext
   let note: (_ text: String) -> Void
@@ -37,7 +35,7 @@ struct EngineCalls {
       Call(
         id: "", operation: operation, mountPoint: context.path(), path: match.path, captures: captures, fields: fields,
         rawBody: [], headers: [:], remoteAddress: "127.0.0.1", now: context.clock.now(), principal: nil, wrapTTL: nil,
-        origin: NoOrigin())
+        origin: Conversion())
     }
     do {
       let exists = try route.exists?(call(.update)) ?? true

@@ -103,6 +103,13 @@ def test_a_restricting_value_is_refused_and_a_default_is_not(root, undeclared, e
             assert is_refused == any(value is each for each in entry.restricting), (path, value, answer)
 
 
+def test_no_field_of_theirs_is_taken_for_a_misspelt_one(root, ignored):
+    for path, name in sorted(ignored):
+        # One value is of the wrong type for each known field, so nothing is written.
+        answer = root.answer("POST", path.replace("{}", "internal"), {name: {"a": [{}]}})
+        assert "did you mean" not in str(answer.json), (path, name)
+
+
 def test_a_refused_write_changes_nothing_and_one_with_defaults_works(root):
     rules = 'path "a" { capabilities = ["read"] }'
     root.is_refused("POST", "sys/policies/acl/brief", {"policy": rules, "ttl": "2s"}, 400, "not supported")

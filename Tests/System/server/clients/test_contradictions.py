@@ -1,178 +1,124 @@
-"""A restriction of an engine, auth method or audit device that has no effect in some mode causes a warning."""
+"""A restriction that would have no effect is refused: by the API, and with the same words by a plan."""
 
-import subprocess
+import json
 
 import pytest
 
-from harness.http_mock import MockHandler, MockServer
+from harness.contradictions import CASES, NOWHERE, OTP, REDIS, filled, prepare
 
-ARN = "arn:aws:iam::123456789012:role/app"
-POSTGRESQL = {"plugin_name": "postgresql-database-plugin", "connection_url": "postgresql://u@PEER/db"}
-MYSQL = {"plugin_name": "mysql-database-plugin", "connection_url": "u@tcp(PEER)/db?tls=true"}
-MONGODB = {"plugin_name": "mongodb-database-plugin", "connection_url": "mongodb://PEER/db"}
-REDIS = {"plugin_name": "redis-database-plugin", "host": "127.0.0.1", "port": "PORT", "username": "u", "password": "p"}
-DIRECTORY = {"url": "ldap://PEER", "binddn": "cn=admin", "bindpass": "word"}
 STAFF = "(&({{.UserAttr}}={{.Username}})(ou=staff))"
-JWT_ROLE = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "app", "allowed_redirect_uris": "http://PEER"}
-SOCKET = {"address": "PEER", "skip_test": "true"}
-
-# A path, fields that cause the warning, the beginning of the warning, and changes that end it.
-CASES = [
-    (
-        "pki/roles/a",
-        {"allowed_domains": "a.test", "allow_any_name": True},
-        "allowed_domains",
-        {"allow_any_name": False},
-    ),
-    ("pki/roles/a", {"key_type": "any", "key_bits": 4096}, "key_bits", {"key_type": "rsa"}),
-    ("pki/roles/a", {"key_usage": "Signature"}, "key_usage", {"key_usage": "DigitalSignature"}),
-    ("pki/issue/fixed", {"common_name": "a.test", "not_after": "2090-01-01T00:00:00Z"}, "not_after", {"not_after": ""}),
-    ("pki/sign-verbatim", {"csr": "CSR", "key_usage": "KeyAgreement"}, "key_usage", {"key_usage": ""}),
-    ("pki/sign-verbatim", {"csr": "CSR", "ext_key_usage": "Client"}, "ext_key_usage", {"ext_key_usage": "ClientAuth"}),
-    ("pki/sign-verbatim/clients", {"csr": "CSR"}, "the role's rules", None),
-    ("pki/config/acme", {"enabled": True}, "server_flag", {"allow_role_ext_key_usage": True}),
-    (
-        "aws/roles/a",
-        {"credential_type": "iam_user", "default_sts_ttl": "1h"},
-        "default_sts_ttl",
-        {"default_sts_ttl": 0},
-    ),
-    (
-        "aws/roles/b",
-        {"credential_type": "iam_user", "role_arns": ARN},
-        "role_arns",
-        {"credential_type": "assumed_role"},
-    ),
-    ("database/config/a", POSTGRESQL | {"tls": True}, "tls", {"tls": False}),
-    (
-        "database/config/b",
-        POSTGRESQL | {"connection_url": "postgresql://u@PEER/db?sslmode=disable", "tls_ca": "CA"},
-        "tls_ca",
-        POSTGRESQL,
-    ),
-    ("database/config/c", MYSQL | {"tls_server_name": "db.test"}, "tls_server_name", {"tls_ca": "CA"}),
-    ("database/config/d", MONGODB | {"ca_cert": "CA"}, "ca_cert", {"ca_cert": "", "tls_ca": "CA"}),
-    ("database/config/e", REDIS | {"ca_cert": "CA"}, "ca_cert", {"tls": True}),
-    (
-        "database/roles/a",
-        {"db_name": "redis", "creation_statements": ['["+@all"]', '["-flushall"]']},
-        "creation_statements",
-        {"creation_statements": ['["+@all", "-flushall"]']},
-    ),
-    ("ldap/config", DIRECTORY | {"max_ttl": "1h"}, "max_ttl", {"max_ttl": 0}),
-    ("ldap/config", DIRECTORY | {"certificate": "CA"}, "certificate", {"starttls": True}),
-    ("auth/ldap/config", DIRECTORY | {"certificate": "CA"}, "certificate", {"url": "ldaps://PEER"}),
-    ("auth/jwt/role/a", JWT_ROLE | {"max_age": "1h"}, "max_age", {"role_type": "oidc"}),
-    ("auth/jwt/config", {"jwt_validation_pubkeys": "CA", "jwks_ca_pem": "CA"}, "jwks_ca_pem", {"jwks_ca_pem": ""}),
-    (
-        "auth/cert/certs/a",
-        {"certificate": "CA", "ocsp_query_all_servers": True},
-        "the settings",
-        {"ocsp_enabled": True},
-    ),
-    (
-        "auth/kubernetes/config",
-        {"kubernetes_host": "http://PEER", "issuer": "a"},
-        "issuer",
-        {"disable_iss_validation": False},
-    ),
-    (
-        "auth/gcp/role/a",
-        {"type": "gce", "bound_projects": "shop", "bound_zones": "us-east1-b", "bound_regions": "europe-west1"},
-        "bound_regions",
-        {"bound_zones": []},
-    ),
-    (
-        "auth/approle/role/a",
-        {"bind_secret_id": False, "secret_id_num_uses": 1, "token_bound_cidrs": "127.0.0.1/32"},
-        "secret_id_num_uses",
-        {"bind_secret_id": True},
-    ),
-]
 
 
 @pytest.fixture(scope="module")
-def fill(root, tmp_path_factory):
-    """Prepares the mounts. Returns a function that replaces the placeholders in fields."""
-    for kind in ("pki", "aws", "database", "ldap"):
-        root.write(f"sys/mounts/{kind}", type=kind, config={"max_lease_ttl": "876000h"})
-    for kind in ("ldap", "jwt", "cert", "kubernetes", "gcp", "approle"):
-        root.write(f"sys/auth/{kind}", type=kind)
-    root.write("pki/root/generate/internal", common_name="Root", key_type="ec", not_after="2100-01-01T00:00:00Z")
-    root.write("pki/config/cluster", path=root.server.url + "/v1/pki")
-    root.write("pki/roles/fixed", allow_any_name=True, key_type="ec", not_after="2095-01-01T00:00:00Z")
-    root.write("pki/roles/clients", allowed_domains="a.test", server_flag=False)
-    words = "openssl req -new -newkey ed25519 -nodes -keyout key -subj /CN=b.test -addext keyUsage=digitalSignature"
-    folder = tmp_path_factory.mktemp("request")
-    csr = subprocess.run(words.split(), cwd=folder, check=True, capture_output=True, text=True).stdout
-    texts = {"CA": root.read("pki/cert/ca")["certificate"], "CSR": csr}
-    with MockServer(MockHandler) as peer:
-        address = peer.url.removeprefix("http://")
-        texts["PORT"] = address.split(":")[1]
-
-        def filled(fields):
-            return {
-                name: texts.get(value, value.replace("PEER", address)) if isinstance(value, str) else value
-                for name, value in fields.items()
-            }
-
-        root.write("database/config/redis", **filled(REDIS), verify_connection=False)
-        yield filled
+def root(root):
+    prepare(root)
+    return root
 
 
-def warning(client, path, fields):
-    """That of the header. The body must stay as clients of Vault expect it."""
+def refusal(client, path, /, **fields):
     answer = client.answer("POST", path, fields)
-    assert answer.status in (200, 204), answer
-    assert "no effect" not in " ".join((answer.json or {}).get("warnings") or [])
-    return answer.headers.get("x-coffer-warning", "")
+    assert answer.status == 400, answer
+    return answer.json["errors"][0]
 
 
-@pytest.mark.parametrize(("path", "fields", "subject", "remedy"), CASES, ids=[f"{c[0]}-{c[2]}" for c in CASES])
-def test_a_write_warns_of_a_restriction_without_effect(root, fill, path, fields, subject, remedy):
-    if path.startswith("database/config/"):
-        fields = fields | {"verify_connection": False}
-    text = warning(root, path, fill(fields))
-    assert text.startswith(subject) and "no effect" in text
-    if remedy is not None:
-        assert warning(root, path, fill(fields | remedy)) == ""
+def plan(terminal, heading, fields, status=1):
+    # A JSON value is also one of HCL, except for the colon after a member's name.
+    lines = [f"{name} = {json.dumps(value, separators=(',', ' = '))}" for name, value in fields.items()]
+    (terminal.folder / "files").mkdir(exist_ok=True)
+    terminal.put("files/main.hcl", heading + " {\n" + "\n".join(lines) + "\n}\n")
+    return terminal.run("config", "plan", "files", status=status).stdout
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_a_contradiction_is_refused_until_it_is_cured(root, terminal, case):
+    fields, before = filled(case.fields, root), root.answer("GET", case.path).json.get("data")
+    error = refusal(root, case.path, **fields)
+    assert error.startswith(f"{case.field} has no effect") and case.other in error
+    assert root.answer("GET", case.path).json.get("data") == before
+    if case.block:
+        assert error in " ".join(plan(terminal, case.block, fields).split())
+    root.write(case.path, **fields | filled(case.cure, root))
+
+
+def test_limits_as_options_of_a_new_mount_are_refused(root, terminal):
+    fields = {"type": "kv-v2", "options": {"cas_required": "true"}}
+    error = refusal(root, "sys/mounts/loose", **fields)
+    assert "vault_kv_secret_backend_v2" in error and error in " ".join(plan(terminal, 'mount "loose"', fields).split())
+    assert "loose/" not in root.read("sys/mounts")
+    root.write("sys/mounts/loose", type="kv", seal_wrap=True, options={"cas_required": "false", "team": "shop"})
+
+
+def test_the_help_of_a_field_says_when_it_is_refused(root, terminal):
+    assert "Refused with allow_any_name=true." in " ".join(terminal.run("path-help", "pki/roles/a").stdout.split())
 
 
 @pytest.mark.parametrize("cure", [{"discoverdn": True}, {"binddn": "cn=coffer", "bindpass": "secret"}], ids=str)
-def test_a_user_filter_needs_a_search(root, fill, cure):
+def test_a_user_filter_needs_a_search(root, cure):
     path = "auth/" + next(iter(cure))
     root.write(f"sys/{path}", type="ldap")
-    settings = fill({"url": "ldap://PEER", "userfilter": STAFF})
-    root.is_refused("POST", f"{path}/config", settings, 400, "binddn and bindpass, or discoverdn")
+    settings = {"url": f"ldap://{NOWHERE}", "userfilter": STAFF}
+    assert "binddn and bindpass, or discoverdn" in refusal(root, f"{path}/config", **settings)
     root.write(f"{path}/config", **settings, **cure)
 
 
+def test_a_new_password_does_not_travel_in_the_clear_either(root):
+    root.write("sys/auth/rotating", type="ldap")
+    root.write("auth/rotating/config", url=f"ldaps://{NOWHERE}", certificate=filled("CA", root))
+    assert "certificate has no effect" in refusal(root, "auth/rotating/config", rotation_url=f"ldap://{NOWHERE}")
+
+
+def test_it_does_not_matter_which_record_comes_second(root):
+    root.write("pki/config/acme", enabled=False)
+    root.write("pki/roles/people", server_flag=False)
+    assert "role people" in refusal(root, "pki/config/acme", enabled=True)
+    root.write("pki/config/acme", enabled=True, allow_role_ext_key_usage=True)
+    root.request("DELETE", "pki/roles/people")
+    root.write("pki/config/acme", allow_role_ext_key_usage=False)
+
+    root.write("ssh/roles/almost", **OTP, exclude_cidr_list="127.0.0.2/32")
+    assert "role almost" in refusal(root, "ssh/config/zeroaddress", roles="anywhere,almost")
+
+    root.write("database/roles/early", db_name="late", creation_statements=['["+@all"]', '["-flushall"]'])
+    assert "creation_statements" in refusal(root, "database/config/late", **REDIS)
+
+    root.write("secret/metadata/team/brief", max_versions=2, delete_version_after="1h")
+    assert "the secret team/brief" in refusal(root, "secret/config", max_versions=3)
+    assert "delete_version_after" in refusal(root, "secret/config", delete_version_after="-1s")
+    root.write("secret/config", max_versions=2)
+
+
+def test_check_and_set_on_version_1_is_refused(root):
+    root.write("sys/mounts/plain", type="kv")
+    assert "no check-and-set" in refusal(root, "plain/data/a", data={"v": "1"}, options={"cas": 0})
+    assert root.answer("GET", "plain/data/a").status == 404
+
+
 @pytest.mark.parametrize(
-    ("kind", "options", "subject"),
+    ("path", "fields", "meant"),
     [
-        ("socket", SOCKET | {"socket_type": "udp", "chain": "true"}, "chain"),
-        ("http", {"uri": "http://PEER", "skip_test": "true", "tls_server_name": "logs.test"}, "tls_server_name"),
-        ("file", {"file_path": "discard", "log_raw": "true", "hmac_accessor": "true"}, "hmac_accessor"),
+        ("auth/jwt/role/typo", {"role_type": "jwt", "user_claim": "sub", "bound_claim": {"a": "b"}}, "bound_claims"),
+        ("auth/userpass/users/typo", {"password": "word", "token-bound-cidrs": "10.0.0.0/8"}, "token_bound_cidrs"),
+        ("auth/token/roles/typo", {"Allowed_Policies": "a"}, "allowed_policies"),
+        ("pki/roles/typo", {"allow_ip_san": False}, "allow_ip_sans"),
+        ("ssh/roles/typo", OTP | {"tll": "1m"}, "ttl"),
+        ("database/config/typo", REDIS | {"ca_certs": "a"}, "ca_cert"),
+        ("history/config", {"cas_requird": True}, "cas_required"),
+        ("history/data/typo", {"data": {"a": "b"}, "options": {"cass": 0}}, "cas"),
+        ("sys/mounts/typo", {"type": "kv", "config": {"max_lease_tll": "1h"}}, "max_lease_ttl"),
+        ("sys/mounts/typo", {"type": "kv", "options": {"verison": "2"}}, "version"),
+        ("sys/auth/userpass/tune", {"user_lockout_config": {"lockout_treshold": "2"}}, "lockout_threshold"),
     ],
 )
-def test_an_audit_device_warns_of_options_without_effect(root, fill, kind, options, subject):
-    # The filter keeps all entries away from the device, and the other device records them.
-    root.answer("POST", "sys/audit/all", {"type": "file", "options": {"file_path": "/dev/null"}})
-    fields = {"type": kind, "options": fill(options) | {"filter": 'mount_type == "none"'}}
-    assert warning(root, f"sys/audit/{kind}", fields).startswith(f"{subject} has no effect")
+def test_a_misspelt_setting_is_refused(root, path, fields, meant):
+    before = root.answer("GET", path).json.get("data")
+    assert f'did you mean "{meant}"?' in refusal(root, path, **fields)
+    assert root.answer("GET", path).json.get("data") == before
 
 
-@pytest.mark.parametrize("flag", ["-namespace=shop", "-auth-mounts=kubernetes", "-strict-logins"])
-def test_the_manifests_of_the_injector_warn_of_the_flags_of_the_operator(terminal, flag):
-    done = terminal.run("kubernetes", "manifests", "-injector", "-serve=vso", flag)
-    assert f"{flag.split('=')[0]} has no effect" in done.stderr
-
-
-def test_exec_heeds_or_warns_of_its_flags(root, terminal):
-    root.write("secret/data/job", data={"v": "1"})
-    program = ["-env=V=secret/job#v", "--", "/bin/echo", "ran"]
-    done = terminal.run("exec", "-role=narrow", *program)
-    assert done.stdout == "ran\n" and "-role has no effect" in done.stderr
-    for flag in ("-output-policy", "-output-curl-string"):
-        done = terminal.run("exec", flag, *program)
-        assert done.stdout == "" and "has not started" in done.stderr
+def test_other_unknown_fields_and_those_of_terraform_pass(root):
+    root.write("sys/mounts/transit", type="transit")
+    root.write("transit/keys/a")
+    root.write("transit/keys/a/config", min_encryption_versoin=1)
+    root.write("sys/policies/acl/a", policy='path "a" { capabilities = ["read"] }', cas=None)
+    root.write("identity/entity/name/a", external_policies=True, team="shop")
+    root.write("auth/token/roles/both", allowed_policies="a", allowed_policie="b")

@@ -14,19 +14,17 @@ struct MachineBounds: Record {
   /// Whether only Google Cloud can tell if a machine fulfils them.
   var needsCloud: Bool { !instanceGroups.isEmpty || !labels.isEmpty }
 
-  /// Warnings about restrictions that others replace.
-  var ignoredSettings: [String] {
-    zones.isEmpty || regions.isEmpty ? [] : ["bound_regions has no effect with bound_zones"]
-  }
-
   static let schema: RecordSchema<Self> = RecordSchema("a role") { bounds in
     bounds.restriction(
       \.zones, "bound_zones", olderName: "bound_zone", "For gce: the zones, one of which must contain the machine."
     ).stored(.unlessDefault, as: "zones")
     bounds.restriction(
       \.regions, "bound_regions", olderName: "bound_region",
-      "For gce: the same for regions. Without effect if bound_zones is set."
+      "For gce: the same for regions."
     ).stored(.unlessDefault, as: "regions")
+    bounds.contradiction("bound_regions", beside: ["bound_zones"], "with bound_zones", cure: "set only one of them") {
+      !$0.zones.isEmpty && !$0.regions.isEmpty
+    }
     bounds.restriction(
       \.instanceGroups, "bound_instance_groups", olderName: "bound_instance_group",
       """

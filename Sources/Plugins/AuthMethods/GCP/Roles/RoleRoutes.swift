@@ -18,7 +18,7 @@ extension GCPMethod {
       help: "A write changes only the fields that it contains."
     ).storing(\.roles) { engine, role, _ in
       if role.id.isEmpty { role.id = engine.context.random.uuid() }
-      return Reply(.none, warnings: role.machines.ignoredSettings, status: 204)
+      return .none
     },
     Route("role/", otherNames: ["roles/"], summary: "List the roles").listing(\.roles, paged: true),
     Route("roles/", otherNames: ["role/"], summary: "List the roles").listing(\.roles, paged: true),

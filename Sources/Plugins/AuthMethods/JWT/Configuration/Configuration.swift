@@ -54,16 +54,6 @@ struct Configuration: Record {
     }
   }
 
-  /// Warnings about CA certificates for another source of keys, while the actual one trusts the system's.
-  var ignoredAuthorities: [String] {
-    var warnings: [String] = []
-    if !keySet.authorities.isEmpty, keySet.url.isEmpty { warnings.append("jwks_ca_pem has no effect without jwks_url") }
-    if !provider.authorities.isEmpty, provider.url.isEmpty {
-      warnings.append("oidc_discovery_ca_pem has no effect without oidc_discovery_url")
-    }
-    return warnings
-  }
-
   func checkClient() throws(EngineError) {
     guard clientID.isEmpty == (clientSecret.count == 0) else {
       throw .invalid("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC")

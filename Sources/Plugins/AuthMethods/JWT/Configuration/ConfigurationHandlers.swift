@@ -7,7 +7,7 @@ internal import StorageAPI
 extension JWTMethod {
   static let configurationRoutes: [Route<JWTMethod>] = [
     Route(
-      "config", traits: .replacesObject, outbound: [.update], fields: Configuration.fields,
+      "config", outbound: [.update],
       summary: "Read and write the keys and the provider that verify tokens",
       help: """
         A write replaces the whole configuration, unless it contains only oidc_client_secret. If the provider refuses \
@@ -18,7 +18,8 @@ extension JWTMethod {
       [
         .read: { engine, _ in try engine.configuration().map { .data($0.settings.responseFields) } ?? .none },
         .update: { engine, call in try engine.writeConfiguration(call) },
-      ])
+      ]
+    ).storing(one: { StoredRecord<Configuration>($0.storage, configurationKey) }, [.read, .update], writes: .whole)
   ]
 
   private func writeConfiguration(_ call: Call) throws -> Reply {
@@ -27,9 +28,16 @@ extension JWTMethod {
     {
       return try replaceClientSecret(SecretBytes(copying: Array(secret.utf8)), call)
     }
-    var settings = try Configuration(from: call)
-    if !call.has(Configuration.namespaceField), let stored = try? configuration() {
-      settings.hasNamespaceInState = stored.settings.hasNamespaceInState
+    let stored = try StoredRecord<Configuration>(storage, Self.configurationKey).replaced()
+    let settings = try Configuration(from: call, replacing: stored) { settings in
+      guard let stored else { return }
+      if !call.has(Configuration.namespaceField) { settings.hasNamespaceInState = stored.hasNamespaceInState }
+      if stored.hasClient, call.fields["oidc_client_id"] == nil {
+        throw EngineError.invalid(
+          "this write would remove the OIDC client, and nobody could log in with a browser: repeat oidc_client_id and "
+            + "oidc_client_secret, or send an empty oidc_client_id"
+        ).concerning("oidc_client_id")
+      }
     }
     let candidate = ActiveConfiguration(settings, index: 0, http: context.http, now: call.now)
     try candidate.check(now: call.now) { context.log("the provider's documents cannot be used", ["reason": $0]) }
@@ -45,6 +53,6 @@ extension JWTMethod {
     }
     try storage.put(Self.configurationKey, settings.encoded)
     forgetRefusal(settings)
-    return .warnings(warnings, ignored: settings.ignoredAuthorities)
+    return .warnings(warnings)
   }
 }

@@ -56,10 +56,19 @@ extension Configuration {
       "CA certificates in PEM for the provider's server. The system's by default."
     ).freeText().essential()
     config.rule { config, _ in try config.checkKeySource() }
+    let cure = "remove it, and give the CA certificate to the source of keys that you use"
+    config.contradiction("jwks_ca_pem", "without jwks_url", cure: cure) {
+      !$0.keySet.authorities.isEmpty && $0.keySet.url.isEmpty
+    }
+    config.contradiction("oidc_discovery_ca_pem", "without oidc_discovery_url", cure: cure) {
+      !$0.provider.authorities.isEmpty && $0.provider.url.isEmpty
+    }
   }
 
   private static func declareClient(_ config: SchemaBuilder<Configuration>) {
-    config.field(\.clientID, "oidc_client_id", "Client ID at the provider, for logins in the browser.")
+    config.field(
+      \.clientID, "oidc_client_id",
+      "Client ID at the provider, for logins in the browser. An empty one removes the client.")
     config.field(\.clientSecret, secretField)
     let settings: Field<JSONObject> = .objectOrText(
       "provider_config",

@@ -8,7 +8,7 @@ extension JWTMethod {
     Route(
       "role/{name}", fields: [.name("The name of the role. Case-insensitive.")],
       summary: "Read, write and delete a role",
-      help: "A write changes the fields that it contains, and sets role_type and bound_claims_type in any case."
+      help: "A write changes the fields that it contains, and sets role_type in any case."
     ).storing(\.roles) { engine, role, call in
       role.name = call.capture("name")
       return try engine.review(role)
@@ -22,8 +22,7 @@ extension JWTMethod {
         "'period' of '\"\(role.token.period.goDescription)\"' is greater than the backend's maximum lease TTL of "
           + "'\"\(maxPeriod.goDescription)\"'")
     }
-    let ignored = role.kind == .jwt && role.maxAge > .zero ? ["max_age has no effect with role_type=jwt"] : []
     let verbose = "verbose_oidc_logging writes the claims of users to the server's log; switch it off after use"
-    return .warnings(role.isVerbose ? [verbose] : [], ignored: ignored)
+    return .warnings(role.isVerbose ? [verbose] : [])
   }
 }

@@ -56,6 +56,10 @@ extension JWTRole {
     role.field(
       \.maxAge, "max_age", "The longest time since the user entered credentials at the provider. 0 means no limit."
     ).essential()
+    role.contradiction("max_age", "with role_type=jwt", cure: "set it to 0, and let the issuer's tokens expire sooner")
+    {
+      $0.kind == .jwt && $0.maxAge > .zero
+    }
     role.field(
       \.callback, "callback_mode",
       "client returns the user to the client. direct, for command lines without a browser, returns the user to this "
@@ -74,8 +78,8 @@ extension JWTRole {
     role.field(
       \.claimMatching, "bound_claims_type",
       "string if bound_claims contains exact values, glob if * stands for any characters. "
-        + "Each write without it sets string."
-    ).unknownChoice { "invalid 'bound_claims_type': \($0)" }.resetIfMissing().essential()
+        + "A write of bound_claims without it sets string."
+    ).unknownChoice { "invalid 'bound_claims_type': \($0)" }.resetIfMissing(beside: "bound_claims").essential()
     let claims: Field<JSONObject> = .objectOrText(
       "bound_claims",
       "Claims with the value, or a list of values, that the token must have. "

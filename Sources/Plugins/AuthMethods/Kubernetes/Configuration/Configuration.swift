@@ -21,12 +21,6 @@ struct Configuration: Record {
   /// Checks signatures with the cluster's public keys instead of asking the API server about each token.
   var validatesLocally = false
 
-  /// Warnings about settings that do not restrict logins.
-  var ignoredSettings: [String] {
-    guard !issuer.isEmpty, ignoresIssuer, !validatesLocally else { return [] }
-    return ["issuer has no effect without disable_iss_validation=false"]
-  }
-
   /// The keys of `pem_keys`.
   func verificationKeys() throws(EngineError) -> [VerificationKey] {
     var keys: [VerificationKey] = []
@@ -52,8 +46,6 @@ extension KubernetesMethod {
     Route(
       "config", summary: "The connection to the cluster's API server",
       help: "Only kubernetes_host is required. A write replaces the whole configuration."
-    ).storing(one: { StoredRecord<Configuration>($0.storage, configurationKey) }, [.read, .update], writes: .whole) {
-      _, configuration, _ in Reply(.none, warnings: configuration.ignoredSettings, status: 204)
-    }
+    ).storing(one: { StoredRecord<Configuration>($0.storage, configurationKey) }, [.read, .update], writes: .whole)
   ]
 }

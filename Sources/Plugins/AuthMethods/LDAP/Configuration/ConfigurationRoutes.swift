@@ -8,17 +8,17 @@ internal import SecretMemory
 extension LDAPMethod {
   static let configurationRoutes: [Route<LDAPMethod>] = [
     Route(
-      "config", fields: MethodConfiguration.fields, summary: "Configure the directory and the tokens",
+      "config", summary: "Configure the directory and the tokens",
       help: "A write changes only the fields that it contains.",
       [
         .read: { engine, _ in
           let configuration = try engine.configuration()
           let warnings = configuration.warnings + (configuration.groupFilterWarning.map { [$0] } ?? [])
-          return Reply.data(configuration.responseFields, warnings: warnings)
-            .warningInHeaders(configuration.directory.ignoredTLSSettings)
+          return .data(configuration.responseFields, warnings: warnings)
         },
         .update: { engine, call in try engine.configure(call) },
-      ]),
+      ]
+    ).storing(one: \.storedConfiguration, [.read, .update]),
     Route(
       "config/rotate-root", outbound: [.update], summary: "Set a new password for binddn, which only the server knows",
       [.update: { engine, call in try engine.rotatePassword(call) }]),
@@ -32,13 +32,11 @@ extension LDAPMethod {
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { transaction in
       var configuration = try storedConfiguration.get(in: &transaction) ?? MethodConfiguration()
-      let stored = configuration.contradictions
       try configuration.update(from: call)
-      try configuration.contradictions.refuse(unlessAmong: stored)
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try account.forgetRotation(in: &transaction) }
-      return .warnings(configuration.warnings, ignored: configuration.directory.ignoredTLSSettings)
+      return .warnings(configuration.warnings)
     }
   }
 
@@ -66,9 +64,7 @@ extension LDAPMethod {
     try account.finishRotation(now: now) { try rotationSetup(isBackground: true) }
   }
 
-  func problems() throws -> [EngineProblem] {
-    try RotationReport.problems(in: storage) + configuration().contradictions.map { $0.problem(of: "config") }
-  }
+  func problems() throws -> [EngineProblem] { try RotationReport.problems(in: storage) }
 
   private func rotationSetup(isBackground: Bool) throws -> BindAccount.Setup {
     let configuration = try configuration()

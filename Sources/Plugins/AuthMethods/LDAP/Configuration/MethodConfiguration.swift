@@ -13,26 +13,6 @@ struct MethodConfiguration: Record {
 
   subscript<Value>(dynamicMember path: KeyPath<LDAPConfiguration, Value>) -> Value { directory[keyPath: path] }
 
-  /// Filters that look as if they kept somebody out, and do not.
-  var contradictions: [Contradiction] {
-    var found: [Contradiction] = []
-    if directory.account == nil, !directory.searchesAnonymously,
-      !["", LDAPConfiguration.defaultUserFilter].contains(directory.userFilter)
-    {
-      found.append(
-        Contradiction(
-          field: "userfilter", value: directory.userFilter,
-          reason: "userfilter keeps nobody out with a direct bind: set binddn and bindpass, or discoverdn=true"))
-    }
-    if !directory.groupBase.isEmpty, !directory.usesTokenGroups, directory.isGroupFilterSameForAll {
-      found.append(
-        Contradiction(
-          field: "groupfilter", value: directory.groupFilter,
-          reason: "groupfilter gives every user the same groups below groupdn: use {{.UserDN}} or {{.Username}} in it"))
-    }
-    return found
-  }
-
   static let schema: RecordSchema<MethodConfiguration> = RecordSchema("the configuration") { config in
     config.include(\.directory)
     LDAPConfiguration.refuseSchedule(in: config, rotationPath: "config/rotate-root")
@@ -41,6 +21,16 @@ struct MethodConfiguration: Record {
       if config.passwordSchema.isEmpty { config.directory.passwordSchema = LDAPConfiguration().passwordSchema }
       try config.directory.checkFilters(in: call)
     }
+    config.contradiction(
+      "userfilter", "with a direct bind", cure: "set binddn and bindpass, or discoverdn=true"
+    ) {
+      $0.account == nil && !$0.searchesAnonymously
+        && !["", LDAPConfiguration.defaultUserFilter].contains($0.userFilter)
+    }
+    config.contradiction(
+      "groupfilter", beside: ["groupdn"], "without a placeholder for the user",
+      cure: "use {{.UserDN}} or {{.Username}} in it, or every user gets the same groups below groupdn"
+    ) { !$0.groupBase.isEmpty && !$0.usesTokenGroups && $0.isGroupFilterSameForAll }
     config.include(\.token, storedAs: "token")
   }
 }

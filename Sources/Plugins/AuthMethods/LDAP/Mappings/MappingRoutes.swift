@@ -43,9 +43,13 @@ extension LDAPMethod {
             return .data(data)
           },
           .update: { engine, call in
+            let place = engine.mapping(kind, call.capture(name.name))
+            let stored = try place.replaced()
             var mapping = try Mapping(from: call)
             if isUser { mapping.groups = try engine.groups(call) }
-            try engine.mapping(kind, call.capture(name.name)).put(mapping)
+            try call.noteResets(
+              among: Mapping.fields + [groups.description], from: stored?.storedFields, to: mapping.storedFields)
+            try place.put(mapping)
             return .none
           },
           .delete: { engine, call in

@@ -59,6 +59,16 @@ struct RoleRecord: Record, Equatable {
     role.field(\.defaultTTL, "default_sts_ttl", "How long temporary credentials last by default.")
     role.field(\.maxTTL, "max_sts_ttl", "How long they last at most.")
     role.rule { role, _ in try role.check() }
+    func belongs(_ name: String, to types: String, if isIgnored: @escaping (Self) -> Bool) {
+      role.contradiction(
+        name, beside: [typeField.name], "unless credential_type is \(types)", cure: "send it empty, or change the type",
+        if: isIgnored)
+    }
+    belongs("role_arns", to: "assumed_role") { $0.type != .assumedRole && !$0.roles.isEmpty }
+    belongs("external_id", to: "assumed_role") { $0.type != .assumedRole && !$0.externalID.isEmpty }
+    belongs("session_tags", to: "assumed_role") { $0.type != .assumedRole && !$0.sessionTags.isEmpty }
+    belongs("iam_tags", to: "iam_user") { ![.user, .userOrFederationToken].contains($0.type) && !$0.userTags.isEmpty }
+    belongs("default_sts_ttl", to: "a temporary one") { $0.type == .user && $0.defaultTTL > .zero }
   }
 
   /// The policy without white space.
@@ -72,19 +82,6 @@ struct RoleRecord: Record, Equatable {
 
   static func invalid(_ reason: String) -> EngineError {
     .invalid(#"error(s) validating supplied role data: "1 error occurred:\n\t* \#(reason)\n\n""#)
-  }
-
-  /// Warnings about settings that belong to another type of credentials.
-  var ignoredSettings: [String] {
-    let createsUsers = type == .user || type == .userOrFederationToken
-    let fields: [(name: String, isIgnored: Bool)] = [
-      ("role_arns", type != .assumedRole && !roles.isEmpty),
-      ("external_id", type != .assumedRole && !externalID.isEmpty),
-      ("session_tags", type != .assumedRole && !sessionTags.isEmpty),
-      ("iam_tags", !createsUsers && !userTags.isEmpty),
-      ("default_sts_ttl", type == .user && defaultTTL > .zero),
-    ]
-    return fields.filter(\.isIgnored).map { "\($0.name) has no effect with credential_type=\(type.rawValue)" }
   }
 
   private func check() throws(EngineError) {

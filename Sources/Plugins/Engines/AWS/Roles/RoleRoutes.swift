@@ -23,7 +23,7 @@ extension AWSMount {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let older: RoleRecord? = try RoleRecord(olderFieldsOf: call)
-    let ignored = try roles[call.capture("name")].change { (role: inout RoleRecord, isNew: Bool) -> [String] in
+    try roles[call.capture("name")].change { (role: inout RoleRecord, isNew: Bool) in
       if let older {
         role = older
       } else if isNew, try (call[RoleRecord.typeField] ?? "").isEmpty {
@@ -33,9 +33,8 @@ extension AWSMount {
       if let older, role != older {
         throw EngineError.invalid("cannot supply deprecated role or policy parameters with other settings")
       }
-      return role.ignoredSettings
     }
-    if older == nil { return Reply(.none, warnings: ignored, status: 204) }
+    if older == nil { return .none }
     return .warning("arn and policy are deprecated: use credential_type and its settings")
   }
 }

@@ -9,7 +9,7 @@ extension DatabaseMount {
   static let connectionRoutes: [Route<DatabaseMount>] = [
     Route("config/", summary: "The names of all connections").listing(\.connections),
     Route(
-      "config/{name}", outbound: [.update], fields: [Fields.name.description] + PluginFields.all,
+      "config/{name}", traits: .pluginFields, outbound: [.update], fields: [Fields.name.description] + PluginFields.all,
       summary: "A connection to a database",
       help: """
         A write changes only the fields that it names. All other fields belong to the plugin: connection_url, \
@@ -67,10 +67,23 @@ extension DatabaseMount {
     let existing = try connection(name)
     var record = existing?.record ?? ConnectionRecord()
     try record.update(from: call)
+    if record.builtInType != nil {
+      // A connection stores unknown fields, too, and tools repeat them.
+      let new = call.fields.members.filter { existing?.record.details[$0.name] == nil }
+      let repeated = call.fields.names.filter { existing?.record.details[$0] != nil }
+      let known = (ConnectionRecord.fields + PluginFields.all).map(\.name).filter { !repeated.contains($0) }
+      try call.refuseMisspelt(JSONObject(members: new), among: known)
+    }
     if record.pluginName != existing?.record.pluginName, call.fields["plugin_version"] == nil {
       record.pluginVersion = ""
     }
     selectVersion(of: &record)
+    if record.builtInType?.usesOneStatement == true, existing?.record.builtInType?.usesOneStatement != true {
+      // Roles can be written before their connection.
+      for role in try roles.names().compactMap({ try roles[$0].get() }) where role.connection == name {
+        try call.refuse(contradictions(of: role, on: record))
+      }
+    }
 
     let account: DatabaseAccount
     do {
@@ -122,9 +135,8 @@ extension DatabaseMount {
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)
-    let ignored = type(record).map { record.ignoredProtections($0) } ?? []
     let statements = type(record)?.isExternal == true ? [] : [Self.rootRotationStatements]
-    let reply = try Reply.written(statements, call, ignored: ignored + takeover).reporting(event)
+    let reply = try Reply.written(statements, call, notes: takeover).reporting(event)
     guard record.urlContainsPassword(urlFormat(record)) else { return reply }
     let warning =
       "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password "

@@ -40,6 +40,7 @@ extension ConnectionRecord: Record {
     connection.state(\.secrets, "secrets")
     connection.state(\.isPasswordRotated, "password_rotated").stored(.unlessDefault)
     connection.rule { try $0.takePluginFields(from: $1) }
+    declareContradictions(connection)
   }
 
   /// All fields that the schema does not declare belong to the plugin.

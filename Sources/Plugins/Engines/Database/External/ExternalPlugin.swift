@@ -20,10 +20,8 @@ struct ExternalPlugin: DatabasePlugin {
   /// Nil unless the catalog has the plugin.
   static func type(_ name: String, version: String, _ databases: any ExternalDatabases) -> DatabasePluginType? {
     guard databases.version(of: name, requested: version) != nil else { return nil }
-    // Only the plugin knows which of its fields protect the connection.
     var type = DatabasePluginType(
       name: name, credentialTypes: [.password], listsRotationErrors: false,
-      appliedProtections: { _ in ConnectionRecord.protectiveFields },
       make: { ExternalPlugin(name, version: version, databases, $0) })
     type.isExternal = true
     return type

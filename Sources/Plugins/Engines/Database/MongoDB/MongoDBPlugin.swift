@@ -20,7 +20,7 @@ struct MongoDBPlugin: BuiltInDatabasePlugin {
   static let type = DatabasePluginType(
     name: "mongodb-database-plugin", credentialTypes: [.password],
     urlFormat: ConnectionURLFormat(credentialsAreEscaped: true), verificationError: "failed to verify connection",
-    listsRotationErrors: false, usesOneStatement: true, appliedProtections: { _ in ["tls_ca", "tls_certificate_key"] },
+    listsRotationErrors: false, usesOneStatement: true, protections: ["tls_ca", "tls_certificate_key"],
     make: { (dependencies) throws(DatabaseError) in try MongoDBPlugin(dependencies) })
 
   private static let defaultTemplate =

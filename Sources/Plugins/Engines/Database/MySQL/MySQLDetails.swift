@@ -42,11 +42,6 @@ struct MySQLDetails: Sendable {
   }
 
   /// The server's name counts only beside one of the fields that turn TLS on.
-  @Sendable static func appliedProtections(_ connection: ConnectionRecord) -> [String] {
-    let fields = ["tls_ca", "tls_certificate_key"]
-    return fields.contains(where: connection.sets) ? fields + ["tls_server_name"] : []
-  }
-
   /// The settings for TLS. Nil without any field for it.
   private static func tls(_ details: JSONObject, _ identity: SecretBytes?) throws(DatabaseError) -> TLSClientSettings? {
     var settings = TLSClientSettings()

@@ -25,7 +25,7 @@ struct MySQLPlugin: BuiltInDatabasePlugin {
     DatabasePluginType(
       name: name, credentialTypes: [.password],
       urlFormat: ConnectionURLFormat(masked: { MySQLAddress.masked($0) }), listsRotationErrors: false,
-      appliedProtections: MySQLDetails.appliedProtections
+      protections: ["tls_ca", "tls_certificate_key", "tls_server_name"]
     ) { (dependencies) throws(DatabaseError) in try MySQLPlugin(dependencies, template: template) }
   }
 

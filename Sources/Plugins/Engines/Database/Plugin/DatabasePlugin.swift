@@ -20,8 +20,8 @@ struct DatabasePluginType: Sendable {
   let listsRotationErrors: Bool
   /// Whether a role's creation statements after the first one are ignored.
   let usesOneStatement: Bool
-  /// Those of `ConnectionRecord.protectiveFields` that take effect in a connection.
-  let appliedProtections: @Sendable (ConnectionRecord) -> [String]
+  /// The plugin's fields for TLS and the like. Those of the other built-in plugins are refused.
+  let protections: [String]
   /// Reads and validates the connection's details without connecting.
   let make: @Sendable (PluginDependencies) throws(DatabaseError) -> any DatabasePlugin
   /// Whether it is a registered program. See `ExternalPlugin`.
@@ -32,7 +32,7 @@ struct DatabasePluginType: Sendable {
     urlFormat: ConnectionURLFormat = ConnectionURLFormat(),
     verificationError: String = "error verifying connection", listsRotationErrors: Bool = true,
     usesOneStatement: Bool = false,
-    appliedProtections: @escaping @Sendable (ConnectionRecord) -> [String] = { _ in [] },
+    protections: [String] = [],
     make: @escaping @Sendable (PluginDependencies) throws(DatabaseError) -> any DatabasePlugin
   ) {
     self.name = name
@@ -42,7 +42,7 @@ struct DatabasePluginType: Sendable {
     self.verificationError = verificationError
     self.listsRotationErrors = listsRotationErrors
     self.usesOneStatement = usesOneStatement
-    self.appliedProtections = appliedProtections
+    self.protections = protections
     self.make = make
   }
 }

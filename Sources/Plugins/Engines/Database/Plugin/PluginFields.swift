@@ -50,9 +50,8 @@ enum PluginFields {
     "service_account_json": "Without effect. Reads never return it.",
     "tls": "Redis: connect with TLS.",
     "tls_ca": """
-    The CA certificate of the server, in PEM. It turns TLS on, unless a URL for PostgreSQL has \
-    `sslmode=disable`. PostgreSQL needs the chain up to the root, because libpq does not trust an intermediate \
-    alone.
+    The CA certificate of the server, in PEM. It turns TLS on. PostgreSQL needs the chain up to the root, because \
+    libpq does not trust an intermediate alone.
     """,
     "tls_certificate": "PostgreSQL: the client certificate, in PEM.",
     "tls_certificate_key": "MySQL and MongoDB: the client certificate and its key, in PEM. Reads never return it.",

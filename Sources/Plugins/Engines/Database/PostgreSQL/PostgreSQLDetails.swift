@@ -52,11 +52,6 @@ struct PostgreSQLDetails: Sendable {
     settings["passfile"] = settings["passfile"] ?? "/dev/null/none"
   }
 
-  @Sendable static func appliedProtections(_ connection: ConnectionRecord) -> [String] {
-    let disablesTLS = connection.details["connection_url"]?.stringValue?.contains("sslmode=disable") == true
-    return ["password_authentication"] + (disablesTLS ? [] : ["tls_ca", "tls_certificate", "private_key"])
-  }
-
   private static func checkSelfManaged(_ details: JSONObject, hasUser: Bool) throws(DatabaseError) {
     guard try details.bool("self_managed") else { return }
     if hasUser { throw DatabaseError("cannot use both self-managed and vault-managed workflows") }

@@ -8,7 +8,7 @@ internal import SecretMemory
 struct PostgreSQLPlugin: BuiltInDatabasePlugin {
   static let type = DatabasePluginType(
     name: "postgresql-database-plugin", credentialTypes: [.password, .clientCertificate],
-    appliedProtections: PostgreSQLDetails.appliedProtections
+    protections: ["tls_ca", "tls_certificate", "private_key", "password_authentication"]
   ) {
     (dependencies) throws(DatabaseError) in try PostgreSQLPlugin(dependencies)
   }

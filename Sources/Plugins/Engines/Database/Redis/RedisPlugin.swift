@@ -24,7 +24,7 @@ struct RedisPlugin: BuiltInDatabasePlugin, VolatileDatabasePlugin {
     DatabasePluginType(
       name: name, credentialTypes: [.password], defaultCreationStatements: [#"["~*", "+@read"]"#],
       listsRotationErrors: false, usesOneStatement: true,
-      appliedProtections: { $0.sets("tls") ? ["tls", "ca_cert"] : [] },
+      protections: ["tls", "ca_cert"],
       make: { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) })
   }
 

@@ -18,7 +18,7 @@ extension DatabaseMount {
           return .none.reporting(event("role-delete", "roles/", name))
         },
       ]
-    ).storing(\.roles),
+    ).storing(\.roles).reporting(in: { try $0.roles.names() }) { try $0.contradictions(of: $0.roles[$1].get()) },
   ]
 
   private static let roleStatements = [
@@ -29,11 +29,18 @@ extension DatabaseMount {
   ]
 
   /// A further statement may be meant to take rights away.
-  private func ignoredStatements(of role: RoleRecord) throws -> [String] {
-    guard role.creationStatements.count > 1, let connection = try connections[role.connection].get(),
-      let plugin = type(connection), plugin.usesOneStatement
+  func contradictions(of role: RoleRecord?, on connection: ConnectionRecord?) -> [Contradiction] {
+    guard let role, role.creationStatements.count > 1, let plugin = connection?.builtInType, plugin.usesOneStatement
     else { return [] }
-    return ["creation_statements after the first have no effect with \(plugin.name)"]
+    return [
+      Contradiction(
+        "creation_statements", "after the first, with the plugin_name \(plugin.name)", cure: "write one statement",
+        values: [.strings(role.creationStatements)])
+    ]
+  }
+
+  private func contradictions(of role: RoleRecord?) throws -> [Contradiction] {
+    contradictions(of: role, on: try role.flatMap { try connections[$0.connection].get() })
   }
 
   private func writeRole(_ call: Call) throws -> Reply {
@@ -45,12 +52,13 @@ extension DatabaseMount {
       }
       var role: RoleRecord = existing ?? RoleRecord()
       try role.update(from: call)
+      try call.refuse(contradictions(of: role), unlessAmong: contradictions(of: existing))
       roles[name].put(role, in: &transaction)
       return role
     }
     // A registered plugin has placeholders of its own.
     let statements = try isExternal(written.connection) ? [] : Self.roleStatements
-    return try .written(statements, call, ignored: ignoredStatements(of: written))
+    return try .written(statements, call)
       .reporting(Self.event(call.operation == .create ? "role-create" : "role-update", "roles/", name))
   }
 }

@@ -25,10 +25,9 @@ struct StatementsField {
 
 extension Reply {
   /// The response to a write of statements: empty, or with a warning for each field that has unknown placeholders.
-  /// - Parameter ignored: warnings about settings without effect, which do not change the status.
-  static func written(_ fields: [StatementsField], _ call: Call, ignored: [String] = []) throws -> Reply {
+  /// - Parameter notes: see `warnings(_:notes:)`.
+  static func written(_ fields: [StatementsField], _ call: Call, notes: [String] = []) throws -> Reply {
     let warnings = try fields.compactMap { try $0.warning(call) }
-    if warnings.isEmpty { return ignored.isEmpty ? .none : Reply(.none, warnings: ignored, status: 204) }
-    return .warnings(warnings + ignored)
+    return notes.isEmpty ? .warnings(warnings) : .warnings(warnings, notes: notes)
   }
 }

@@ -71,15 +71,15 @@ struct PlainSecrets: Engine {
     if key.utf8.last == UInt8(ascii: "/") { throw KVError.trailingSlash }
     if call.fields.isEmpty { throw EngineError.invalid("missing data fields") }
     if JSONValue.object(call.fields).containsOversizedNumber { throw KVError.numberOutOfRange }
+    if call.fields["data"]?.objectValue != nil, call.fields["options"]?["cas"] != nil {
+      throw EngineError.invalid(
+        "options.cas has no effect in KV version 1, which has no check-and-set: use a mount of version 2")
+    }
     let hints = hints(aboutWriteOf: key, call)
     var batch = WriteBatch()
     batch.put(Self.folder + key, PlainRecord.encode(call.fields))
     try commit(batch)
-    var warnings = KV.ignoredCASOption(context.settings())
-    if call.fields["data"]?.objectValue != nil, call.fields["options"]?["cas"] != nil {
-      warnings.append("KV version 1 has no check-and-set: options.cas was stored as a part of the secret")
-    }
-    return Reply(.none, warnings: warnings, status: 204).warningInHeaders(hints)
+    return Reply.none.warningInHeaders(hints)
       .reporting(ChangeEvent("kv-v1/write", path: key))
   }
 

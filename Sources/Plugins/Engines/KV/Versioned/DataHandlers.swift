@@ -48,14 +48,13 @@ extension VersionedSecrets {
     let value = try Self.value(call)
     let cas = try Self.checkAndSet(call)
     let json = JSONText(sorting: value).bytes
-    let warnings = cas == nil ? KV.ignoredCASOption(context.settings()) : []
     let dropped = droppedFields(of: key, in: value, call)
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
       var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
       try Self.check(cas, against: metadata, mount: mount)
       let replaced = metadata.current
-      let reply = try addVersion(json, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
+      let reply = try addVersion(json, to: &metadata, key: key, mount: mount, call, &transaction)
       guard let dropped, dropped.version == replaced else { return reply }
       return reply.warningInHeaders([
         "the new version lacks these fields: \(dropped.names). To change only some fields, use \"kv patch\"."
@@ -76,7 +75,6 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     let patch = try Self.value(call)
     let cas = try Self.checkAndSet(call)
-    let warnings = cas == nil ? KV.ignoredCASOption(context.settings()) : []
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
       guard var metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
@@ -91,7 +89,7 @@ extension VersionedSecrets {
       }
       let target = try JSONText(trusted: Array(json)).parsed()
       let merged = JSONText(sorting: MergePatch.apply(patch, to: target)).bytes
-      return try addVersion(merged, to: &metadata, key: key, mount: mount, warnings: warnings, call, &transaction)
+      return try addVersion(merged, to: &metadata, key: key, mount: mount, call, &transaction)
     }
   }
 
@@ -128,7 +126,7 @@ extension VersionedSecrets {
   }
 
   private func addVersion(
-    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration, warnings: [String],
+    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration,
     _ call: Call, _ transaction: inout Transaction
   ) throws -> Reply {
     if metadata.hasRotationState || metadata.customMetadata.containsText(RotationSchedule.commonName) {
@@ -141,7 +139,7 @@ extension VersionedSecrets {
     transaction.put(Self.versionKey(key, metadata.current), VersionRecord.encode(created: call.now, json: json))
     transaction.put(Self.metadataKey(key), metadata.encoded)
     let state = VersionState(created: call.now, deletion: deletion)
-    return .data(Self.description(of: metadata.current, state, metadata), warnings: warnings)
+    return .data(Self.description(of: metadata.current, state, metadata))
       .reporting(Self.event(call.operation == .patch ? "data-patch" : "data-write", "data", key, metadata))
   }
 
@@ -153,7 +151,11 @@ extension VersionedSecrets {
 
   /// The version number in `options.cas`, or nil if there is none.
   private static func checkAndSet(_ call: Call) throws -> Int64? {
-    guard let raw = try field(call, Fields.options)?["cas"] else { return nil }
+    guard let options = try field(call, Fields.options) else { return nil }
+    guard let raw = options["cas"] else {
+      try call.refuseMisspelt(options, among: ["cas"])
+      return nil
+    }
     // A number with a fraction is invalid, even if the fraction is zero.
     do throws(FieldMismatch) { return try Coercion.int(raw) } catch {
       throw EngineError.invalid("error parsing check-and-set parameter")

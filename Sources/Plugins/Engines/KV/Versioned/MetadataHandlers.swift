@@ -7,8 +7,12 @@ internal import StorageAPI
 extension VersionedSecrets {
   // MARK: The mount's configuration
 
+  func configuration() throws -> MountConfiguration {
+    try Self.configuration(storage.get(Self.configurationKey)?.bytes)
+  }
+
   func readConfiguration() throws -> Reply {
-    let mount = try Self.configuration(storage.get(Self.configurationKey)?.bytes)
+    let mount = try configuration()
     return .data([
       "cas_required": .bool(mount.casRequired),
       "delete_version_after": .string(mount.deleteVersionAfter.goDescription),
@@ -22,10 +26,12 @@ extension VersionedSecrets {
     let duration = try call[Fields.mountDeleteVersionAfter]
     if limit == nil && casRequired == nil && duration == nil { return .none }
     try storage.transaction { transaction in
-      var mount = try configuration(&transaction)
+      let stored = try configuration(&transaction)
+      var mount = stored
       if let limit { mount.maxVersions = limit }
       if let casRequired { mount.casRequired = casRequired }
       if let duration { mount.deleteVersionAfter = duration < .zero ? .seconds(-1) : .seconds(duration.seconds) }
+      try refuseOverriding(by: mount, replacing: stored, call)
       transaction.put(Self.configurationKey, mount.encoded)
     }
     return .none.reporting(ChangeEvent("kv-v2/config-write", path: "config"))
@@ -87,10 +93,10 @@ extension VersionedSecrets {
     if key.isEmpty { throw EngineError.invalid("missing path") }
     return try storage.transaction { transaction in
       var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
-      settings.apply(to: &metadata)
+      let reply = try apply(settings, to: &metadata, call, &transaction)
       if let custom { metadata.customMetadata = try CustomMetadata.replacing(metadata.customMetadata, by: custom) }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return try reply(to: settings, &transaction).reporting(Self.metadataEvent("metadata-write", key))
+      return reply.reporting(Self.metadataEvent("metadata-write", key))
     }
   }
 
@@ -101,14 +107,14 @@ extension VersionedSecrets {
     let key = try Self.key(call)
     return try storage.transaction { transaction in
       guard var metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
-      settings.apply(to: &metadata)
+      let reply = try apply(settings, to: &metadata, call, &transaction)
       if removesAll {
         metadata.customMetadata = CustomMetadata.json([])
       } else if let patch {
         metadata.customMetadata = try CustomMetadata.patched(metadata.customMetadata, with: patch)
       }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return try reply(to: settings, &transaction).reporting(Self.metadataEvent("metadata-patch", key))
+      return reply.reporting(Self.metadataEvent("metadata-patch", key))
     }
   }
 
@@ -157,26 +163,20 @@ extension VersionedSecrets {
       isAnyPresent =
         call.has(Fields.maxVersions) || call.has(Fields.casRequired) || call.has(Fields.deleteVersionAfter)
     }
-
-    func apply(to metadata: inout KeyMetadata) {
-      if let maxVersions { metadata.maxVersions = maxVersions }
-      if let casRequired { metadata.casRequired = casRequired }
-      if let deleteVersionAfter { metadata.deleteVersionAfter = .seconds(deleteVersionAfter.seconds) }
-    }
   }
 
-  private func reply(to settings: Settings, _ transaction: inout Transaction) throws -> Reply {
+  private func apply(
+    _ settings: Settings, to metadata: inout KeyMetadata, _ call: Call, _ transaction: inout Transaction
+  ) throws -> Reply {
     guard settings.isAnyPresent else { return .none }
     let mount = try configuration(&transaction)
-    var warnings: [String] = []
-    if let limit = settings.maxVersions, limit > 0, limit < mount.maxVersions {
-      warnings.append("max_versions has no effect while the mount's config keeps more: \(mount.maxVersions) versions")
-    }
-    if let age = settings.deleteVersionAfter, age > .zero, mount.deleteVersionAfter < .zero {
-      warnings.append("delete_version_after has no effect while the mount's config disables deletion by time")
-    }
+    let stored = metadata.contradictions(with: mount)
+    if let limit = settings.maxVersions { metadata.maxVersions = limit }
+    if let casRequired = settings.casRequired { metadata.casRequired = casRequired }
+    if let age = settings.deleteVersionAfter { metadata.deleteVersionAfter = .seconds(age.seconds) }
+    try call.refuse(metadata.contradictions(with: mount), unlessAmong: stored)
     let mandated = "\"cas_required\" set to false, but is mandated by backend config. This value will be ignored."
-    return .warnings(settings.casRequired == false && mount.casRequired ? [mandated] : [], ignored: warnings)
+    return .warnings(settings.casRequired == false && mount.casRequired ? [mandated] : [])
   }
 
   private static func validated(maxVersions limit: Int64?) throws -> Int64? {

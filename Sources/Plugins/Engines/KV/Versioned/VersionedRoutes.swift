@@ -20,13 +20,15 @@ extension VersionedSecrets {
     static let versions = Field.commaInts("versions", "The numbers of the versions.", required: true)
     static let depth = Field.int("depth", "The maximum number of levels. 0 means no limit.")
     static let maxVersions = Field.int(
-      "max_versions", "How many versions to keep. The greater of the mount's and the secret's applies, or 10 for 0.")
+      "max_versions",
+      "How many versions to keep, or 10 for 0. A secret can keep more than the mount, and a lower limit is refused.")
     static let casRequired = Field.bool("cas_required", "Whether each write must contain the check-and-set option.")
     static let mountDeleteVersionAfter = Field.signedDuration(
       "delete_version_after",
       "Delete versions after this time. 0 means never. A negative value disables deletion by time for all keys.")
     static let deleteVersionAfter = Field.duration(
-      "delete_version_after", "Delete versions after this time. 0 means the mount's setting.")
+      "delete_version_after",
+      "Delete versions after this time. 0 means the mount's setting. Refused if that is negative.")
     static let customMetadata = Field.object(
       "custom_metadata", "Key-value pairs that describe the secret. At most 64.")
     static let all = Field.bool("all", "List all secrets with a rotation interval, not only those that are due.")
@@ -134,7 +136,10 @@ extension VersionedSecrets {
         .delete: upgradeFirst { engine, call in try engine.deleteMetadata(call) },
         .list: listHandler,
         .scan: listHandler,
-      ]),
+      ]
+    ).reporting(in: { try $0.secrets(overriddenBy: $0.configuration()) }) {
+      try $0.contradictions(of: $1, with: $0.configuration())
+    },
     Route(
       "rotation/{path...?}", traits: .hidden,
       fields: [Fields.path.description, Fields.all.description, Fields.quick.description],

@@ -17,6 +17,8 @@ struct Configuration: Record {
   var skipsImportRotation = false
   /// The length of passwords without a policy. 0 for the default.
   var passwordLength: Int64 = 0
+  /// Never stored.
+  private var maxTTL: TimeSpan = .zero
   /// RFC 3339. Empty if the password of `binddn` was never rotated.
   var lastRotation = ""
   /// The entry of `binddn`, once the directory was asked.
@@ -39,6 +41,9 @@ struct Configuration: Record {
       if call.has(length) { try config.checkLength() }
       try config.checkConnection()
     }
+    config.field(\.maxTTL, .duration("max_ttl", "Roles and library sets have their own.", deprecated: true))
+      .stored(.never).shown(.never)
+    config.contradiction("max_ttl", "in the config", cure: "set it in each role and library set") { $0.maxTTL > .zero }
     config.state(\.bindIdentity, "bind_identity").stored(.unlessDefault)
     config.state(\.lastRotation, BindAccount.lastRotationMember).stored(.unlessDefault).shown(.unlessDefault)
   }

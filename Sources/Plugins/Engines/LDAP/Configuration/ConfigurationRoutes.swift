@@ -8,11 +8,10 @@ internal import SecretMemory
 
 extension LDAPMount {
   private static let olderTTL: Field<TimeSpan> = .duration("ttl", "Has no effect.", deprecated: true)
-  private static let olderMaxTTL: Field<TimeSpan> = .duration("max_ttl", "Has no effect.", deprecated: true)
 
   static let configurationRoutes: [Route<LDAPMount>] = [
     Route(
-      "config", fields: [olderTTL.description, olderMaxTTL.description],
+      "config", fields: [olderTTL.description],
       summary: "The directory, and the account that changes it",
       help: "A write changes only the fields that it contains. The connection is not tested.",
       [
@@ -37,7 +36,7 @@ extension LDAPMount {
   func configuration() throws -> Configuration? { try storedConfiguration.get() }
 
   private func configure(_ call: Call) throws -> Reply {
-    var ignored = try storage.transaction { (transaction: inout Transaction) -> [String] in
+    try storage.transaction { (transaction: inout Transaction) in
       let stored = try storedConfiguration.get(in: &transaction)
       var configuration = stored ?? Configuration()
       try configuration.update(from: call)
@@ -55,13 +54,9 @@ extension LDAPMount {
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
       if call.has(LDAPConfiguration.bindPasswordField) { try bindAccount.forgetRotation(in: &transaction) }
-      return configuration.directory.ignoredTLSSettings
     }
     requestIdentification()
-    if let limit = try? call[Self.olderMaxTTL], limit > .zero {
-      ignored.append("max_ttl has no effect in the config: set it in each role and library set")
-    }
-    return Reply(.none, warnings: ignored, status: 204)
+    return .none
   }
 
   private func rotateBindPassword() throws -> Reply {

@@ -58,6 +58,8 @@ extension PKIMount {
       var after = before
       prepare(&after)
       try after.apply(call, authorities)
+      try call.noteResets(
+        among: IssuerFields.all, from: authorities.members(of: before), to: authorities.members(of: after))
       if let index = authorities.issuers.firstIndex(where: { $0.id == before.id }) {
         authorities.issuers[index] = after
       }

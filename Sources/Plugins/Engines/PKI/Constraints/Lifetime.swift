@@ -17,7 +17,7 @@ struct Lifetime: Sendable, Equatable {
   struct Limits: Sendable {
     var defaultTTL: TimeSpan
     var maxTTL: TimeSpan
-    /// A fixed end, also for requests with another one.
+    /// A fixed end, also for requests with a later one.
     var notAfter = ""
     var notBefore = TimeSpan.seconds(30)
     /// Whether `maxTTL` also limits a fixed end.
@@ -27,12 +27,13 @@ struct Lifetime: Sendable, Equatable {
   /// Adds two equal warnings when it shortens the TTL, because clients of this API compare the list.
   init(_ request: Request, _ limits: Limits, now: Timestamp) throws(EngineError) {
     notBefore = now - limits.notBefore
-    let end = limits.notAfter.isEmpty ? request.notAfter : limits.notAfter
-    if !end.isEmpty, request.ttl > .zero {
+    var ends: [DateTime] = []
+    for text in [limits.notAfter, request.notAfter] where !text.isEmpty { ends.append(try NotAfterText.time(text)) }
+    if !ends.isEmpty, request.ttl > .zero {
       throw .invalid("Either ttl or not_after should be provided. Both should not be provided in the same request.")
     }
-    if !end.isEmpty {
-      notAfter = try NotAfterText.time(end)
+    if let end = ends.min() {
+      notAfter = end
       if limits.limitsFixedEnd, notAfter.timestamp > now + limits.maxTTL {
         notAfter = DateTime(now + limits.maxTTL)
         warnings = [

@@ -4,6 +4,9 @@ internal import X509
 
 /// Converts the names of key usages. `KeyUsage` and `ExtKeyUsage` before a name, and unknown names, are ignored.
 enum UsageNames {
+  /// A certificate without usages allows all of them, so a misspelt name could lift the restriction.
+  static let withoutKnownName: String = "without a known name"
+
   private static let keyUsages: StringMap<KeyUsage> = [
     "digitalsignature": .digitalSignature, "contentcommitment": .contentCommitment,
     "keyencipherment": .keyEncipherment, "dataencipherment": .dataEncipherment, "keyagreement": .keyAgreement,

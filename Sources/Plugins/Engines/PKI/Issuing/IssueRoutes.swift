@@ -97,6 +97,6 @@ extension PKIMount {
         kind: IssuedCertificate.leaseKind, internalData: ["serial_number": .string(issued.serialNumber.colonHex)],
         ttl: ttl, maxTTL: ttl, renewable: false)
     }
-    return reply.warningInHeaders(role.ignoredEnd(of: try IssueFields.lifetime(call)))
+    return reply
   }
 }

@@ -4,8 +4,8 @@ internal import Primitives
 internal import X509
 
 private enum Fields {
-  static let keyUsage = Field.commaStrings("key_usage", "Key usages, if the certificate request has none.")
-  static let purposes = Field.commaStrings("ext_key_usage", "Extended key usages, if the request has none.")
+  static let keyUsage = Field.commaStrings("key_usage", "Key usages, instead of those in the certificate request.")
+  static let purposes = Field.commaStrings("ext_key_usage", "Extended key usages, instead of those in the request.")
   static let purposeIDs = Field.commaStrings("ext_key_usage_oids", "Extended key usages as object identifiers.")
 }
 
@@ -23,8 +23,10 @@ extension PKIMount {
         ] + AuthorityFields.signature + IssueFields.requested + IssueFields.output,
         summary: "Issue a certificate with everything that the certificate request contains",
         help: """
-          No role checks the names. A role only decides about the lifetime, the issuer and the storage. Allow this path \
-          only to those who may get any certificate.
+          Without a role, nothing checks the names: allow that path only to those who may get any certificate. A role \
+          decides about the lifetime, the issuer and the storage. It also checks the names if it has \
+          `allowed_domains`, and the key and the usages where its rules differ from the defaults. All else, such as \
+          the organization, is copied.
           """,
         otherPaths: { engine, call in try engine.pathsOfVerbatimSigning(call) },
         [.update: { engine, call in try engine.signVerbatim(call) }])
@@ -41,7 +43,7 @@ extension PKIMount {
     role.usesPSS = try call[AuthorityFields.usesPSS] ?? role.usesPSS
     let format = try CertificateFormat(call)
     let request = try CertificateSigningRequest(call)
-    _ = try request.checkKey()
+    try role.rendered(call).checkVerbatim(request, listsDomains: role.domains.domains.contains { !$0.isEmpty })
     guard !request.asksForAuthority else {
       throw EngineError.invalid("refusing to accept CSR with Basic Constraints extension setting isCA=true")
     }
@@ -50,46 +52,45 @@ extension PKIMount {
     try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter, now: call.now)
 
     var extensions = StandardExtensions(publicKey: request.publicKey)
-    extensions.keyUsage = UsageNames.keyUsage(try call[Fields.keyUsage] ?? Role().keyUsage)
-    extensions.purposes = UsageNames.purposes(
-      try call[Fields.purposes] ?? [], ids: try call[Fields.purposeIDs] ?? [])
+    let (keyUsage, purposes) = try Self.requestedUsages(call)
+    let usualUsage = call.has(Fields.keyUsage) ? [] : UsageNames.keyUsage(Role().keyUsage)
+    extensions.keyUsage = keyUsage.isEmpty ? role.chosenKeyUsage ?? usualUsage : keyUsage
+    extensions.purposes = purposes.isEmpty ? role.chosenPurposes ?? [] : purposes
     extensions.authorityKeyID = signer.issuer.certificate.subjectKeyID
     lifetime.warnings += signer.warnings(purposes: extensions.purposes, now: call.now)
     var list = extensions.list(signer.addresses)
-    list.take(from: request)
+    typealias ID = CertificateExtension.TypeID
+    list.take(
+      from: request, except: (keyUsage.isEmpty ? [] : [ID.keyUsage]) + (purposes.isEmpty ? [] : [ID.extendedKeyUsage]))
     var issued = try signer.sign(
       subject: request.subject.der, publicKey: request.publicKey, lifetime: lifetime, extensions: list,
       try signer.algorithm(bits: role.signatureBits, usesPSS: role.usesPSS), random: context.random)
     try signer.verify(issued.der)
+    if role.chosenKeyUsage != nil || role.chosenPurposes != nil {
+      guard let certificate = try? Certificate(der: issued.der) else {
+        throw EngineError.invalid("the request has malformed extensions")
+      }
+      try role.checkUsages(of: certificate)
+    }
     if !role.isNotStored { try store(issued) }
     issued.warnings += try LeafRequest.ignoredFields(call, role: Role.anyNames)
     return try reply(issued, key: nil, call, role: role, format)
-      .warningInHeaders(Self.ignoredRestrictions(call, request, role: role))
   }
 
-  private static func ignoredRestrictions(
-    _ call: Call, _ request: CertificateSigningRequest, role: Role
-  ) throws(EngineError) -> [String] {
-    typealias ID = CertificateExtension.TypeID
-    var warnings: [String] = []
-    if !role.domains.allowsAnyName {
-      warnings.append("the role's rules for names and keys have no effect in sign-verbatim: use sign/ROLE")
+  /// Those of the request's fields. Empty if it has none.
+  private static func requestedUsages(_ call: Call) throws(EngineError) -> (keyUsage: KeyUsage, purposes: [String]) {
+    let usageNames = try (call[Fields.keyUsage] ?? []).distinctItems
+    let purposeNames = try (call[Fields.purposes] ?? []).distinctItems
+    let ids = try (call[Fields.purposeIDs] ?? []).distinctItems
+    func unknown(_ field: Field<[String]>, example: String) -> EngineError {
+      .invalid("\(field.name) has no effect \(UsageNames.withoutKnownName): write names such as \(example)")
+        .concerning(field.name)
     }
-    let keyUsage = try call[Fields.keyUsage] ?? []
-    if !request.extensions.contains(where: { $0.type == ID.keyUsage }) {
-      warnings += UsageNames.warnings(keyUsage: keyUsage)
-    } else if !keyUsage.allSatisfy(\.isEmpty) {
-      warnings.append("key_usage has no effect, because the certificate request has its own")
-    }
-    let names = try call[Fields.purposes] ?? []
-    let ids = try call[Fields.purposeIDs] ?? []
-    if (names + ids).allSatisfy(\.isEmpty) { return warnings }
-    if request.extensions.contains(where: { $0.type == ID.extendedKeyUsage }) {
-      warnings.append("ext_key_usage has no effect, because the certificate request has its own")
-    } else if UsageNames.purposes(names, ids: ids).isEmpty {
-      warnings.append("ext_key_usage has no effect, because it has no known name: the certificate allows every purpose")
-    }
-    return warnings
+    let keyUsage = UsageNames.keyUsage(usageNames)
+    if keyUsage.isEmpty, !usageNames.isEmpty { throw unknown(Fields.keyUsage, example: "DigitalSignature") }
+    let purposes = UsageNames.purposes(purposeNames, ids: ids)
+    if purposes.isEmpty, !(purposeNames + ids).isEmpty { throw unknown(Fields.purposes, example: "ClientAuth") }
+    return (keyUsage, purposes)
   }
 }
 

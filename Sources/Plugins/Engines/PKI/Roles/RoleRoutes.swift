@@ -16,6 +16,8 @@ extension PKIMount {
         """,
       [.patch: { engine, call in try engine.patchRole(call) }]
     ).storing(\.roles, [.read, .update, .delete], writes: .whole) { engine, role, call in try engine.check(&role, call)
+    }.reporting(in: { try $0.acmeSettings().isEnabled ? $0.roles.names() : [] }) { engine, name in
+      try engine.acmeSettings().contradictions(ofRole: name, engine.roles[name].get())
     },
   ]
 
@@ -39,8 +41,11 @@ extension PKIMount {
 
   private func check(_ role: inout Role, _ call: Call) throws -> Reply {
     var warnings = try role.check()
+    let (name, acme) = (call.capture("name"), try acmeSettings())
+    try call.refuse(
+      acme.contradictions(ofRole: name, role), unlessAmong: acme.contradictions(ofRole: name, roles[name].replaced()))
     warnings += issuerWarnings(&role, try authorities(), setsSignatureBits: call.fields["signature_bits"] != nil)
-    return Reply.data(role.responseFields, warnings: warnings).warningInHeaders(role.ignoredSettings)
+    return .data(role.responseFields, warnings: warnings)
   }
 
   /// Checks the role's issuer, and sets the hash length for its signatures if the request has none.

@@ -8,7 +8,8 @@ extension Role: Record {
     role.field(\.maxTTL, "max_ttl", "The maximum TTL. By default the mount's.")
     role.field(\.notBefore, "not_before_duration", "How long before now certificates begin, for clocks that are slow.")
     role.field(
-      \.notAfter, "not_after", "A fixed end of all certificates, in RFC 3339. It overrides the mount's maximum TTL.")
+      \.notAfter, "not_after",
+      "The end of certificates whose request has no earlier one, in RFC 3339. It overrides the mount's maximum TTL.")
 
     // Names.
     role.field(
@@ -29,6 +30,9 @@ extension Role: Record {
     role.field(
       \.allowsDisplayName, "allow_token_displayname", "Allow the display name of the caller's token. Old roles use it.")
     role.field(\.domains.allowsAnyName, "allow_any_name", "Allow all names.")
+    role.contradiction("allowed_domains", "with allow_any_name=true", cure: "set allow_any_name=false, or no domains") {
+      $0.domains.allowsAnyName && $0.domains.domains.contains { !$0.isEmpty }
+    }
     role.field(\.domains.enforcesHostNames, "enforce_hostnames", "Allow only valid host names and email addresses.")
     role.field(\.allowsIPAddresses, "allow_ip_sans", "Allow IP addresses.")
     role.field(\.allowedURIs, "allowed_uri_sans", "URIs for certificates. They can contain *.")
@@ -50,6 +54,10 @@ extension Role: Record {
     role.field(\.keyType, "key_type", "The type of keys: rsa (the default), ec, ed25519, or any to sign requests only.")
     role.field(
       \.keyBits, "key_bits", "The length of keys, and the minimum for requests. By default 2048 for rsa, 256 for ec.")
+    // Terraform sends the default for RSA, which is the minimum in any case.
+    role.contradiction("key_bits", "with key_type=any", cure: "set key_type to rsa or ec, or key_bits=0") {
+      $0.keyType == "any" && ![0, KeyKind.defaultBits("rsa")].contains($0.keyBits)
+    }
     role.field(\.signatureBits, "signature_bits", "The length of the hash in signatures of RSA issuers.")
     role.field(\.usesPSS, "use_pss", "Use RSA-PSS for signatures of RSA issuers.")
 
@@ -59,6 +67,9 @@ extension Role: Record {
     role.field(\.isForCode, "code_signing_flag", "For signing code.")
     role.field(\.isForEmail, "email_protection_flag", "For signing and encrypting email.")
     role.field(\.keyUsage, "key_usage", "Key usages, such as DigitalSignature.")
+    role.contradiction("key_usage", UsageNames.withoutKnownName, cure: "write names such as DigitalSignature") {
+      $0.keyUsage.contains { !$0.isEmpty } && UsageNames.keyUsage($0.keyUsage).isEmpty
+    }
     role.field(\.extendedKeyUsage, "ext_key_usage", "Extended key usages, such as TimeStamping.")
     role.field(\.extendedKeyUsageIDs, "ext_key_usage_oids", "Extended key usages as object identifiers.")
     role.field(\.policies, policyField)

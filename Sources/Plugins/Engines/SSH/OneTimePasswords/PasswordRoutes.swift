@@ -7,8 +7,6 @@ private enum Fields {
   static let username = Field.string("username", "The user for the login. By default the role's default_user.")
   static let address = Field.string("ip", "The address of the machine.", required: true)
   static let password = Field.string("otp", "The one-time password to verify.", required: true, secret: true)
-  static let roles = Field.commaStrings(
-    "roles", "The names of the roles that create passwords for any address, separated by commas.", required: true)
 }
 
 extension SSHMount {
@@ -26,50 +24,8 @@ extension SSHMount {
     Route(
       "lookup", fields: [Fields.address.description], summary: "List the roles that create passwords for an address",
       [.update: { engine, call in try engine.lookUp(call) }]),
-    Route(
-      "config/zeroaddress", fields: [Fields.roles.description],
-      summary: "The roles that create passwords for any address", help: "A write replaces the list.",
-      otherPaths: { _, call in try (call[Fields.roles] ?? []).map { "roles/" + $0 } },
-      [
-        .read: { engine, _ in
-          let stored = try engine.storage.get(SSHMount.zeroAddressKey)
-          guard let stored else { return .none }
-          return .data(["roles": .strings(try SSHMount.zeroAddressRoles(stored.bytes))])
-        },
-        .update: { engine, call in try engine.writeZeroAddressRoles(call) },
-        .delete: { engine, _ in
-          try engine.storage.delete(SSHMount.zeroAddressKey)
-          return .none
-        },
-      ]),
+    zeroAddressRoute,
   ]
-
-  static func zeroAddressRoles(_ bytes: [UInt8]?) throws(StoreError) -> [String] {
-    guard let bytes else { return [] }
-    guard let names = (try? JSONParser.parse(bytes, limits: .unlimited))?.arrayValue else {
-      throw .damaged("the list of SSH zero-address roles cannot be read: restore a snapshot")
-    }
-    return names.compactMap(\.stringValue)
-  }
-
-  private func writeZeroAddressRoles(_ call: Call) throws -> Reply {
-    var names: [String] = []
-    for name in try call[Fields.roles] ?? [] where !name.isEmpty && !names.contains(name) { names.append(name) }
-    if names.isEmpty { throw EngineError.invalid("Missing roles") }
-    let newNames = names
-    try storage.transaction { transaction in
-      for name in newNames {
-        guard !name.contains("/"), let bytes = try transaction.get(Self.roleKey(name)) else {
-          throw EngineError.invalid("Role \"\(name)\" does not exist")
-        }
-        guard case .password = try Role(bytes) else {
-          throw EngineError.invalid("zero-address roles can only be of key type otp")
-        }
-      }
-      transaction.put(Self.zeroAddressKey, JSONText(.strings(newNames)).bytes)
-    }
-    return .none
-  }
 
   // MARK: Create
 
@@ -81,7 +37,7 @@ extension SSHMount {
       throw EngineError.invalid("role \"\(name)\" is not of key type otp")
     }
     let username = try Self.username(call, role)
-    if try !isZeroAddress(name), !role.machines.include(address) {
+    if try !zeroAddressRoles().contains(name), !role.machines.include(address) {
       throw EngineError.invalid("Error validating IP: IP does not belong to role")
     }
 
@@ -97,9 +53,6 @@ extension SSHMount {
     reply.lease = LeaseRequest(
       kind: OneTimePassword.leaseKind, internalData: ["digest": .string(digest)], ttl: ttl, maxTTL: .zero,
       renewable: false)
-    if role.machines.exclude(address) {
-      reply.warnings.append("exclude_cidr_list has no effect while config/zeroaddress lists the role")
-    }
     return reply
   }
 
@@ -128,10 +81,6 @@ extension SSHMount {
       throw .invalid("Username is not present is allowed users list")
     }
     return requested
-  }
-
-  private func isZeroAddress(_ name: String) throws -> Bool {
-    try Self.zeroAddressRoles(try storage.get(Self.zeroAddressKey)?.bytes).contains(name)
   }
 
   // MARK: Verify

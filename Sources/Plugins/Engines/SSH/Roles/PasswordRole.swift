@@ -65,10 +65,8 @@ struct Machines: Record {
 
   /// Whether the role's CIDR lists allow passwords for the address.
   func include(_ address: String) -> Bool {
-    Self.contain(blocks, address) && !exclude(address)
+    Self.contain(blocks, address) && !Self.contain(excludedBlocks, address)
   }
-
-  func exclude(_ address: String) -> Bool { Self.contain(excludedBlocks, address) }
 
   private static func contain(_ list: String, _ address: String) -> Bool {
     NameList.split(list).contains { AddressBlock($0)?.contains(address) ?? false }

@@ -47,22 +47,6 @@ enum Role {
     }
   }
 
-  /// Warnings about the restrictions in a request that only the other type of role enforces.
-  func ignoredRestrictions(in call: Call) -> [String] {
-    let names: [String] =
-      switch self {
-      case .certificate: ["cidr_list", "exclude_cidr_list"]
-      case .password:
-        [
-          "allowed_domains", "allowed_critical_options", "default_critical_options", "allowed_extensions",
-          "default_extensions", "allowed_user_key_lengths",
-        ]
-      }
-    let unset: [JSONValue] = [.null, "", .object([:]), .array([])]
-    return names.filter { !unset.contains(call.fields[$0] ?? .null) }
-      .map { "\($0) has no effect in a role of type \(kind)" }
-  }
-
   var responseFields: JSONObject { withKind(record.responseFields) }
   var encoded: [UInt8] { JSONText(withKind(record.storedFields)).bytes }
 

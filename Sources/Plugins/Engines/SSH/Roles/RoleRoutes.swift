@@ -15,7 +15,11 @@ extension SSHMount {
         .read: { engine, call in try engine.role(named: roleName(call)).map { .data($0.responseFields) } ?? .none },
         .update: { engine, call in try engine.writeRole(call) },
         .delete: { engine, call in try engine.deleteRole(call) },
-      ]),
+      ]
+    ).refusing(contradictionsOf: RoleRequest.self).reporting(in: { try $0.zeroAddressRoles() }) { engine, name in
+      guard try engine.zeroAddressRoles().contains(name) else { return [] }
+      return try engine.role(named: name)?.contradictions(asZeroAddressRole: name) ?? []
+    },
     Route(
       "tidy/dynamic-keys", summary: "Delete the keys of roles of type dynamic, which are no longer supported",
       [.delete: { _, _ in .data(["message": "Removed 0 of 0 host keys."]) }]),
@@ -47,8 +51,19 @@ extension SSHMount {
   private func writeRole(_ call: Call) throws -> Reply {
     let name = try Self.roleName(call)
     let role = try Role(from: call)
+    _ = try RoleRequest(from: call)
+    // A write also repairs a damaged role.
+    let stored = try storage.get(Self.roleKey(name)).flatMap { try? Role($0.bytes) }
+    if try zeroAddressRoles().contains(name) {
+      try call.refuse(
+        role.contradictions(asZeroAddressRole: name), unlessAmong: stored?.contradictions(asZeroAddressRole: name) ?? []
+      )
+    }
+    // The other type has other fields, which nobody has chosen.
+    let old = stored?.kind == role.kind ? stored?.responseFields : nil
+    try call.noteResets(among: Role.fields, from: old, to: role.responseFields)
     try storage.put(Self.roleKey(name), role.encoded)
-    return Reply(.none, warnings: role.ignoredRestrictions(in: call), status: 204)
+    return .none
   }
 
   private func deleteRole(_ call: Call) throws -> Reply {

@@ -86,7 +86,9 @@ extension ACMESettings: Record {
     acme.field(\.isEnabled, "enabled", "Whether clients can use ACME. Off by default.")
     acme.field(
       \.usesRoleExtendedKeyUsage, "allow_role_ext_key_usage",
-      "Take the extended key usage from the role. By default, certificates are only for servers.")
+      "Take the extended key usage from the role. By default, certificates are only for servers, so an allowed role "
+        + "with `server_flag=false` is refused."
+    )
     names(\.allowedRoles, "allowed_roles", "The roles whose directories work, or `*` for all.")
     names(\.allowedIssuers, "allowed_issuers", "The issuers whose directories work, or `*` for all.")
     ranges(

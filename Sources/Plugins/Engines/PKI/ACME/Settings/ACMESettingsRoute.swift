@@ -6,9 +6,11 @@ extension PKIMount {
     Route(
       "config/acme", summary: "Settings of ACME", help: "config/cluster must name this mount's URL first.",
       [.read: { engine, _ in .data(try engine.acmeSettings().responseFields) }]
-    ).storing(one: \.storedACMESettings, [.update]) { engine, settings, _ in
+    ).storing(one: \.storedACMESettings, [.update]) { engine, settings, call in
       try engine.check(settings)
-      return Reply.data(settings.responseFields).warningInHeaders(try engine.ignoredRoleSettings(with: settings))
+      try call.refuse(
+        engine.contradictions(with: settings), unlessAmong: engine.contradictions(with: engine.acmeSettings()))
+      return .data(settings.responseFields)
     }
   ]
 
@@ -50,15 +52,8 @@ extension PKIMount {
     }
   }
 
-  private func ignoredRoleSettings(with settings: ACMESettings) throws -> [String] {
-    guard settings.isEnabled, !settings.usesRoleExtendedKeyUsage else { return [] }
-    for name in try roles.names() where settings.allows(role: name) {
-      guard let role = try roles[name].get(), !role.isNotStored, !role.isForServers else { continue }
-      return [
-        "server_flag=false of a role has no effect in ACME: set allow_role_ext_key_usage, or narrow allowed_roles"
-      ]
-    }
-    return []
+  private func contradictions(with settings: ACMESettings) throws -> [Contradiction] {
+    try settings.isEnabled ? roles.names().flatMap { try settings.contradictions(ofRole: $0, roles[$0].get()) } : []
   }
 
   /// Why a role cannot be used for ACME; nil if it can.
@@ -66,5 +61,17 @@ extension PKIMount {
     guard let role = try roles[name].get() else { return "The request message was malformed: role does not exist" }
     return !role.isNotStored
       ? nil : "The server experienced an internal error: role can not be used as NoStore is set to true"
+  }
+}
+
+extension ACMESettings {
+  func contradictions(ofRole name: String, _ role: Role?) -> [Contradiction] {
+    guard let role, isEnabled, !usesRoleExtendedKeyUsage, allows(role: name), !role.isNotStored, !role.isForServers
+    else { return [] }
+    return [
+      Contradiction(
+        "server_flag", "in ACME, which would issue certificates for servers with the role \(name)",
+        cure: "in config/acme, set allow_role_ext_key_usage=true, or allowed_roles without this role", values: [])
+    ]
   }
 }

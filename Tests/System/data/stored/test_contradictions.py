@@ -45,7 +45,8 @@ def failures(doctor):
 def test_doctor_names_each_in_the_opened_snapshot(binary, server, kept):
     words = ["operator", "raft", "snapshot", "open", f"-key-file={kept}/seal.key", f"{kept}/contradictions.snap"]
     doctor = CommandLine(server).run(*words, "--", binary, "doctor", "-format=json")
-    assert failures(doctor) == sorted(map(subject, STORED))
+    # An opened snapshot lacks the engines that would change passwords.
+    assert failures(doctor) == sorted(subject(case) for case in STORED if not case.path.startswith(("database/", "ldap/")))
 
 
 def test_each_can_be_repeated_and_is_a_failure_until_it_is_cured(root):
@@ -90,6 +91,6 @@ def test_exported_files_can_be_applied_and_changed_and_cured(root, tmp_path):
     assert "No changes." in command.output("config", "plan", str(folder))
     assert root.read("pki/roles/any")["ttl"] == 3600
 
-    edit("max_versions", "# max_versions")
+    edit('"max_versions" = "50"', "")
     command.output("config", "apply", str(folder))
     assert root.read("sys/mounts/history")["options"] == {"version": "2"}

@@ -21,7 +21,7 @@ def refusal(client, path, /, **fields):
     return answer.json["errors"][0]
 
 
-def plan(terminal, heading, fields, status=1):
+def plan(terminal, heading, fields, status=0):
     # A JSON value is also one of HCL, except for the colon after a member's name.
     lines = [f"{name} = {json.dumps(value, separators=(',', ' = '))}" for name, value in fields.items()]
     (terminal.folder / "files").mkdir(exist_ok=True)

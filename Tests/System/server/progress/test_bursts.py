@@ -75,7 +75,7 @@ def test_all_requests_end_with_the_lowest_limits(servers, count):
     with watched(nodes[0]) as (reads, _), ThreadPoolExecutor(2) as pool:
         large, small = pool.submit(burst, nodes, 12, 2, 200_000), pool.submit(burst, nodes, 24, 3, 100)
         assert set(large.result()) <= {204, 503} and large.result()[204] > 0
-        assert small.result() == {204: 72}
+        assert small.result() == {204: 72}, "\n".join(node.log_tail() for node in nodes)
     assert set(reads) == {200}
     root.write("auth/token/create")
 

@@ -26,12 +26,9 @@ final class ResetFields: Sendable {
 }
 
 extension Reply {
+  /// In a header, because clients rely on the status and compare the body.
   consuming func warning(of resets: ResetFields?) -> Reply {
-    var reply = self
-    guard let warning = resets?.warning else { return reply }
-    // Clients rely on the status.
-    if case .none = reply.content, reply.warnings.isEmpty { reply.status = reply.status ?? 204 }
-    reply.warnings.append(warning)
-    return reply
+    guard let warning = resets?.warning else { return self }
+    return warningInHeaders([warning])
   }
 }

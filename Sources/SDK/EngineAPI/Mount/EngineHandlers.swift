@@ -34,7 +34,9 @@ final class TypedHandlers<E: Engine>: EngineHandlers {
     return try handler(self, call)
   }
 
-  func problems() throws -> [EngineProblem] { try engine.problems() + contradictions.problems(of: engine) }
+  func problems() throws -> [EngineProblem] {
+    try engine.problems() + contradictions.problems(of: engine, from: routes.flatMap(\.contradictionSources))
+  }
 
   func keepsCase(_ route: RouteTable.Entry) throws -> Bool { try routes[route.index].keepsCase?(engine) ?? false }
 

@@ -6,7 +6,7 @@ internal import Primitives
 package struct Contradiction: Sendable, Equatable {
   let field: String
   private let values: [JSONValue?]
-  let reason: String
+  package let reason: String
 
   /// For one between two records. A schema declares the others.
   /// - Parameters:

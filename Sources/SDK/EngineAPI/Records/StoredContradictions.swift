@@ -1,11 +1,12 @@
 internal import Primitives
 internal import StorageAPI
 
-/// The contradictions in the records of a mount. No write can add one, so only the first search reads all records.
+/// The contradictions in the records of a mount. Writes add none, so only the first search reads all records.
 final class StoredContradictions<E: Engine>: Sendable {
   /// The records of one route.
   struct Source: Sendable {
     let pattern: RoutePattern
+    let premise: @Sendable (E) throws -> [UInt8]?
     let names: @Sendable (E) throws -> [String]
     let find: @Sendable (E, _ name: String) throws -> [Contradiction]
 
@@ -16,12 +17,12 @@ final class StoredContradictions<E: Engine>: Sendable {
   private typealias Place = (source: Source, name: String)
 
   /// Nil before the first search.
-  private let affected: Locked<[Place]?> = Locked(nil)
+  private let known: Locked<(premises: [[UInt8]?], affected: [Place])?> = Locked(nil)
 
-  func problems(of engine: E) throws -> [EngineProblem] {
-    let places: [Place] =
-      try affected.withLock { $0 }
-      ?? E.routes.flatMap(\.contradictionSources).flatMap { source in try source.names(engine).map { (source, $0) } }
+  func problems(of engine: E, from sources: [Source]) throws -> [EngineProblem] {
+    let premises = try sources.map { try $0.premise(engine) }
+    let affected: [Place]? = known.withLock { $0?.premises == premises ? $0?.affected : nil }
+    let places: [Place] = try affected ?? sources.flatMap { source in try source.names(engine).map { (source, $0) } }
     var remaining: [Place] = []
     var problems: [EngineProblem] = []
     for place in places {
@@ -31,7 +32,7 @@ final class StoredContradictions<E: Engine>: Sendable {
       if !found.isEmpty { remaining.append(place) }
       problems += found.map { $0.problem(of: place.source.path(of: place.name)) }
     }
-    affected.withLock { [remaining] in $0 = remaining }
+    known.withLock { [remaining] in $0 = (premises, remaining) }
     return problems
   }
 }
@@ -39,13 +40,16 @@ final class StoredContradictions<E: Engine>: Sendable {
 extension Route {
   /// Makes the contradictions of the route's stored records problems of the mount. `storing` does that for those in a
   /// schema.
-  /// - Parameter names: one empty name for a record that a mount has once.
+  /// - Parameters:
+  ///   - names: one empty name for a record that a mount has once.
+  ///   - premise: a stored setting whose change is never refused. All records are read again when it has changed.
   package func reporting(
     in names: @escaping @Sendable (E) throws -> [String] = { _ in [""] },
+    under premise: @escaping @Sendable (E) throws -> [UInt8]? = { _ in nil },
     contradictions find: @escaping @Sendable (E, _ name: String) throws -> [Contradiction]
   ) -> Route {
     var route: Route = self
-    route.contradictionSources.append(.init(pattern: pattern, names: names, find: find))
+    route.contradictionSources.append(.init(pattern: pattern, premise: premise, names: names, find: find))
     return route
   }
 

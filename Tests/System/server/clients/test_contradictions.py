@@ -5,6 +5,7 @@ import json
 import pytest
 
 from harness.contradictions import CASES, NOWHERE, OTP, REDIS, filled, prepare
+from harness.waiting import eventually
 
 STAFF = "(&({{.UserAttr}}={{.Username}})(ou=staff))"
 
@@ -81,10 +82,19 @@ def test_it_does_not_matter_which_record_comes_second(root):
     root.write("database/roles/early", db_name="late", creation_statements=['["+@all"]', '["-flushall"]'])
     assert "creation_statements" in refusal(root, "database/config/late", **REDIS)
 
+
+def test_a_mount_can_always_keep_more_and_then_names_the_secrets(root):
+    def overridden():
+        root.write("sys/problems/check")
+        listed = root.read("sys/problems")["problems"]
+        return sorted(each["id"].rpartition("/")[2] for each in listed if "secret/metadata/team/brief" in each["id"])
+
     root.write("secret/metadata/team/brief", max_versions=2, delete_version_after="1h")
-    assert "the secret team/brief" in refusal(root, "secret/config", max_versions=3)
-    assert "delete_version_after" in refusal(root, "secret/config", delete_version_after="-1s")
-    root.write("secret/config", max_versions=2)
+    assert overridden() == []
+    root.write("secret/config", max_versions=3, delete_version_after="-1s")
+    eventually(lambda: overridden() == ["delete_version_after", "max_versions"], "both limits are problems")
+    root.write("secret/config", max_versions=2, delete_version_after="0s")
+    eventually(lambda: overridden() == [], "the problems end")
 
 
 def test_check_and_set_on_version_1_is_refused(root):

@@ -28,11 +28,11 @@ def root(root):
 
 
 def reset_by(client, path, /, **fields):
-    """The names in the warning, which is in the body or, without one, in a header."""
+    """The names in the warning."""
     answer = client.answer("POST", path, fields)
     assert answer.status in (200, 204), answer
-    warnings = [answer.headers.get("x-coffer-warning", ""), *((answer.json or {}).get("warnings") or [])]
-    return [name for text in warnings if "has reset" in text for name in text.partition(": ")[2].split(", ")]
+    names = answer.headers.get("x-coffer-warning", "").partition("has reset what it did not contain: ")[2]
+    return names.split(", ") if names else []
 
 
 @pytest.mark.parametrize(

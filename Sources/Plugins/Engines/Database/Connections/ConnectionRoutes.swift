@@ -66,7 +66,7 @@ extension DatabaseMount {
     let name = call.capture("name")
     let existing = try connection(name)
     var record = existing?.record ?? ConnectionRecord()
-    try record.update(from: call)
+    try ConnectionRecord.schema.update(&record, from: call, isNew: false)
     if record.builtInType != nil {
       // A connection stores unknown fields, too, and tools repeat them.
       let new = call.fields.members.filter { existing?.record.details[$0.name] == nil }
@@ -89,6 +89,8 @@ extension DatabaseMount {
     do {
       let database = try open(record)
       defer { database.close() }
+      // After the plugin's own errors, and before it connects.
+      try record.check(replacing: existing?.record, in: call)
       account = database.ownAccount
       if call.fields["username_template"] != nil {
         try (database as? any BuiltInDatabasePlugin)?.checkUsernameTemplate()

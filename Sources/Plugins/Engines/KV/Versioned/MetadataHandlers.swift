@@ -26,12 +26,10 @@ extension VersionedSecrets {
     let duration = try call[Fields.mountDeleteVersionAfter]
     if limit == nil && casRequired == nil && duration == nil { return .none }
     try storage.transaction { transaction in
-      let stored = try configuration(&transaction)
-      var mount = stored
+      var mount = try configuration(&transaction)
       if let limit { mount.maxVersions = limit }
       if let casRequired { mount.casRequired = casRequired }
       if let duration { mount.deleteVersionAfter = duration < .zero ? .seconds(-1) : .seconds(duration.seconds) }
-      try refuseOverriding(by: mount, replacing: stored, call)
       transaction.put(Self.configurationKey, mount.encoded)
     }
     return .none.reporting(ChangeEvent("kv-v2/config-write", path: "config"))

@@ -23,31 +23,31 @@ extension KeyMetadata {
   }
 }
 
+/// A change of the mount's configuration is never refused: it can only keep more versions, and may have to stop their
+/// loss at once. The secrets whose limits it overrides become problems.
+extension Route<VersionedSecrets> {
+  var reportingOverriddenLimits: Route {
+    reporting(
+      in: { try $0.secretsToExamine() }, under: { try $0.storage.get(VersionedSecrets.configurationKey)?.bytes },
+      contradictions: { engine, key in
+        guard let stored = try engine.storage.get(VersionedSecrets.metadataKey(key)) else { return [] }
+        return try VersionedSecrets.metadata(stored.bytes).contradictions(with: engine.configuration())
+      })
+  }
+}
+
 extension VersionedSecrets {
-  /// The secrets with limits that this configuration overrides. Most configurations override none, and read no secret.
-  func secrets(overriddenBy mount: MountConfiguration) throws -> [String] {
+  /// Those with an overridden limit. Most configurations can override none, and read no secret.
+  fileprivate func secretsToExamine() throws -> [String] {
+    let mount = try configuration()
     guard mount.maxVersions > 1 || mount.deleteVersionAfter < .zero else { return [] }
-    var walk = try FolderWalk(storage.view(Self.metadataKey("")), filters: [])
+    let folder = storage.view(Self.metadataKey(""))
+    var walk = try FolderWalk(folder, filters: [])
     var keys: [String] = []
     while let key = try walk.next() {
-      if try !contradictions(of: key, with: mount).isEmpty { keys.append(key) }
+      let metadata = try folder.get(key).flatMap { try? Self.metadata($0.bytes) }
+      if metadata?.contradictions(with: mount).isEmpty == false { keys.append(key) }
     }
     return keys
-  }
-
-  func contradictions(of key: String, with mount: MountConfiguration) throws -> [Contradiction] {
-    try storage.get(Self.metadataKey(key)).flatMap { try? Self.metadata($0.bytes) }?.contradictions(with: mount) ?? []
-  }
-
-  /// Refuses a new configuration that would begin to override the limit of a secret.
-  func refuseOverriding(by new: MountConfiguration, replacing old: MountConfiguration, _ call: Call) throws {
-    var stricter = MountConfiguration()
-    if new.maxVersions > old.maxVersions { stricter.maxVersions = new.maxVersions }
-    if old.deleteVersionAfter >= .zero { stricter.deleteVersionAfter = new.deleteVersionAfter }
-    guard let key = try secrets(overriddenBy: stricter).first else { return }
-    do throws(EngineError) { try call.refuse((try? contradictions(of: key, with: stricter)) ?? []) } catch {
-      let mayKnow = try call.origin.grants(.read, call.mountPoint + "metadata/" + key)
-      throw mayKnow ? EngineError.invalid("\(error) (the secret \(key))") : error
-    }
   }
 }

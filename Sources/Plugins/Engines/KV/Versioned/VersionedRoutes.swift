@@ -137,9 +137,7 @@ extension VersionedSecrets {
         .list: listHandler,
         .scan: listHandler,
       ]
-    ).reporting(in: { try $0.secrets(overriddenBy: $0.configuration()) }) {
-      try $0.contradictions(of: $1, with: $0.configuration())
-    },
+    ).reportingOverriddenLimits,
     Route(
       "rotation/{path...?}", traits: .hidden,
       fields: [Fields.path.description, Fields.all.description, Fields.quick.description],

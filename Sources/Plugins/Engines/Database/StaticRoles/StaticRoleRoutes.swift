@@ -8,9 +8,9 @@ extension DatabaseMount {
     static let username = Field.string(
       "username",
       """
-      An existing user of the database. Each write must name the same one. The connection's user must be allowed \
-      to change its password, unless the role has `self_managed_password`.
-      """, required: true)
+      An existing user of the database. A new role needs it, and it cannot be changed. The connection's user must be \
+      allowed to change its password, unless the role has `self_managed_password`.
+      """)
     static let password = Field.string(
       "password", "The user's current password, for a role that does not rotate it at once.", secret: true
     ).asFreeText

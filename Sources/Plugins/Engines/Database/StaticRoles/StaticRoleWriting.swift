@@ -62,7 +62,7 @@ extension DatabaseMount {
   }
 
   private func updateStaticRole(_ name: String, _ existing: StaticRoleRecord, _ call: Call) throws {
-    guard try call[StaticFields.username] == existing.username else {
+    if let username = try call[StaticFields.username], username != existing.username {
       throw EngineError.invalid("cannot update static account username")
     }
     let now = context.clock.now()

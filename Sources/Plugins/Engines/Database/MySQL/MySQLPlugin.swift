@@ -91,7 +91,7 @@ struct MySQLPlugin: BuiltInDatabasePlugin {
   func createUser(_ user: NewUser) throws(DatabaseError) -> CreatedUser? {
     guard case .password(let password) = user.credential else { throw Self.onlyPasswords }
     let values = PlaceholderValues(
-      escaping: .backslash, name: user.name, password: password, expiration: user.expiration)
+      dialect: .mySQL, name: user.name, password: password, expiration: user.expiration)
     var created = CreatedUser(name: user.name)
     try names.reserve(user.name) { () throws(DatabaseError) in
       try session { (session) throws(DatabaseError) in
@@ -106,7 +106,7 @@ struct MySQLPlugin: BuiltInDatabasePlugin {
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
-    var values = PlaceholderValues(escaping: .backslash, name: name)
+    var values = PlaceholderValues(dialect: .mySQL, name: name)
     var statements = Self.statements(statements)
     switch change {
     case .credential(.password(let password)):
@@ -129,8 +129,7 @@ struct MySQLPlugin: BuiltInDatabasePlugin {
   func hasUser(_ name: String) throws(DatabaseError) -> Bool? {
     var hosts: [String]?
     try session { (session) throws(DatabaseError) in
-      do throws(MySQLError) { hosts = try session.hosts(of: PlaceholderValues(escaping: .backslash, name: name)) } catch
-      {
+      do throws(MySQLError) { hosts = try session.hosts(of: PlaceholderValues(dialect: .mySQL, name: name)) } catch {
         throw error.databaseError()
       }
     }
@@ -140,7 +139,7 @@ struct MySQLPlugin: BuiltInDatabasePlugin {
   func deleteUser(_ user: UserDeletion, leaving sessions: inout OpenSessions?) throws(DatabaseError) {
     let statements = Self.statements(user.statements)
     let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
-    let values = PlaceholderValues(escaping: .backslash, name: user.name)
+    let values = PlaceholderValues(dialect: .mySQL, name: user.name)
     /// Returns the server's refusal.
     func lock() throws(DatabaseError) -> MySQLError? {
       var refusal: MySQLError?

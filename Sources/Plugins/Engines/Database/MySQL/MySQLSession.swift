@@ -29,7 +29,7 @@ struct MySQLSession {
       }
     }
     for variable in settings.sessionVariables { _ = try execute("SET \(variable.name) = \(variable.value)") }
-    // Names and passwords are escaped with backslashes.
+    // Backslashes in names and passwords are escaped.
     _ = try execute("SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', '')")
     // Only MariaDB can limit every statement itself, which also holds if this process dies.
     let limit = settings.statementTimeout.seconds + 1
@@ -126,7 +126,7 @@ struct MySQLSession {
   /// The user with each of its hosts, quoted for a statement.
   private func accounts(of user: PlaceholderValues) throws(MySQLError) -> [String] {
     (try hosts(of: user) ?? ["%"]).map { host in
-      let account = [user.name, host].map { PlaceholderValues(escaping: .backslash, name: $0).fill("'{{name}}'") }
+      let account = [user.name, host].map { PlaceholderValues(dialect: .mySQL, name: $0).fill("'{{name}}'") }
       return account.map { $0.withBytes { String(decoding: $0, as: UTF8.self) } }.joined(separator: "@")
     }
   }

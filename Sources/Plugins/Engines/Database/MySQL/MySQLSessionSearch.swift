@@ -91,7 +91,7 @@ struct MySQLSessionSearch {
   /// privileges from the engine, so the engine sees what it has defined.
   private func mayBeDefiner(_ accounts: [MySQLProcess.Account]) throws(MySQLError) -> Bool {
     guard let name = accounts.first?.user else { return true }
-    let values = PlaceholderValues(escaping: .backslash, name: name)
+    let values = PlaceholderValues(dialect: .mySQL, name: name)
     var hosts: [String]? = []
     if name == user.username {
       let definers = ["ROUTINES", "TRIGGERS", "EVENTS", "VIEWS"].map {

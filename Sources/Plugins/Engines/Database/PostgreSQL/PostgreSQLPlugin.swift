@@ -85,10 +85,10 @@ struct PostgreSQLPlugin: BuiltInDatabasePlugin {
     let isDefault = StatementText.statements(statements).isEmpty
     switch change {
     case .credential(let credential):
-      let fallback = "ALTER ROLE \(PostgreSQLText.identifier(name)) WITH PASSWORD '{{password}}'"
+      let fallback = #"ALTER ROLE "{{name}}" WITH PASSWORD '{{password}}'"#
       try run(isDefault ? [fallback] : statements, name: name, credential: credential)
     case .expiration(let time):
-      let fallback = "ALTER ROLE \(PostgreSQLText.identifier(name)) VALID UNTIL '{{expiration}}'"
+      let fallback = #"ALTER ROLE "{{name}}" VALID UNTIL '{{expiration}}'"#
       try run(isDefault ? [fallback] : statements, name: name, expiration: time)
     }
   }
@@ -238,6 +238,11 @@ struct PostgreSQLPlugin: BuiltInDatabasePlugin {
       var filled = values
       if details.hashesPasswords, let password = values.password {
         filled.password = try connection.scramVerifier(of: password, user: name)
+      }
+      if filled.hasQuotesOrBackslashes,
+        try connection.execute("SHOW standard_conforming_strings", timeout: Self.statementTimeout) == [["off"]]
+      {
+        filled.dialect = .legacyPostgreSQL
       }
       do throws(PostgreSQLError) {
         for statement in statements {

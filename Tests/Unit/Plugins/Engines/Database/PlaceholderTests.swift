@@ -24,13 +24,51 @@ import Testing
     #expect(filled("PASSWORD '{{password}}'", password: "it's; {{name}}") == "PASSWORD 'it''s; {{name}}'")
   }
 
-  /// Databases whose texts can be in either kind of quotes.
-  @Test func backslashesEscapeNamesAndPasswords() {
-    var values = PlaceholderValues(name: "o'brien", password: SecretBytes(copying: #"a\"'b"#.utf8))
-    values.escaping = .backslash
-    #expect(
-      values.fill("'{{name}}' \"{{password}}\"").withBytes { String(decoding: $0, as: UTF8.self) }
-        == #"'o\'brien' "a\\\"\'b""#)
+  private func filled(_ statement: String, _ dialect: SQLDialect, with value: String) -> String {
+    PlaceholderValues(dialect: dialect, name: value).fill(statement.replacing("@", with: "{{name}}"))
+      .withBytes { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// Each case has a statement with `@` for the placeholder, and what replaces it.
+  @Test(arguments: [
+    (#"'x@'"#, #"''"\%"#), (#""x@""#, #"'""\%"#), (#"E'\'@'"#, #"''"\\%"#), ("e'a'\n'@'", #"''"\\%"#),
+    (#"U&"@""#, #"'""\\%"#), (#"date'\' '@'"#, #"''"\%"#), ("$p$it's @$p$", #"'"\%"#), ("a$b$ '@' c$b$", #"''"\%"#),
+    (#"'it''s "@", isn''t it'"#, #"''"\%"#), ("-- it's\n'@'", #"''"\%"#), ("/* /* */ it's */ '@'", #"''"\%"#),
+    (#"DO $$ BEGIN x "@"; END $$"#, #"'""\%"#), ("DO 'BEGIN x ''@''; END'", #"''''"\%"#),
+    (#"DO $$ BEGIN EXECUTE 'x "@"'; END $$"#, #"''""\%"#), ("f($q$ALTER ROLE a PASSWORD '@'$q$)", #"''"\%"#),
+    ("EXECUTE format('x ''@''')", #"''''"\%%"#), ("EXECUTE format('%L', '@')", #"''"\%"#),
+    (#"'ALTER ROLE "' || a || '" PASSWORD ''@'''"#, #"''''"\%"#), (#"DO $$ $$; x '"@"'"#, #"''"\%"#),
+  ])
+  func postgreSQLQuotes(_ statement: String, _ value: String) {
+    #expect(filled(statement, .postgreSQL, with: #"'"\%"#) == statement.replacing("@", with: value))
+  }
+
+  @Test(arguments: [
+    (#"'\'@'"#, #"''"\\`"#), (#""x@""#, #"'""\\`"#), (#"`\` `@`"#, #"'"\``"#), ("# it's\n'@'", #"''"\\`"#),
+    ("1--'@'", #"''"\\`"#), ("/*!80000 '@' */", #"''"\\`"#), (#"PREPARE s FROM "x '@'""#, #"''""\\\\`"#),
+  ])
+  func mySQLQuotes(_ statement: String, _ value: String) {
+    #expect(filled(statement, .mySQL, with: #"'"\`"#) == statement.replacing("@", with: value))
+  }
+
+  @Test func aValueCannotEndDollarQuotes() {
+    #expect(filled("$$@$$, $$b$$", .postgreSQL, with: "a$") == "$_$a$$_$, $$b$$")
+    #expect(filled("DO $$ x $p$@$p$ $$", .postgreSQL, with: "$p_$") == "DO $__$ x $p__$$p_$$p__$ $__$")
+  }
+
+  @Test func aQuoteWithAnAccentIsStillAQuote() {
+    #expect(filled("\"@\"", .postgreSQL, with: "\"\u{301}").utf8.filter { $0 == UInt8(ascii: "\"") }.count == 4)
+  }
+
+  @Test func randomQuotesChangeOnlyPlaceholders() {
+    let random = RandomSource.seeded(8)
+    let parts = ["'", "\"", "`", "\\", "$", "$$", "E", "U&", "DO ", "--", "/*", "*/", "\n", "@"]
+    for _ in 0..<500 {
+      let text = (0..<random.below(20)).map { _ in parts[Int(random.below(UInt64(parts.count)))] }.joined()
+      for dialect in [SQLDialect.postgreSQL, .legacyPostgreSQL, .mySQL] {
+        #expect(filled(text, dialect, with: "v") == text.replacing("@", with: "v"))
+      }
+    }
   }
 
   @Test func placeholdersWithoutAValueStay() {

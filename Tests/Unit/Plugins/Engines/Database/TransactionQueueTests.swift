@@ -82,9 +82,4 @@ import TimeFixture
     (PostgreSQLError(.connection, "tuple concurrently updated"), false),
   ])
   func collisions(_ error: PostgreSQLError, _ collides: Bool) { #expect(error.isCollision == collides) }
-
-  @Test func quotesInNames() {
-    #expect(PostgreSQLText.identifier("a\"b") == "\"a\"\"b\"")
-    #expect(PostgreSQLText.identifier("\"\u{301}").utf8.filter { $0 == UInt8(ascii: "\"") }.count == 4)
-  }
 }

@@ -53,6 +53,12 @@ struct BatchItem {
     }
   }
 
+  /// The item's version. If it has none, the one beside the batch applies.
+  func keyVersion(or fallback: Int64, _ problems: inout BatchProblems) -> Int64 {
+    let version = int(Fields.keyVersion.name, &problems)
+    return version == 0 ? fallback : version
+  }
+
   var reference: String { (try? coerced(Fields.reference)) ?? "" }
 }
 

@@ -27,8 +27,9 @@ enum Fields {
   )
   static let rotationPeriod = Field.duration(
     "auto_rotate_period", "The time between automatic rotations; 0 for none, otherwise at least one hour.")
-  static let context = Field.string("context", "The context for key derivation, in base64.")
-  static let keyVersion = Field.int("key_version", "The version of the key to use; 0 for the latest.")
+  static let context = Field.string("context", "The context for key derivation, in base64. Only for derived keys.")
+  static let keyVersion = Field.int(
+    "key_version", "The version of the key to use; 0 for the latest. It also applies to the items of a batch.")
   static let nonce = Field.string("nonce", "Only for convergent keys with convergence version 1, in base64.")
   static let batch = Field.any(
     "batch_input", "A list of objects with the fields of a single request. The response has a list of results."

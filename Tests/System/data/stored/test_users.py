@@ -41,8 +41,9 @@ def secrets(cli, kept):
 
 
 def transit(cli, kept):
-    for name in ("cipher1", "cipher2"):
-        yield cli.output("write", "-field=plaintext", "transit/decrypt/k", f"ciphertext=@{kept / name}")
+    # The keys of these releases go on accepting a context that they do not use.
+    for name, fields in (("cipher1", []), ("cipher2", ["context=c2hvcA=="])):
+        yield cli.output("write", "-field=plaintext", "transit/decrypt/k", f"ciphertext=@{kept / name}", *fields)
     yield data(cli, "transit/keys/k", "type", "latest_version", "min_decryption_version", "exportable")
     yield cli.output("write", "-field=valid", "transit/verify/ed", "input=aGVsbG8=", f"signature=@{kept}/signature")
 

@@ -8,13 +8,11 @@ import pytest
 from harness.http_mock import MockHandler, MockServer
 
 MISMATCH = "check-and-set parameter did not match the current version"
-TEXT = base64.b64encode(b"text").decode()
 
 
 @pytest.fixture(scope="module")
 def root(root):
     root.write("sys/mounts/plain", type="kv")
-    root.write("sys/mounts/transit", type="transit")
     root.write("sys/mounts/ssh", type="ssh")
     root.write("ssh/config/ca", key_type="ed25519")
     return root
@@ -154,32 +152,6 @@ def test_tokens_warn_of_what_the_role_overrides(root):
     assert "type=batch has no effect" in warnings(root, "auth/token/create/lasting", 200, type="batch")
     assert "ttl has no effect" in warnings(root, "auth/token/create/lasting", 200, ttl="1m")
     assert warnings(root, "auth/token/create/lasting", 200, no_parent=True) == ""
-
-
-def test_transit_warns_of_settings_that_a_key_keeps(root):
-    root.write("transit/keys/open", exportable=True, allow_plaintext_backup=True)
-    for field in ("exportable", "allow_plaintext_backup"):
-        for path in ("transit/keys/open", "transit/keys/open/config"):
-            assert f"{field} cannot be disabled" in warnings(root, path, 200, **{field: False})
-    assert "derived has no effect" in warnings(root, "transit/keys/open", 200, derived=True)
-    assert "auto_rotate_period has no effect" in warnings(root, "transit/keys/open", 200, auto_rotate_period="2h")
-    assert warnings(root, "transit/keys/open", 200, exportable=True) == ""
-
-
-def test_transit_warns_of_results_that_are_not_bound_to_their_use(root):
-    root.write("transit/keys/flat")
-    root.write("transit/keys/signer", type="ed25519")
-    sealed = {"ciphertext": root.write("transit/encrypt/flat", plaintext=TEXT)["ciphertext"]}
-    items = {"encrypt/flat": {"plaintext": TEXT}, "decrypt/flat": sealed, "rewrap/flat": sealed}
-    for path, item in {**items, "sign/signer": {"input": TEXT}}.items():
-        assert warnings(root, f"transit/{path}", 200, **item) == ""
-        for fields in ({**item, "context": TEXT}, {"batch_input": [{**item, "context": TEXT}]}):
-            assert "context has no effect" in warnings(root, f"transit/{path}", 200, **fields), path
-    assert "context has no effect" in warnings(root, "transit/datakey/wrapped/flat", 200, context=TEXT)
-    beside = [("encrypt", "associated_data", TEXT), ("decrypt", "associated_data", TEXT), ("rewrap", "key_version", 1)]
-    for verb, field, value in beside:
-        batch = [items[f"{verb}/flat"]]
-        assert "set it in each item" in warnings(root, f"transit/{verb}/flat", 200, batch_input=batch, **{field: value})
 
 
 def test_one_time_passwords_have_the_ttl_of_their_role(root):

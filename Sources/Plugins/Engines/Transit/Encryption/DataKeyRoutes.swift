@@ -17,6 +17,7 @@ extension TransitMount {
       throw EngineError.invalid("Invalid path, must be 'plaintext' or 'wrapped'")
     }
     guard let key = try load(call.capture("name")) else { throw EngineError.invalid("encryption key not found") }
+    let warnings = try key.record.checkBindings(of: call, using: .context)
     if let padding = try call[Fields.paddingScheme] {
       options.padding = try asEngineError { () throws(OperationError) in
         try .named(padding, key.type, fieldName: "padding_scheme argument")
@@ -28,6 +29,6 @@ extension TransitMount {
     }
     var data: JSONObject = ["ciphertext": .string(ciphertext), "key_version": .int(version)]
     if kind == "plaintext" { data["plaintext"] = .string(Base64.encode(fresh)) }
-    return Reply.data(data).warningOfIgnoredFields(in: call, for: key)
+    return Reply.data(data).warningInHeaders(warnings)
   }
 }

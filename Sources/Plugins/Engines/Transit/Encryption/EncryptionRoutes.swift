@@ -11,7 +11,8 @@ extension TransitMount {
       "associated_data",
       """
       Data that is authenticated but not encrypted, in base64. Decryption needs the same. With the ID of a row, \
-      a ciphertext that is copied to another row fails with "cipher: message authentication failed".
+      a ciphertext that is copied to another row fails with "cipher: message authentication failed". In a batch, it \
+      belongs in each item.
       """)
     static let iv = Field.string("iv", "For managed keys, which are not supported; in base64.")
     static let decryptPadding = Field.string("decrypt_padding_scheme", "oaep or pkcs1v15, for the old ciphertext.")
@@ -102,12 +103,13 @@ extension TransitMount {
   /// The items of the request's batch, or nil if it has none.
   private func items(_ call: Call, _ name: String, missing: String) throws -> [Item]? {
     guard let batch = try Batch.items(call) else { return nil }
+    let version = try call[Fields.keyVersion] ?? 0
     var problems = BatchProblems()
     let items = batch.map { raw in
       Item(
         index: raw.index, text: raw.required(name, missing: missing, &problems),
         context: raw.text("context", &problems), nonce: raw.text("nonce", &problems),
-        version: raw.int("key_version", &problems), associatedData: raw.text("associated_data", &problems),
+        version: raw.keyVersion(or: version, &problems), associatedData: raw.text("associated_data", &problems),
         padding: raw.text("padding_scheme", &problems), reference: raw.text(Fields.reference, &problems))
     }
     try problems.check()
@@ -131,18 +133,19 @@ extension TransitMount {
     }
     if let batch {
       let key = try keyForEncryption(call, hasContext: !(batch.first?.context.isEmpty ?? true))
+      let warnings = try key.record.checkBindings(of: call, using: .contextAndAssociatedData)
       var results = BatchResults(reserving: batch.count)
       for item in batch {
         results.add(item.reference) { writer throws(OperationError) in try encrypt(item, with: key, into: &writer) }
       }
-      return results.reply(partialFailure: try call[Fields.partialFailure]).warningOfIgnoredFields(
-        in: call, for: key, itemFields: [EncryptionFields.associatedData.name, Fields.keyVersion.name])
+      return results.reply(partialFailure: try call[Fields.partialFailure]).warningInHeaders(warnings)
     }
     let item = try request(call, EncryptionFields.plaintext)
     try check(base64: [item.context, item.nonce, try call[EncryptionFields.iv] ?? ""])
     let key = try keyForEncryption(call, hasContext: !item.context.isEmpty)
+    let warnings = try key.record.checkBindings(of: call, using: .contextAndAssociatedData)
     return try response { writer throws(OperationError) in try encrypt(item, with: key, into: &writer) }
-      .warningOfIgnoredFields(in: call, for: key)
+      .warningInHeaders(warnings)
   }
 
   /// Checks these fields before a key is created for the request.
@@ -183,6 +186,7 @@ extension TransitMount {
       throw EngineError.invalid("unknown key type \(typeName)")
     }
     var record = try Self.newRecord(type, derived: hasContext, convergent: convergent)
+    _ = try record.checkBindings(of: call, using: .contextAndAssociatedData)
     record.append(try freshVersion(of: record, at: call.now))
     return try create(name, record).key
   }
@@ -194,9 +198,10 @@ extension TransitMount {
     let singleItem = batch == nil ? try request(call, EncryptionFields.ciphertext) : nil
     if let singleItem, singleItem.text.isEmpty { throw EngineError.invalid("missing ciphertext to decrypt") }
     guard let key = try load(call.capture("name")) else { throw EngineError.invalid("encryption key not found") }
+    let warnings = try key.record.checkBindings(of: call, using: .contextAndAssociatedData)
     if let singleItem {
       return try response { writer throws(OperationError) in try decrypt(singleItem, with: key, into: &writer) }
-        .warningOfIgnoredFields(in: call, for: key)
+        .warningInHeaders(warnings)
     }
     let items = batch ?? []
     var results = BatchResults(reserving: items.count)
@@ -209,8 +214,7 @@ extension TransitMount {
         },
         { writer throws(OperationError) in try decrypt(item, with: key, into: &writer) })
     }
-    return results.reply(partialFailure: try call[Fields.partialFailure])
-      .warningOfIgnoredFields(in: call, for: key, itemFields: [EncryptionFields.associatedData.name])
+    return results.reply(partialFailure: try call[Fields.partialFailure]).warningInHeaders(warnings)
   }
 
   private func decrypt(_ item: Item, with key: LoadedKey, into writer: inout JSONWriter) throws(OperationError) {

@@ -26,18 +26,20 @@ extension TransitMount {
       encryptPadding: try call[EncryptionFields.encryptPadding] ?? "")
     if item.ciphertext.isEmpty { throw EngineError.invalid(Self.missingCiphertext.text) }
     let key = try keyForRewrapping(call)
+    let warnings = try key.record.checkBindings(of: call, using: .context)
     let (ciphertext, version) = try asEngineError { () throws(OperationError) in try rewrapped(item, with: key) }
     return Reply.data(["ciphertext": .string(ciphertext), "key_version": .int(version)])
-      .warningOfIgnoredFields(in: call, for: key)
+      .warningInHeaders(warnings)
   }
 
   private func rewrap(_ batch: [BatchItem], _ call: Call) throws -> Reply {
+    let version = try call[Fields.keyVersion] ?? 0
     var problems = BatchProblems()
     let items = batch.map { raw in
       Item(
         index: raw.index, ciphertext: raw.text(EncryptionFields.ciphertext.name, &problems),
         context: raw.text(Fields.context.name, &problems), nonce: raw.text(Fields.nonce.name, &problems),
-        version: raw.int(Fields.keyVersion.name, &problems),
+        version: raw.keyVersion(or: version, &problems),
         decryptPadding: raw.text(EncryptionFields.decryptPadding.name, &problems),
         encryptPadding: raw.text(EncryptionFields.encryptPadding.name, &problems),
         reference: raw.text(Fields.reference, &problems))
@@ -45,6 +47,7 @@ extension TransitMount {
     try problems.check()
     try Batch.checkContexts(items.map(\.context))
     let key = try keyForRewrapping(call)
+    let warnings = try key.record.checkBindings(of: call, using: .context)
     var results = BatchResults(reserving: items.count)
     for item in items {
       results.add(item.reference) { writer throws(OperationError) in
@@ -55,7 +58,7 @@ extension TransitMount {
         writer.int(version)
       }
     }
-    return results.lenientReply().warningOfIgnoredFields(in: call, for: key, itemFields: [Fields.keyVersion.name])
+    return results.lenientReply().warningInHeaders(warnings)
   }
 
   private func keyForRewrapping(_ call: Call) throws -> LoadedKey {

@@ -28,6 +28,9 @@ struct KeyRecord: Sendable, Equatable {
   var allowsDeletion = false
   var isImported = false
   var allowsRotationWhenImported = false
+  /// False for keys from Vault and from releases up to 0.6.0, whose clients may send a `context` or `associated_data`
+  /// without effect. Refusing that would stop them from decrypting their data.
+  var refusesUnusedBindings = false
   var keySize = 0
   var rotationPeriod = TimeSpan.zero
   var latest: Int64 = 0
@@ -91,6 +94,7 @@ struct KeyRecord: Sendable, Equatable {
 
   /// Returns warnings.
   mutating func configure(_ settings: Settings) throws(EngineError) -> [String] {
+    try checkPermissionsStay(despite: settings)
     var warnings: [String] = []
     if var version = settings.minDecryption {
       if version < 0 { throw .invalid("min decryption version cannot be negative") }
@@ -129,12 +133,17 @@ struct KeyRecord: Sendable, Equatable {
     return warnings
   }
 
-  /// Warnings about permissions that the settings turn off. The key may already have left the server, so they stay.
-  func lastingPermissions(despite settings: Settings) -> [String] {
+  /// Refuses to turn off a permission that cannot be taken back, because the key may already have left the server.
+  func checkPermissionsStay(despite settings: Settings) throws(EngineError) {
     var names: [String] = []
     if isExportable, settings.isExportable == false { names.append(Fields.exportable.name) }
     if allowsPlaintextBackup, settings.allowsPlaintextBackup == false { names.append(Fields.plaintextBackup.name) }
-    return names.map { "\($0) cannot be disabled, so it stays true" }
+    guard let first = names.first else { return }
+    let cure = names.map { $0 + "=true" }.joined(separator: " ")
+    throw EngineError.invalid(
+      "\(names.joined(separator: " and ")) cannot be disabled, because the key may already have left the server: "
+        + "write \(cure), or create a new key"
+    ).concerning(first)
   }
 
   static func checked(_ period: TimeSpan) throws(EngineError) -> TimeSpan {

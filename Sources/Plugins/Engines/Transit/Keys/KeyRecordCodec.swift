@@ -6,6 +6,8 @@ internal import StorageAPI
 enum KeyRecordCodec {
   private static let format: UInt8 = 1
 
+  /// A reader ignores flags that it does not know. So one that is safe to lose needs no new format, which the older
+  /// nodes of a cluster could not read.
   private struct Flags: OptionSet {
     let rawValue: UInt16
     static let derived = Flags(rawValue: 1 << 0)
@@ -17,6 +19,7 @@ enum KeyRecordCodec {
     static let importedRotation = Flags(rawValue: 1 << 6)
     static let backedUp = Flags(rawValue: 1 << 7)
     static let restored = Flags(rawValue: 1 << 8)
+    static let refusesUnusedBindings = Flags(rawValue: 1 << 9)
   }
 
   static func encode(_ record: KeyRecord) -> [UInt8] {
@@ -30,6 +33,7 @@ enum KeyRecordCodec {
     if record.allowsRotationWhenImported { flags.insert(.importedRotation) }
     if record.backup != nil { flags.insert(.backedUp) }
     if record.restoration != nil { flags.insert(.restored) }
+    if record.refusesUnusedBindings { flags.insert(.refusesUnusedBindings) }
     var writer = Writer()
     writer.byte(format)
     writer.text(Array(record.type.rawValue.utf8))
@@ -71,6 +75,7 @@ enum KeyRecordCodec {
     record.allowsDeletion = flags.contains(.deletion)
     record.isImported = flags.contains(.imported)
     record.allowsRotationWhenImported = flags.contains(.importedRotation)
+    record.refusesUnusedBindings = flags.contains(.refusesUnusedBindings)
     guard let derivation = KeyRecord.Derivation(rawValue: try reader.byte()) else { throw Reader.Damaged() }
     record.derivation = derivation
     record.convergence = try reader.int64()

@@ -32,8 +32,10 @@ extension TransitMount {
       ],
       summary: "Create, read and delete a key",
       help: """
-        If the key exists, creating it changes nothing and returns the existing key. Deletion requires \
-        deletion_allowed, see keys/:name/config. Data that the key encrypted cannot be decrypted afterwards.
+        If the key exists, creating it changes nothing and returns the existing key. That is refused if the request \
+        has derived=true, an auto_rotate_period, exportable=false or allow_plaintext_backup=false, and the key differs. \
+        Deletion requires deletion_allowed, see keys/:name/config. Data that the key encrypted cannot be decrypted \
+        afterwards.
         """,
       [
         .read: { mount, call in try mount.readKey(call) },
@@ -62,7 +64,8 @@ extension TransitMount {
   private func readKey(_ call: Call) throws -> Reply {
     let context = try call.bytes(Fields.context)
     guard let key = try load(call.capture("name")) else { return .none }
-    return .data(try key.response(context: context))
+    let warnings = try key.record.checkBindings(of: call, using: .context)
+    return Reply.data(try key.response(context: context)).warningInHeaders(warnings)
   }
 
   private func makeKey(_ call: Call) throws -> Reply {
@@ -83,22 +86,32 @@ extension TransitMount {
     if type == .hmac && size != 0 && !(32...512).contains(size) {
       throw EngineError.invalid("invalid key_size \(size)")
     }
-    if let existing = try load(name) {
-      let settings = KeyRecord.Settings(
-        isExportable: try call[Fields.exportable], allowsPlaintextBackup: try call[Fields.plaintextBackup])
-      var warnings = existing.record.lastingPermissions(despite: settings)
-      if derived, !existing.record.isDerived { warnings.append("derived has no effect, because the key exists") }
-      if period != .zero, period != existing.record.rotationPeriod {
-        warnings.append("auto_rotate_period has no effect, because the key exists: write it to the key's config")
-      }
-      return Reply.data(try existing.response(context: [])).warningInHeaders(warnings)
-    }
+    if let existing = try load(name) { return try reply(toCreating: existing, call) }
     var record = try Self.newRecord(type, derived: derived, convergent: convergent, size: Int(size))
+    _ = try record.checkBindings(of: call, using: .context)
     record.isExportable = try call[Fields.exportable] ?? false
     record.allowsPlaintextBackup = try call[Fields.plaintextBackup] ?? false
     record.rotationPeriod = period
     record.append(try freshVersion(of: record, at: call.now))
-    return .data(try create(name, record).key.response(context: []))
+    return try reply(toCreating: try create(name, record).key, call)
+  }
+
+  /// The key may have existed before. It must then have each protection that the request asks for.
+  private func reply(toCreating key: LoadedKey, _ call: Call) throws -> Reply {
+    try key.record.checkPermissionsStay(
+      despite: KeyRecord.Settings(
+        isExportable: try call[Fields.exportable], allowsPlaintextBackup: try call[Fields.plaintextBackup]))
+    if try call[Fields.derived] == true, !key.record.isDerived {
+      throw EngineError.invalid("derived has no effect, because the key exists: create a key with another name")
+        .concerning(Fields.derived.name)
+    }
+    if let period = try call[Fields.rotationPeriod], period != .zero, period != key.record.rotationPeriod {
+      throw EngineError.invalid(
+        "auto_rotate_period has no effect, because the key exists: write it to \(call.mountPoint)\(call.path)/config"
+      ).concerning(Fields.rotationPeriod.name)
+    }
+    let warnings = try key.record.checkBindings(of: call, using: .context)
+    return Reply.data(try key.response(context: [])).warningInHeaders(warnings)
   }
 
   /// A key without versions.
@@ -118,6 +131,7 @@ extension TransitMount {
     record.isConvergent = convergent
     record.convergence = convergent ? -1 : 0
     record.keySize = size
+    record.refusesUnusedBindings = true
     return record
   }
 
@@ -147,8 +161,7 @@ extension TransitMount {
     settings.rotationPeriod = try call[Fields.rotationPeriod]
     let changed = try change(name) { try $0.configure(settings) }
     guard let changed else { throw EngineError.invalid("no existing key named \(name) could be found") }
-    return Reply.data(try changed.key.response(context: []), warnings: changed.result)
-      .warningInHeaders(changed.key.record.lastingPermissions(despite: settings))
+    return .data(try changed.key.response(context: []), warnings: changed.result)
   }
 
   private func rotateKey(_ call: Call) throws -> Reply {

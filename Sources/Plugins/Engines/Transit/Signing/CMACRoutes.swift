@@ -51,13 +51,15 @@ extension TransitMount {
     let batch = try Batch.items(call, acceptingNumbers: true)
     if batch == nil && !call.has(CMACFields.input) { throw EngineError.invalid("missing input for CMAC") }
     guard let key else { throw EngineError.invalid("encryption key not found") }
+    let warnings = try key.record.checkBindings(of: call, using: .none)
     func computeMAC(_ text: String) throws(OperationError) -> String {
       let input = try Base64Input.decode(text, "unable to decode input as base64: ")
       return try key.cmac(of: input, version: version, length: length)
     }
     guard let batch else {
       let text = try call[CMACFields.input] ?? ""
-      return .data(["cmac": .string(try asEngineError { () throws(OperationError) in try computeMAC(text) })])
+      let code = try asEngineError { () throws(OperationError) in try computeMAC(text) }
+      return Reply.data(["cmac": .string(code)]).warningInHeaders(warnings)
     }
     var problems = BatchProblems()
     let items = batch.map { raw in
@@ -76,7 +78,7 @@ extension TransitMount {
         writer.string(code)
       }
     }
-    return results.lenientReply()
+    return results.lenientReply().warningInHeaders(warnings)
   }
 }
 

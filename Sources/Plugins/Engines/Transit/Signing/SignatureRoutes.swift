@@ -88,6 +88,7 @@ extension TransitMount {
     let batch = try Batch.items(call, acceptingNumbers: true)
     guard let key = try load(call.capture("name")) else { throw EngineError.invalid("signing key not found") }
     try checkSigning(key)
+    let warnings = try key.record.checkBindings(of: call, using: .context)
     guard let batch else {
       let input = try call[SignatureFields.input] ?? ""
       let contextText = try call[Fields.context] ?? ""
@@ -98,7 +99,7 @@ extension TransitMount {
       }
       var data: JSONObject = ["signature": .string(result.signature), "key_version": .int(result.version)]
       if let publicKey = result.publicKey { data["public_key"] = .string(Base64.encode(publicKey)) }
-      return Reply.data(data).warningOfIgnoredFields(in: call, for: key)
+      return Reply.data(data).warningInHeaders(warnings)
     }
     let items = try readItems(batch)
     var results = BatchResults(reserving: items.count)
@@ -124,7 +125,7 @@ extension TransitMount {
           }
         })
     }
-    return results.lenientReply().warningOfIgnoredFields(in: call, for: key)
+    return results.lenientReply().warningInHeaders(warnings)
   }
 
   private struct Item {
@@ -214,13 +215,15 @@ extension TransitMount {
     let batch = try Batch.items(call, acceptingNumbers: true)
     if batch == nil && !call.has(SignatureFields.input) { throw EngineError.invalid("missing input for HMAC") }
     guard let key = try load(call.capture("name")) else { throw EngineError.invalid("encryption key not found") }
+    let warnings = try key.record.checkBindings(of: call, using: .none)
     func computeHMAC(_ text: String) throws(OperationError) -> String {
       let input = try Base64Input.decode(text, "unable to decode input as base64: ")
       return try key.authenticate(input, version: version, hash)
     }
     guard let batch else {
       let text = try call[SignatureFields.input] ?? ""
-      return .data(["hmac": .string(try asEngineError { () throws(OperationError) in try computeHMAC(text) })])
+      let code = try asEngineError { () throws(OperationError) in try computeHMAC(text) }
+      return Reply.data(["hmac": .string(code)]).warningInHeaders(warnings)
     }
     let items = try readItems(batch)
     var results = BatchResults(reserving: items.count)
@@ -238,6 +241,6 @@ extension TransitMount {
         invalid(&writer)
       }
     }
-    return results.lenientReply()
+    return results.lenientReply().warningInHeaders(warnings)
   }
 }

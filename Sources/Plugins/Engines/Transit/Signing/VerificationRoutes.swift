@@ -8,14 +8,18 @@ extension TransitMount {
 
   /// The field of an item that is verified. If an item has several of them, the first of this list is verified.
   private enum VerifiedField: String, CaseIterable { case signature, hmac, cmac }
+  private typealias Check = (BatchItem) throws(OperationError) -> Bool
 
   func verify(_ call: Call) throws -> Reply {
-    guard let items = try Batch.items(call) else {
-      let item = try singleItem(call)
-      let check = try verification(call, try Self.verifiedField(of: [item], isBatch: false))
-      return .data(["valid": .bool(try asEngineError { () throws(OperationError) in try check(item) })])
+    let batch = try Batch.items(call)
+    let items = try batch ?? [singleItem(call)]
+    let verifiedField = try Self.verifiedField(of: items, isBatch: batch != nil)
+    let (key, check) = try verification(call, verifiedField)
+    let warnings = try key.record.checkBindings(of: call, using: verifiedField == .signature ? .context : .none)
+    if batch == nil, let item = items.first {
+      let valid = try asEngineError { () throws(OperationError) in try check(item) }
+      return Reply.data(["valid": .bool(valid)]).warningInHeaders(warnings)
     }
-    let check = try verification(call, try Self.verifiedField(of: items, isBatch: true))
     var results = BatchResults(reserving: items.count)
     for item in items {
       results.add(
@@ -30,7 +34,7 @@ extension TransitMount {
           writer.bool(valid)
         })
     }
-    return results.lenientReply()
+    return results.lenientReply().warningInHeaders(warnings)
   }
 
   /// Converts a request without a batch to an item.
@@ -64,35 +68,36 @@ extension TransitMount {
     return verifiedField
   }
 
-  private func verification(_ call: Call, _ verifiedField: VerifiedField) throws -> (BatchItem) throws(OperationError)
-    -> Bool
-  {
+  private func verification(_ call: Call, _ verifiedField: VerifiedField) throws -> (key: LoadedKey, check: Check) {
     let name = call.capture("name")
     switch verifiedField {
     case .signature:
       let options = try signatureOptions(call)
       guard let key = try load(name) else { throw EngineError.invalid("signature verification key not found") }
       try checkSigning(key)
-      return { item throws(OperationError) in
+      func check(_ item: BatchItem) throws(OperationError) -> Bool {
         let input = try Self.decoded(SignatureFields.input.name, of: item)
         let signature = try Self.text(verifiedField.rawValue, of: item)
         let context = try Self.decoded(Fields.context.name, of: item)
         return try key.verify(signature, of: input, context: context, options)
       }
+      return (key, check)
     case .hmac:
       let hash = try macHash(call, reading: [SignatureFields.hash, SignatureFields.algorithm])
       guard let key = try load(name) else { throw EngineError.invalid("encryption key not found") }
-      return { item throws(OperationError) in
+      func check(_ item: BatchItem) throws(OperationError) -> Bool {
         let input = try Self.macInput(item)
         return try key.verify(hmac: try Self.text(verifiedField.rawValue, of: item), of: input, hash)
       }
+      return (key, check)
     case .cmac:
       let length = try cmacLength(call, inPath: call.capture(SignatureFields.urlAlgorithm.name))
       guard let key = try load(name) else { throw EngineError.invalid("encryption key not found") }
-      return { item throws(OperationError) in
+      func check(_ item: BatchItem) throws(OperationError) -> Bool {
         let input = try Self.macInput(item)
         return try key.verify(cmac: try Self.text(verifiedField.rawValue, of: item), of: input, length: length)
       }
+      return (key, check)
     }
   }
 

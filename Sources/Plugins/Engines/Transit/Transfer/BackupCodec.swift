@@ -8,11 +8,15 @@ internal import SecretMemory
 enum BackupCodec {
   struct Malformed: Error { let reason: String }
 
+  /// Coffer's own member of `policy`. Vault ignores it.
+  private static let refusesUnusedBindings: String = "refuses_unused_bindings"
+
   // MARK: Writing
 
   static func encode(_ name: String, _ record: KeyRecord) throws -> String {
     var policy: JSONObject = ["name": .string(name)]
     if record.keySize > 0 { policy["key_size"] = .int(record.keySize) }
+    if record.refusesUnusedBindings { policy[refusesUnusedBindings] = true }
     var entries: [Int64: JSONValue] = [:]
     for (number, version) in record.versions { entries[number] = .object(try entry(version, record.type)) }
     let usable = record.usable.map(\.number)
@@ -131,6 +135,7 @@ enum BackupCodec {
     record.allowsDeletion = try flag("deletion_allowed")
     record.isImported = try flag("Imported")
     record.allowsRotationWhenImported = try flag("AllowImportedKeyRotation")
+    record.refusesUnusedBindings = try flag(refusesUnusedBindings)
     record.rotationPeriod = try TimeSpan(nanoseconds: int("auto_rotate_period"))
     record.latest = try int("latest_version")
     record.minDecryption = try max(1, int("min_decryption_version"))

@@ -5,7 +5,10 @@ internal import SecretMemory
 internal import TokenParameters
 
 extension GitHubMethod {
-  private static let tokenField = Field.string("token", "The personal access token.", required: true, secret: true)
+  private static let tokenField = Field.string(
+    "token", "The personal access token, at most \(maxTokenBytes) bytes.", required: true, secret: true)
+  /// Web servers refuse a header that is too large, which would look like an outage.
+  private static let maxTokenBytes: Int = 4096
 
   static let loginRoutes: [Route<GitHubMethod>] = [
     Route(
@@ -41,6 +44,9 @@ extension GitHubMethod {
   private func grant(_ token: SecretBytes, _ configuration: GitHubConfiguration) throws -> LoginGrant {
     let isToken = token.withBytes { bytes in !bytes.isEmpty && bytes.allSatisfy { $0.isASCIIGraphic } }
     guard isToken else { throw EngineError.invalid("missing or malformed token") }
+    if token.count > Self.maxTokenBytes {
+      throw EngineError.invalid("the token is longer than \(Self.maxTokenBytes) bytes")
+    }
     let name: String
     let teams: [String]
     do throws(ForgeError) {

@@ -7,8 +7,11 @@ internal import TokenParameters
 
 extension LDAPMethod {
   private static let username = Field.string("username", "The name of the user.")
-  private static let password = Field.string("password", "The user's password in the directory.", secret: true)
-    .asFreeText
+  private static let password = Field.string(
+    "password", "The user's password in the directory, at most \(maxPasswordBytes) bytes.", secret: true
+  ).asFreeText
+  /// A directory closes the connection if a request is too large, which would look like an outage.
+  private static let maxPasswordBytes: Int = 4096
 
   static let loginRoutes: [Route<LDAPMethod>] = [
     Route(
@@ -53,6 +56,9 @@ extension LDAPMethod {
     let password = SecretBytes(copying: (try call[Self.password] ?? "").utf8)
     if password.count == 0 {
       throw EngineError.invalid("password cannot be of zero length when passwordless binds are being denied")
+    }
+    if password.count > Self.maxPasswordBytes {
+      throw EngineError.invalid("the password is longer than \(Self.maxPasswordBytes) bytes")
     }
     if Self.hasUnknownNormalForm(username) {
       throw EngineError.invalid("the name contains Unicode variants of letters: use the usual letters")

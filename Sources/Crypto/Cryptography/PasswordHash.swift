@@ -5,7 +5,7 @@ package import SecretMemory
 
 /// Why hashing or checking a password failed.
 package enum PasswordHashError: Error, Sendable, Equatable {
-  /// The password has more than the 72 bytes that bcrypt uses.
+  /// The password has more than the 72 bytes that bcrypt uses, or more than can be checked.
   case tooLong
   /// The password contains a zero byte. bcrypt ignores everything after it.
   case containsZeroByte
@@ -26,6 +26,9 @@ package struct PasswordHash: Sendable, Equatable {
 
   package static let defaultCost = 10
   package static let maximumPasswordBytes = 72
+  /// The most that libcrypt accepts. Other programs have hashed longer passwords by their first 72 bytes, and those
+  /// must still match.
+  package static let maximumCheckedBytes = 511
 
   /// An existing hash; nil if the format is wrong.
   package init?(_ text: String) {
@@ -53,6 +56,7 @@ package struct PasswordHash: Sendable, Equatable {
 
   /// Whether the password matches. The time does not depend on the result.
   package func matches(_ password: SecretBytes) throws(PasswordHashError) -> Bool {
+    if password.count > Self.maximumCheckedBytes { throw .tooLong }
     // For `$2a$`, libcrypt changes some hashes to avoid collisions with hashes of an old, faulty version.
     let hash = try Self.hash(password, setting: "$2b$" + text.dropFirst(4))
     let isSame = constantTimeEqual(String(hash.suffix(Self.digestLength)), String(text.suffix(Self.digestLength)))

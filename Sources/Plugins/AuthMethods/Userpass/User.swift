@@ -29,7 +29,9 @@ extension PasswordHash: RecordValue {
 
 /// The fields of a request that set a password: the password itself or its hash.
 enum PasswordInput {
-  static let password = Field.string("password", "The password, at most 72 bytes.", secret: true).asFreeText
+  static let password = Field.string(
+    "password", "The password, at most 72 bytes. A login accepts 511, and checks the first 72.", secret: true
+  ).asFreeText
   static let passwordHash = Field.string(
     "password_hash", "The bcrypt hash of the password, instead of the password. Its cost is at most 16.", secret: true)
   static let fields = [password.description, passwordHash.description]
@@ -56,7 +58,7 @@ enum PasswordInput {
     if text.isEmpty { return nil }
     do throws(PasswordHashError) {
       return try PasswordHash(of: SecretBytes(copying: Array(text.utf8)), random: random)
-    } catch { throw engineError(error) }
+    } catch { throw engineError(error, maxBytes: PasswordHash.maximumPasswordBytes) }
   }
 
   static func required(_ call: Call, random: RandomSource) throws -> PasswordHash {
@@ -66,10 +68,9 @@ enum PasswordInput {
 
   static let missing = EngineError.invalid("\"password\" or \"password_hash\" must be supplied")
 
-  static func engineError(_ error: PasswordHashError) -> EngineError {
+  static func engineError(_ error: PasswordHashError, maxBytes: Int) -> EngineError {
     switch error {
-    case .tooLong:
-      .list(status: 400, ["bcrypt: password length exceeds \(PasswordHash.maximumPasswordBytes) bytes"])
+    case .tooLong: .list(status: 400, ["bcrypt: password length exceeds \(maxBytes) bytes"])
     case .containsZeroByte: .invalid("the password contains a zero byte")
     case .busy: EngineError(status: 503, messages: ["too many passwords are being checked; try again"])
     case .library: EngineError(status: 503, messages: ["no memory to check a password; try again"])

@@ -29,7 +29,7 @@ extension UserpassMethod {
     let isCorrect: Bool
     do throws(PasswordHashError) {
       isCorrect = try hash.matches(SecretBytes(copying: Array(password.utf8)))
-    } catch { throw PasswordInput.engineError(error) }
+    } catch { throw PasswordInput.engineError(error, maxBytes: PasswordHash.maximumCheckedBytes) }
     if user != nil { call.origin.noteLogin { $0.role = name } }
     guard isCorrect, let user else {
       throw EngineError.failedLogin("invalid username or password")

@@ -32,10 +32,17 @@ extension RewriteRule {
     _ data: SecretData, _ name: (String) throws(SyncFailure) -> String
   ) throws(SyncFailure) -> SecretData {
     var result = SecretData(minimumCapacity: data.count)
-    // In the order of the old names, so that the result is always the same if two become equal.
+    var oldNames: StringMap<String> = [:]
+    // In the order of the old names, so that the error is always the same.
     for key in data.keys.sorted(by: <) {
       let new = try name(key)
       if new.utf8.count > maxNameBytes { throw tooLong }
+      if let other = oldNames[new], data[other] != data[key] {
+        throw SyncFailure(
+          "rewrite turns both \"\(other)\" and \"\(key)\" into \"\(new)\", and their values differ: "
+            + "change the rule, or rename one of them")
+      }
+      oldNames[new] = key
       result[new] = data[key]
     }
     return result

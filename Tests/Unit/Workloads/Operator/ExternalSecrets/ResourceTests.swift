@@ -104,6 +104,15 @@ import Testing
     }
   }
 
+  @Test func aRewriteDropsNoValue() throws {
+    let rule = try RewriteRule(["regexp": ["source": "-", "target": "_"]])
+    #expect {
+      try rule.applied(to: ["a-b": SecretBytes("1"), "a_b": SecretBytes("2")], NameBudget())
+    } throws: { "\($0)".contains(#"both "a-b" and "a_b""#) }
+    let same = try rule.applied(to: ["a-b": SecretBytes("1"), "a_b": SecretBytes("1")], NameBudget())
+    #expect(same == ["a_b": SecretBytes("1")])
+  }
+
   @Test func pushedEntries() throws {
     let spec = parsed(
       #"""

@@ -205,7 +205,7 @@ final class Exchange {
 
   func resolve() throws {
     guard request.acceptsUnprintablePaths || !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
-      throw EngineError(status: 400, messages: [])
+      throw EngineError.invalid("the path contains a control character, such as a line break or a tab: remove it")
     }
     var pathNamesNamespace = false
     if state.namespaces.isInUse {

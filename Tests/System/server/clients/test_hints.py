@@ -168,3 +168,8 @@ def test_backups_name_their_next_step(servers, terminal, tmp_path):
     [advice] = [finding["advice"] for finding in findings if finding["check"] == "snapshots"]
     terminal.run(*advice.partition(" coffer ")[2].replace("/var/lib", str(tmp_path)).split(), **there)
     assert Client(server, server.root).read("sys/storage/raft/snapshot-auto/config/nightly")["retain"] == 14
+
+
+def test_a_key_with_a_line_break_gets_a_reason(root, terminal):
+    root.is_refused("POST", "secret/data/a%0Ab", {"data": {"a": "b"}}, 400, "line break")
+    assert "line break" in terminal.run("kv", "put", "secret/a\nb", "a=b", status=2).stderr

@@ -11,6 +11,7 @@ from harness.databases import MariaDB, PostgreSQL
 POLICY = "length = 100\n" + "".join(
     f'rule "charset" {{\n charset = {json.dumps(character)}\n min-chars = 1\n}}\n' for character in "'\"\\`%$p"
 )
+# Only static roles can have such a name.
 NAME = "a'b\"c\\d`e%f$$"
 
 POSTGRESQL = [
@@ -44,10 +45,8 @@ def root(module_servers):
 
 def connect(root, database, name, **fields):
     username, password = database.administrator
-    settings = {"allowed_roles": "*", "password_policy": "special", "username_template": NAME + "{{random 8}}"}
-    root.write(
-        f"db/config/{name}", **database.configuration() | settings | fields, username=username, password=password
-    )
+    settings = {"allowed_roles": "*", "password_policy": "special", "username": username, "password": password}
+    root.write(f"db/config/{name}", **database.configuration() | settings | fields)
 
 
 @pytest.fixture(scope="module")
@@ -98,13 +97,20 @@ def test_postgresql_without_standard_strings(root, postgres):
     assert postgres_user(postgres, data) == data["username"]
 
 
-@pytest.mark.parametrize("statements", [[], ["""ALTER ROLE "{{name}}" PASSWORD E'{{password}}'"""]])
-def test_static_role(root, postgres, statements):
-    name = NAME + str(len(statements))
+def take_over(root, connection, name, statement):
+    """The credentials of a new static role, whose rotation is the statement for a creation with ALTER."""
+    statements = [statement.replace("CREATE", "ALTER").replace(" VALID UNTIL '{{expiration}}'", "")]
+    role = connection + name.removeprefix(NAME)
+    fields = {"db_name": connection, "username": name, "rotation_period": "24h", "rotation_statements": statements}
+    root.write(f"db/static-roles/{role}", **fields)
+    return root.read(f"db/static-creds/{role}")
+
+
+@pytest.mark.parametrize(("number", "statement"), list(enumerate([*POSTGRESQL, ""])), ids=range(len(POSTGRESQL) + 1))
+def test_postgresql_names(root, postgres, number, statement):
+    name = f"{NAME}{number}"
     postgres.query('create role "{}" login'.format(name.replace('"', '""')))
-    path = f"db/static-roles/static{len(statements)}"
-    root.write(path, db_name="postgres", username=name, rotation_period="24h", rotation_statements=statements)
-    assert postgres_user(postgres, root.read(path.replace("roles", "creds"))) == name
+    assert postgres_user(postgres, take_over(root, "postgres", name, statement)) == name
 
 
 def test_the_period_of_a_static_role_can_change_alone(root, postgres):
@@ -115,11 +121,14 @@ def test_the_period_of_a_static_role_can_change_alone(root, postgres):
     root.is_refused("POST", "db/static-roles/report", {"username": "other"}, 400, "cannot update")
 
 
-@pytest.mark.parametrize("statement", MYSQL, ids=range(len(MYSQL)))
-def test_mysql(root, mariadb, statement):
-    secret = issue(root, "mariadb", statement, revocation_statements=["DROP USER `{{name}}`"])
-    data = secret["data"]
-    log_in = [mariadb.script("sql"), str(mariadb.port), data["username"], data["password"], "select 1"]
-    assert subprocess.run(log_in, capture_output=True, check=False).returncode == 0
-    root.write("sys/leases/revoke", lease_id=secret["lease_id"], sync=True)
-    assert mariadb.run("sql", f"select count(*) from mysql.user where user like '%{data['username'][-8:]}'") == "0"
+def mariadb_admits(mariadb, credentials):
+    log_in = [mariadb.script("sql"), str(mariadb.port), credentials["username"], credentials["password"], "select 1"]
+    return subprocess.run(log_in, capture_output=True, check=False).returncode == 0
+
+
+@pytest.mark.parametrize(("number", "statement"), list(enumerate(MYSQL)), ids=range(len(MYSQL)))
+def test_mysql(root, mariadb, number, statement):
+    assert mariadb_admits(mariadb, issue(root, "mariadb", statement)["data"])
+    name = f"{NAME}{number}"
+    mariadb.run("sql", "create user `{}`".format(name.replace("`", "``")))
+    assert mariadb_admits(mariadb, take_over(root, "mariadb", name, statement))

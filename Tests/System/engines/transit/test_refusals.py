@@ -102,7 +102,8 @@ def test_associated_data_binds_or_is_refused(transit):
     for path, item in transit.requests("flat", "signer") + transit.mac_requests("flat"):
         transit.refuses(path, "associated_data has no effect", associated_data=TEXT, batch_input=[item])
     transit.refuses("datakey/wrapped/flat", "associated_data has no effect", associated_data=TEXT)
-    (result,) = transit.write("encrypt/flat", batch_input=[{"plaintext": TEXT, "associated_data": TEXT}])[
+    bound = {"plaintext": TEXT, "associated_data": TEXT}
+    (result,) = transit.write("encrypt/flat", batch_input=[bound])[
         "batch_results"
     ]
     transit.refuses("decrypt/flat", "authentication failed", ciphertext=result["ciphertext"])

@@ -26,7 +26,8 @@ extension KeyRecord {
       return call.setsAnywhere(name) ? "context has no effect on an HMAC or CMAC: omit it, or add it to the input" : nil
     }
     if !isDerived {
-      return call.setsAnywhere(name)
+      // A context that is not base64 fails by itself.
+      return call.setsAnywhere(name) { (try? Base64Input.decode(Coercion.string($0))) != nil }
         ? "context has no effect, because the key is not derived: omit it, or create a key with derived=true" : nil
     }
     // Items without a context fail by themselves.
@@ -54,7 +55,8 @@ extension Call {
     value.map { !$0.isNull && $0 != "" && $0 != 0 } ?? false
   }
 
-  fileprivate func setsAnywhere(_ name: String) -> Bool {
-    Self.isSet(fields[name]) || batchItems.contains { Self.isSet($0[name]) }
+  fileprivate func setsAnywhere(_ name: String, where isValid: (JSONValue) -> Bool = { _ in true }) -> Bool {
+    func counts(_ value: JSONValue?) -> Bool { Self.isSet(value) && isValid(value ?? .null) }
+    return counts(fields[name]) || batchItems.contains { counts($0[name]) }
   }
 }

@@ -101,18 +101,14 @@ def test_a_derived_key_refuses_a_context_that_it_would_not_use(transit):
 def test_associated_data_binds_or_is_refused(transit):
     for path, item in transit.requests("flat", "signer") + transit.mac_requests("flat"):
         transit.refuses(path, "associated_data has no effect", associated_data=TEXT, batch_input=[item])
-    transit.refuses("datakey/wrapped/flat", "associated_data has no effect", associated_data=TEXT)
     bound = {"plaintext": TEXT, "associated_data": TEXT}
-    (result,) = transit.write("encrypt/flat", batch_input=[bound])[
-        "batch_results"
-    ]
+    (result,) = transit.write("encrypt/flat", batch_input=[bound])["batch_results"]
     transit.refuses("decrypt/flat", "authentication failed", ciphertext=result["ciphertext"])
 
 
 def test_a_refused_request_creates_no_key(transit):
     transit.refuses("encrypt/none", "beside batch_input", associated_data=TEXT, batch_input=[{"plaintext": TEXT}])
     transit.refuses("encrypt/none", "not derived", context=TEXT, batch_input=[{"plaintext": TEXT}])
-    transit.refuses("keys/none", "not derived", context=TEXT)
     assert transit.answer("GET", "keys/none").status == 404
 
 

@@ -26,8 +26,8 @@ extension TransitMount {
       encryptPadding: try call[EncryptionFields.encryptPadding] ?? "")
     if item.ciphertext.isEmpty { throw EngineError.invalid(Self.missingCiphertext.text) }
     let key = try keyForRewrapping(call)
-    let warnings = try key.record.checkBindings(of: call, using: .context)
     let (ciphertext, version) = try asEngineError { () throws(OperationError) in try rewrapped(item, with: key) }
+    let warnings = try key.record.checkBindings(of: call, using: .context)
     return Reply.data(["ciphertext": .string(ciphertext), "key_version": .int(version)])
       .warningInHeaders(warnings)
   }

@@ -33,9 +33,9 @@ extension TransitMount {
       summary: "Create, read and delete a key",
       help: """
         If the key exists, creating it changes nothing and returns the existing key. That is refused if the request \
-        has derived=true, an auto_rotate_period, exportable=false or allow_plaintext_backup=false, and the key differs. \
-        Deletion requires deletion_allowed, see keys/:name/config. Data that the key encrypted cannot be decrypted \
-        afterwards.
+        has derived=true, an auto_rotate_period, exportable=false or allow_plaintext_backup=false, and the key \
+        differs. Deletion requires deletion_allowed, see keys/:name/config. Data that the key encrypted cannot be \
+        decrypted afterwards.
         """,
       [
         .read: { mount, call in try mount.readKey(call) },
@@ -88,7 +88,6 @@ extension TransitMount {
     }
     if let existing = try load(name) { return try reply(toCreating: existing, call) }
     var record = try Self.newRecord(type, derived: derived, convergent: convergent, size: Int(size))
-    _ = try record.checkBindings(of: call, using: .context)
     record.isExportable = try call[Fields.exportable] ?? false
     record.allowsPlaintextBackup = try call[Fields.plaintextBackup] ?? false
     record.rotationPeriod = period
@@ -110,8 +109,7 @@ extension TransitMount {
         "auto_rotate_period has no effect, because the key exists: write it to \(call.mountPoint)\(call.path)/config"
       ).concerning(Fields.rotationPeriod.name)
     }
-    let warnings = try key.record.checkBindings(of: call, using: .context)
-    return Reply.data(try key.response(context: [])).warningInHeaders(warnings)
+    return .data(try key.response(context: []))
   }
 
   /// A key without versions.

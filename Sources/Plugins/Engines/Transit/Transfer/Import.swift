@@ -68,7 +68,6 @@ extension TransitMount {
     var size = 0
     if type == .hmac, case .secret(let key) = material { size = key.count }
     var record = try Self.newRecord(type, derived: try call[Fields.derived] ?? false, convergent: false, size: size)
-    _ = try record.checkBindings(of: call, using: .context)
     record.isExportable = try call[Fields.exportable] ?? false
     record.allowsPlaintextBackup = try call[Fields.plaintextBackup] ?? false
     record.allowsRotationWhenImported = try call[TransferFields.allowRotation] ?? false

@@ -42,8 +42,8 @@ const choice = (label, name, values) =>
 /** @param {string} label */
 const dataField = (label) => [area(label, 'data'), check(t.isBase64, { name: 'isBase64' })];
 /** @param {Key | null} key */
-const contextField = (key) =>
-  (!key || key.derived) && field(t.context, { name: 'context', required: Boolean(key), hint: t.contextHint });
+const contextField = (key, required = Boolean(key)) =>
+  (!key || key.derived) && field(t.context, { name: 'context', required, hint: t.contextHint });
 /** @param {Key | null} key */
 const paddingField = (key) => (!key || key.type.startsWith('rsa')) && choice(t.padding, 'padding', ['pss', 'pkcs1v15']);
 const hashField = () => choice(t.hash, 'hash', HASHES);
@@ -150,7 +150,8 @@ export const OPERATIONS = [
         hashField(),
         paddingField(key),
       ),
-      (!key || key.supports_signing) && contextField(key),
+      // An HMAC takes no context.
+      (!key || key.supports_signing) && contextField(key, false),
     ],
     body: (typed) => ({ ...signed(typed), algorithm: typed.hash, [typed.kind]: typed.proof.trim() }),
     result: ({ valid }) => (valid ? message('good', t.valid) : message('error', t.invalid)),

@@ -19,8 +19,8 @@ struct EmergencyCreateCommand: Command {
     """
   let arity = Arity.exactly(1)
   let sharedFlags: SharedFlags = [.client, .format, .field]
-  private let policies = Flag<[String]>("policy", "Policy of the token. Repeatable.")
-  private let ttl = Flag<TimeSpan>("ttl", "How long the code works: at most 90 days, which is the default.")
+  private let policies = Flag<[String]>("policy", "Policy of the token. Repeatable.").protecting
+  private let ttl = Flag<TimeSpan>("ttl", "How long the code works: at most 90 days, which is the default.").protecting
   var flags: [any AnyFlag] { [policies, ttl] }
 
   func run(_ call: Invocation) throws(CommandFailure) {

@@ -50,7 +50,6 @@ import Testing
     }
     do throws(CommandFailure) {
       let parsed = try FlagParser(flags: flags, dashedWords: command.dashedWords).parse(words)
-      if !parsed.ignored.isEmpty { return "an unknown flag follows the arguments" }
       if named.isExample, !parsed.asksForHelp { try command.arity.check(parsed.arguments.count) }
       return nil
     } catch { return error.message }
@@ -68,6 +67,7 @@ private struct FlagWithGaps: AnyFlag {
   var takesValue: Bool { flag.takesValue }
   var placeholder: String { flag.placeholder }
   var ignoresEmptyValue: Bool { flag.ignoresEmptyValue }
+  var refusesEmptyValue: Bool { flag.refusesEmptyValue }
   var defaultText: String { flag.defaultText }
 
   func accepts(_ texts: [String]) -> Bool {

@@ -11,7 +11,7 @@ import Testing
     for meaning in Synonyms.meanings where meaning.words != ["help"] {
       let command = try #require(tree.command(meaning.words), "\(meaning.command)")
       #expect(command.words == meaning.words)
-      #expect(try FlagParser(for: command).parse(meaning.arguments).ignored.isEmpty)
+      #expect(throws: Never.self) { try FlagParser(for: command).parse(meaning.arguments) }
     }
   }
 

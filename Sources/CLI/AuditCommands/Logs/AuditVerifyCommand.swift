@@ -32,11 +32,11 @@ struct AuditVerifyCommand: Command {
   let arity = Arity.atLeast(1)
   let argumentKinds: [ArgumentKind] = [.file, .file, .file, .file]
   let sharedFlags: SharedFlags = [.client, .format]
-  private let keyFile = Flag<String>("key-file", "File with the key of the chain, if the device uses one.")
+  private let keyFile = Flag<String>("key-file", "File with the key of the chain, if the device uses one.").protecting
   private let anchor = Flag<[String]>(
     "anchor", "SEQ:HASH of an entry that the log must contain, as printed by an earlier run. Repeatable.")
   private let device = Flag<String>(
-    "device", "Audit device whose newest entry must be in the log. The command asks the server for that entry.")
+    "device", "Audit device whose newest entry must be in the log. The command asks the server for that entry.").protecting
   private let partial = Flag<Bool>(
     "partial", "Accept a log without its beginning, for example because old files were deleted.")
   private let nodes = Flag<Int64>(

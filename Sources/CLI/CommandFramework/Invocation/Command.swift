@@ -11,8 +11,7 @@ package protocol Command: Sendable {
   /// The rest of the help, in paragraphs.
   var details: String { get }
   var arity: Arity { get }
-  /// Whether arguments are `key=value` data. After the first argument, a word with a dash is then data, unless it names
-  /// a flag.
+  /// Whether arguments are `key=value` data. Data that begins with a dash must follow `--`.
   var takesData: Bool { get }
   var sharedFlags: SharedFlags { get }
   var flags: [any AnyFlag] { get }
@@ -32,7 +31,7 @@ extension Command {
 
   var allFlags: [any AnyFlag] { flags + sharedFlags.flags }
   var dashedWords: FlagParser.DashedWords {
-    !takesData ? .flags : self is any ForwardsFlags ? .forwarded : .flagsOrData
+    !takesData ? .flags : self is any ForwardsFlags ? .forwarded : .flagsAmongData
   }
 }
 

@@ -10,7 +10,7 @@ package protocol FlagValue: Sendable {
   init?(flagTexts: [String])
   /// The error message for an invalid text.
   static func errorMessage(_ text: String) -> String
-  /// Whether an empty value means that the flag is not set, as with `-ttl="$TTL"` and an unset variable.
+  /// Whether an empty value means that the flag is not set, as with `-increment="$TIME"` and an unset variable.
   static var ignoresEmptyValue: Bool { get }
   /// The default in the help; empty if the help shows none.
   var defaultText: String { get }
@@ -30,6 +30,15 @@ package struct Flag<Value: FlagValue>: Sendable {
   /// The environment variable that sets the flag.
   package let variable: String
   package let help: String
+  package private(set) var refusesEmptyValue: Bool = false
+
+  /// The same flag for a value that holds something back, such as a lifetime or a key for encryption. An unset variable
+  /// of a script must not lift that, so an empty value is an error.
+  package var protecting: Flag {
+    var flag = self
+    flag.refusesEmptyValue = true
+    return flag
+  }
 
   package init(
     _ name: String, aliases: [String] = [], default defaultValue: Value, variable: String = "", _ help: String
@@ -51,6 +60,7 @@ package protocol AnyFlag: Sendable {
   var takesValue: Bool { get }
   var placeholder: String { get }
   var ignoresEmptyValue: Bool { get }
+  var refusesEmptyValue: Bool { get }
   var defaultText: String { get }
   func accepts(_ texts: [String]) -> Bool
   func errorMessage(_ text: String) -> String

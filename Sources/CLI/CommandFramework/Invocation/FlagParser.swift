@@ -10,8 +10,8 @@ struct FlagParser {
   enum DashedWords {
     /// It must be a flag.
     case flags
-    /// It is a flag if it names one. Otherwise it is data.
-    case flagsOrData
+    /// It must be a flag, and stands among `key=value` data.
+    case flagsAmongData
     /// It belongs to another program.
     case forwarded
   }
@@ -31,12 +31,12 @@ struct FlagParser {
   struct Result {
     var texts: StringMap<[String]> = [:]
     var arguments: [String] = []
-    /// Words after the first argument that look like flags, but name none and are data.
-    var ignored: [String] = []
-    /// The names of the flags that have an empty value, including those that are not in `texts` for that reason.
-    var empty: StringSet = []
     var asksForHelp = false
   }
+
+  /// What word processors and web pages make of the dash of a flag.
+  private static let typographicDashes: [String] = ["\u{2010}", "\u{2011}", "\u{2013}", "\u{2014}", "\u{2212}"]
+  private static let dataAdvice: String = "Data that begins with a dash must follow \"--\""
 
   /// The word without its dashes and its value.
   static func name(in word: String) -> String {
@@ -53,6 +53,9 @@ struct FlagParser {
         break
       }
       guard word.hasPrefix("-"), word.utf8.count > 1 else {
+        if dashedWords == .flagsAmongData, !result.arguments.isEmpty, Self.typographicDashes.contains(where: word.hasPrefix) {
+          throw .local("argument \(result.arguments.count + 1) begins with a typographic dash. A flag needs \"-\". \(Self.dataAdvice)")
+        }
         result.arguments.append(word)
         if dashedWords == .forwarded {
           result.arguments += rest
@@ -64,12 +67,13 @@ struct FlagParser {
       let equals = body.utf8.firstIndex(of: UInt8(ascii: "="))
       let name = Self.name(in: word)
       guard let flag = flags[name] else {
-        let mayBeData = dashedWords == .flagsOrData && !result.arguments.isEmpty
+        let mayBeData = dashedWords == .flagsAmongData && !result.arguments.isEmpty
         if name == "h" || name == "help", equals == nil || !mayBeData {
           result.asksForHelp = true
         } else if mayBeData {
-          result.arguments.append(word)
-          result.ignored.append(word)
+          // Without "=", the word can be a secret that a space has parted from its name.
+          let shown = equals == nil ? "argument \(result.arguments.count + 1)" : "-\(name)"
+          throw .local("flag provided but not defined: \(shown). \(Self.dataAdvice)").caused(by: .unknownFlag(name))
         } else if name.isEmpty || name.hasPrefix("-") {
           throw .local("bad flag syntax: \(word)")
         } else {
@@ -84,7 +88,7 @@ struct FlagParser {
         text = "true"
       } else if let next = rest.popFirst() {
         // After `-field $UNSET`, the flag would take the next pair, and the request would lack it.
-        if flag.name == OutputFlags.field.name, dashedWords == .flagsOrData, next.utf8.contains(UInt8(ascii: "=")),
+        if flag.name == OutputFlags.field.name, dashedWords == .flagsAmongData, next.utf8.contains(UInt8(ascii: "=")),
           !result.arguments.isEmpty || next.hasPrefix("-")
         {
           throw .local("flag needs an argument: -\(name). If the name of the field contains \"=\", use -\(name)=NAME")
@@ -93,7 +97,10 @@ struct FlagParser {
       } else {
         throw .local("flag needs an argument: -\(name)")
       }
-      if text.isEmpty { result.empty.insert(flag.name) }
+      // "$A,$B" leaves only its comma.
+      if flag.refusesEmptyValue, text.utf8.allSatisfy(" \t\r\n,".utf8.contains) {
+        throw .local("The value of -\(flag.name) is empty. Nothing was done. Give it a value, or omit the flag.")
+      }
       if text.isEmpty && flag.ignoresEmptyValue { continue }
       let texts = result.texts[flag.name, default: []] + [text]
       guard flag.accepts(texts) else {

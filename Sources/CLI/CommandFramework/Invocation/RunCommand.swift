@@ -70,20 +70,8 @@ struct CommandProgram {
   private func show(_ hint: Hint) { environment.writeError(hint.line(programName: programName)) }
 
   private func check(_ parsed: FlagParser.Result, for command: any Command) throws(CommandFailure) {
-    if !parsed.ignored.isEmpty {
-      environment.writeError(
-        "Command flags must be provided before positional arguments. The following arguments will not be parsed as "
-          + "flags: [\(parsed.ignored.joined(separator: ","))]", color: .yellow)
-      let names = command.allFlags.map(\.name)
-      let nearest = parsed.ignored.compactMap { NearestWord.to(FlagParser.name(in: $0), among: names) }.first
-      if showsHints, let nearest { show(Hint(text: "Did you mean -\(nearest)? As typed, the word is sent as data.")) }
-    }
     do { try command.arity.check(parsed.arguments.count) } catch { throw error.caused(by: .wrongArguments) }
     try (command as? any RequiresSelection)?.checkSelection(parsed)
-    // An unset variable in one of these makes a command print the secrets that the flag was to hold back.
-    for name in [ClientFlags.wrapTTL.name, OutputFlags.field.name] where showsHints && parsed.empty.contains(name) {
-      environment.writeError("WARNING! -\(name) is empty, so it has no effect.", color: .yellow)
-    }
     try EnvironmentVariables.check(environment, for: command.allFlags.filter { parsed.texts[$0.name] == nil })
   }
 

@@ -32,13 +32,14 @@ struct OperatorGenerateRootCommand: Command {
     "decode", "Encoded token to decode; \"-\" reads it from standard input. Needs -otp.")
   private let makeOTP = Flag<Bool>("generate-otp", "Generate and print a one-time password.")
   private let otp = Flag<String>("otp", "One-time password for -init and -decode.")
-  private let pgpKey = Flag<String>("pgp-key", "PGP public key that encrypts the token, instead of an OTP.")
+  private let pgpKey = Flag<String>("pgp-key", "PGP public key that encrypts the token, instead of an OTP.").protecting
   var flags: [any AnyFlag] {
     [initiate, cancel, status, nonce, drToken, recoveryToken, decode, makeOTP, otp, pgpKey]
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     if call[drToken] && call[recoveryToken] { throw .local("-dr-token and -recovery-token cannot be used together") }
+    if call.isSet(pgpKey) { try OperatorFlags.requireInit(for: pgpKey, call) }
     let output = try call.output()
     let client = try call.client()
     let base =
@@ -66,7 +67,6 @@ struct OperatorGenerateRootCommand: Command {
       }
       return show(state, output)
     }
-    OperatorFlags.warnWithoutInit(of: pgpKey, call)
     if call[status] { return show(try rootGeneration.status(), output) }
     // With the nonce, an unseal key can be entered without permission to read the attempt.
     var currentNonce = call[nonce]

@@ -20,12 +20,12 @@ struct OperatorInitCommand: Command {
   private let keyThreshold = Flag<Int64>(
     "key-threshold", aliases: ["t"], default: 3, "Number of unseal keys that are needed to unseal the server.")
   private let pgpKeys = OperatorFlags.pgpKeys
-  private let rootKey = Flag<String>("root-token-pgp-key", "PGP public key that encrypts the root token.")
+  private let rootKey = Flag<String>("root-token-pgp-key", "PGP public key that encrypts the root token.").protecting
   private let recoveryShares = Flag<Int64>(
     "recovery-shares", default: 5, "Number of recovery keys to create, if the server uses auto-unseal.")
   private let recoveryThreshold = Flag<Int64>(
     "recovery-threshold", default: 3, "Number of recovery keys that an operation needs.")
-  private let recoveryKeys = Flag<[String]>("recovery-pgp-keys", "PGP public keys that encrypt the recovery keys.")
+  private let recoveryKeys = Flag<[String]>("recovery-pgp-keys", "PGP public keys that encrypt the recovery keys.").protecting
   private let recoveryUnseal = Flag<Bool>(
     "recovery-keys-unseal",
     "The recovery keys can also unseal the server if all its seals are lost. Then enough of them can also decrypt a "

@@ -53,6 +53,9 @@ struct OperatorRekeyCommand: Command {
   init(name: Name) { self.name = name }
 
   func run(_ call: Invocation) throws(CommandFailure) {
+    if call.isSet(pgpKeys) { try OperatorFlags.requireInit(for: pgpKeys, call) }
+    if call[backup] { try OperatorFlags.requireInit(for: backup, call) }
+    if call.isSet(recoveryUnseal) { try OperatorFlags.requireInit(for: recoveryUnseal, call) }
     let output = try call.output()
     let base: String
     switch call[target] {
@@ -79,9 +82,6 @@ struct OperatorRekeyCommand: Command {
       return output.data(backup)
     }
     if call[initiate] { return try begin(call, output, base, attempt) }
-    OperatorFlags.warnWithoutInit(of: pgpKeys, call)
-    OperatorFlags.warnWithoutInit(of: backup, call)
-    OperatorFlags.warnWithoutInit(of: recoveryUnseal, call)
     if call[cancel] {
       var request = APIRequest("DELETE", "\(base)/\(area)")
       if call.isSet(nonce) { request.body = JSONText(["nonce": .string(call[nonce])] as JSONObject).bytes }

@@ -6,9 +6,9 @@ internal import Primitives
 /// Flags that several operator commands share.
 enum OperatorFlags {
   static var pgpKeys: Flag<[String]> {
-    Flag("pgp-keys", "PGP public keys that encrypt the new keys: files or base64, separated by commas.")
+    Flag<[String]>("pgp-keys", "PGP public keys that encrypt the new keys: files or base64, separated by commas.").protecting
   }
-  static var nonce: Flag<String> { Flag("nonce", "Nonce of the operation that the key is meant for.") }
+  static var nonce: Flag<String> { Flag<String>("nonce", "Nonce of the operation that the key is meant for.").protecting }
   static var initiate: Flag<Bool> { Flag("init", "Start the operation.") }
   static var cancel: Flag<Bool> { Flag("cancel", "Cancel the operation.") }
   static var status: Flag<Bool> { Flag("status", "Show the progress of the operation.") }
@@ -35,10 +35,12 @@ enum OperatorFlags {
     return keys
   }
 
-  /// For a flag that protects the result of an operation, in a step after its start.
-  static func warnWithoutInit<Value>(of flag: Flag<Value>, _ call: Invocation) {
-    guard call.isSet(flag) else { return }
-    call.warn("WARNING! -\(flag.name) has no effect without -init: the operation keeps the settings of its start.")
+  /// For a flag that protects the result of an operation. A later step cannot add that protection.
+  static func requireInit(for flag: any AnyFlag, _ call: Invocation) throws(CommandFailure) {
+    if call[initiate] { return }
+    throw .local(
+      "-\(flag.name) needs -init, because an operation keeps the settings of its start. Omit it, or use -cancel and "
+        + "start again")
   }
 }
 

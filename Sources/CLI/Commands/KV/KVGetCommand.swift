@@ -21,7 +21,7 @@ struct KVGetCommand: Command {
   let argumentKinds: [ArgumentKind] = [.secret]
   let sharedFlags: SharedFlags = [.client, .format, .field]
   private let mount = KVFlags.mount
-  private let version = Flag<Int64>("version", default: 0, "Version to read, if the engine is versioned.")
+  private let version = Flag<Int64>("version", default: 0, "Version to read. The engine must be versioned.")
   var flags: [any AnyFlag] { [mount, version] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -31,11 +31,9 @@ struct KVGetCommand: Command {
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0), isExact: true)
     let path = target.api("data")
     var query: [(name: String, value: String)] = []
-    if target.isVersioned && call[version] > 0 {
-      query.append(("version", String(call[version])))
-    } else if call[version] != 0 {
-      let cause = target.isVersioned ? "is negative" : "has no effect on KV Version 1"
-      call.advise("WARNING! -version \(cause), so the current value is read.")
+    if let number = try KVFlags.number(version, call) {
+      guard target.isVersioned else { throw .local("-version is not supported on KV Version 1") }
+      query.append(("version", String(number)))
     }
     let secret = try call.attempt("Error reading \(path)") { () throws(APIError) in
       try client.read(path, query: query)

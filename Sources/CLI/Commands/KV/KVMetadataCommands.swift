@@ -59,13 +59,13 @@ private struct KVMetadataFlags {
   let casRequired = Flag<Bool>(
     "cas-required", "Require check-and-set: refuse writes that do not name the current version.")
   let maxVersions = Flag<Int64>("max-versions", default: -1, "Number of versions to keep.")
-  let deleteAfter = Flag<TimeSpan>("delete-version-after", "Delete versions at this age.")
+  let deleteAfter = Flag<TimeSpan>("delete-version-after", "Delete versions at this age.").protecting
   let custom = Flag<KeyValueFlag>("custom-metadata", "Custom metadata, as KEY=VALUE. Repeatable.")
   var all: [any AnyFlag] { [mount, casRequired, maxVersions, deleteAfter, custom] }
 
-  func body(_ call: Invocation) -> JSONObject {
+  func body(_ call: Invocation) throws(CommandFailure) -> JSONObject {
     var body = JSONObject()
-    if let count = call.given(maxVersions), count >= 0 { body["max_versions"] = .int(count) }
+    if let count = try KVFlags.number(maxVersions, call) { body["max_versions"] = .int(count) }
     if let required = call.given(casRequired) { body["cas_required"] = .bool(required) }
     if let age = call.given(deleteAfter) { body["delete_version_after"] = .string(age.goDescription) }
     if let entries = call.given(custom)?.entries {
@@ -94,9 +94,8 @@ struct KVMetadataPutCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let path = try KVMetadata.path(call, client, call[settings.mount])
-    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try client.put(path, settings.body(call))
-    }
+    let body = try settings.body(call)
+    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.put(path, body) }
     try output.written(secret, path)
   }
 }
@@ -121,7 +120,7 @@ struct KVMetadataPatchCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let path = try KVMetadata.path(call, client, call[settings.mount])
-    var body = settings.body(call)
+    var body = try settings.body(call)
     if call.isSet(remove) {
       var custom = body["custom_metadata"]?.objectValue ?? [:]
       for name in call[remove] { custom[name] = .null }

@@ -53,7 +53,7 @@ struct KVPatchCommand: Command {
   private func patch(
     _ call: Invocation, _ client: APIClient, _ path: String, _ data: JSONObject, allowsRewrite: Bool
   ) throws(CommandFailure) -> Secret? {
-    let options = KVFlags.options(cas, call)
+    let options = try KVFlags.options(cas, call)
     var needsRewrite = false
     var wasDenied = false
     var isMissing = false

@@ -121,10 +121,15 @@ package enum KVFlags {
   package static var versions: Flag<[String]> { Flag("versions", "Version numbers, separated by commas. Repeatable.") }
 
   /// The `options` of a write to a versioned engine.
-  static func options(_ cas: Flag<Int64>, _ call: Invocation) -> JSONObject {
-    if call[cas] >= 0 { return ["cas": .int(call[cas])] }
-    if call[cas] != cas.defaultValue { call.warn("WARNING! A negative -cas has no effect: the write is not checked.") }
-    return [:]
+  static func options(_ cas: Flag<Int64>, _ call: Invocation) throws(CommandFailure) -> JSONObject {
+    try number(cas, call).map { ["cas": .int($0)] } ?? [:]
+  }
+
+  /// Nil for the flag's default, which means that it is not set.
+  static func number(_ flag: Flag<Int64>, _ call: Invocation) throws(CommandFailure) -> Int64? {
+    if call[flag] == flag.defaultValue { return nil }
+    if call[flag] < 0 { throw .local("-\(flag.name) cannot be negative. Give another number, or omit the flag") }
+    return call[flag]
   }
 
   /// Accepts `1,2` and repeated flags.

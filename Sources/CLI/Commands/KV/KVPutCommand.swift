@@ -31,14 +31,15 @@ struct KVPutCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     if call.arguments.count == 1 { throw .local("Must supply data") }
+    let options = try KVFlags.options(cas, call)
     let data = try DataArguments.parse(call.arguments.dropFirst(), call.environment)
     let client = try call.client()
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
     let path = target.api("data")
     var body = data
     if target.isVersioned {
-      body = ["data": .object(data), "options": .object(KVFlags.options(cas, call))]
-    } else if call[cas] != cas.defaultValue {
+      body = ["data": .object(data), "options": .object(options)]
+    } else if !options.isEmpty {
       try requireAbsence(of: path, call, client)
     }
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in

@@ -5,8 +5,8 @@ internal import Primitives
 /// The flags for mounting and tuning.
 struct MountFlags {
   let description = Flag<String>("description", "Description of the mount.")
-  let defaultTTL = Flag<TimeSpan>("default-lease-ttl", "Default TTL of leases and tokens.")
-  let maxTTL = Flag<TimeSpan>("max-lease-ttl", "Maximum TTL of leases and tokens.")
+  let defaultTTL = Flag<TimeSpan>("default-lease-ttl", "Default TTL of leases and tokens.").protecting
+  let maxTTL = Flag<TimeSpan>("max-lease-ttl", "Maximum TTL of leases and tokens.").protecting
   let requestKeys = Flag<[String]>(
     "audit-non-hmac-request-keys", "Request field that audit logs contain unhashed. Repeatable.")
   let responseKeys = Flag<[String]>(
@@ -42,9 +42,9 @@ struct MountFlags {
   let tokenType = Flag<String>(
     "token-type", "Type of the issued tokens: \"default-service\", \"default-batch\", \"service\" or \"batch\".")
   let lockoutThreshold = Flag<Int64>("user-lockout-threshold", default: 0, "Failed logins before a user is locked out.")
-  let lockoutDuration = Flag<TimeSpan>("user-lockout-duration", "Duration of a lockout.")
+  let lockoutDuration = Flag<TimeSpan>("user-lockout-duration", "Duration of a lockout.").protecting
   let lockoutReset = Flag<TimeSpan>(
-    "user-lockout-counter-reset-duration", "Time after which failed logins are no longer counted.")
+    "user-lockout-counter-reset-duration", "Time after which failed logins are no longer counted.").protecting
   let lockoutDisable = Flag<Bool>("user-lockout-disable", "Disable user lockout.")
 
   var auth: [any AnyFlag] { [tokenType, lockoutThreshold, lockoutDuration, lockoutReset, lockoutDisable] }

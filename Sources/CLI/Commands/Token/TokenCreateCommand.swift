@@ -16,10 +16,10 @@ struct TokenCreateCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format, .field]
   private let id = Flag<String>("id", "Value of the token. Only root tokens can set it. Random by default.")
   private let displayName = Flag<String>("display-name", "Name of the token in lists and logs.")
-  private let ttl = Flag<TimeSpan>("ttl", "TTL of the token. It can be renewed.")
-  private let maxTTL = Flag<TimeSpan>("explicit-max-ttl", "Maximum lifetime of the token, including renewals.")
+  private let ttl = Flag<TimeSpan>("ttl", "TTL of the token. It can be renewed.").protecting
+  private let maxTTL = Flag<TimeSpan>("explicit-max-ttl", "Maximum lifetime of the token, including renewals.").protecting
   private let period = Flag<TimeSpan>(
-    "period", "Create a periodic token, which never expires if it is renewed within this time.")
+    "period", "Create a periodic token, which never expires if it is renewed within this time.").protecting
   private let renewable = Flag<Bool>("renewable", default: true, "Whether the token can be renewed.")
   private let orphan = Flag<Bool>("orphan", "Create the token without a parent. With -role, the role decides.")
   private let noDefault = Flag<Bool>("no-default-policy", "Do not add the policy \"default\".")
@@ -28,8 +28,8 @@ struct TokenCreateCommand: Command {
   private let role = Flag<String>("role", "Token role to use.")
   private let type = Flag<String>("type", default: "service", "Type of the token: \"service\" or \"batch\".")
   private let metadata = Flag<KeyValueFlag>("metadata", "Metadata for audit logs, as KEY=VALUE. Repeatable.")
-  private let policies = Flag<[String]>("policy", "Policy of the token. Repeatable.")
-  private let alias = Flag<String>("entity-alias", "Entity alias of the token. Needs -role.")
+  private let policies = Flag<[String]>("policy", "Policy of the token. Repeatable.").protecting
+  private let alias = Flag<String>("entity-alias", "Entity alias of the token. Needs -role.").protecting
   var flags: [any AnyFlag] {
     [
       id, displayName, ttl, maxTTL, period, renewable, orphan, noDefault, uses, role, type, metadata, policies, alias,
@@ -38,6 +38,7 @@ struct TokenCreateCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
+    if call[uses] < 0 { throw .local("-use-limit cannot be negative. Give a number of requests, or omit the flag") }
     var body = JSONObject()
     func texts(_ flag: Flag<String>, _ name: String) {
       if let text = call.given(flag), !text.isEmpty { body[name] = .string(text) }
@@ -59,7 +60,6 @@ struct TokenCreateCommand: Command {
     if call[orphan] { body["no_parent"] = true }
     if call[noDefault] { body["no_default_policy"] = true }
     if call[uses] > 0 { body["num_uses"] = .int(call[uses]) }
-    if call[uses] < 0 { call.warn("WARNING! A negative -use-limit has no effect: it does not limit the token.") }
     // Batch tokens cannot be renewed, so the default of `-renewable` does not apply to them.
     if call.isSet(renewable) || call[type] != "batch" { body["renewable"] = .bool(call[renewable]) }
     body["type"] = .string(call[type])

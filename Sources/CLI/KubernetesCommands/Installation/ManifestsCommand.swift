@@ -10,7 +10,7 @@ struct ManifestsCommand: Command {
   private static let namespace = Flag<[String]>(
     "namespace",
     "Namespaces to serve, separated by commas, instead of the whole cluster. Needs -serve. Stop the original operator first."
-  )
+  ).protecting
   private static let serve = Flag<[String]>(
     "serve",
     "Whose resources to serve, separated by commas: vso (Vault Secrets Operator), eso (External Secrets Operator). By default, both."

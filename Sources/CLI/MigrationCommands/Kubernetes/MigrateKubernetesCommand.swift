@@ -67,7 +67,7 @@ struct MigrateKubernetesCommand: Command {
     Only these namespaces, separated by commas. By default all but kube-system and coffer, whose Secrets are \
     needed before Coffer runs.
     """)
-  private let omitted = Flag<[String]>("skip", "A NAMESPACE or NAMESPACE/NAME to leave out. Repeatable.")
+  private let omitted = Flag<[String]>("skip", "A NAMESPACE or NAMESPACE/NAME to leave out. Repeatable.").protecting
   private let helm = Flag<Bool>(
     "helm",
     """

@@ -50,7 +50,7 @@ def fields(terminal, path):
 
 
 def test_a_flag_counts_wherever_it_stands(terminal):
-    done = terminal.run("kv", "-mount", "secret", "put", "flags", "a=1", "-format=json", "-Xmx=1g", "--", "-cas=7")
+    done = terminal.run("kv", "-mount", "secret", "put", "flags", "a=1", "-format=json", "--", "-Xmx=1g", "-cas=7")
     assert json.loads(done.stdout)["data"]["version"] == 1
     terminal.run("kv", "put", "secret/flags", "a=2", "-cas=0", status=2)
     assert fields(terminal, "secret/flags") == {"a": "1", "-Xmx": "1g", "-cas": "7"}

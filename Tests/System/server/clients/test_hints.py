@@ -134,7 +134,7 @@ def test_a_script_for_vault_gets_no_hints(root, terminal, tmp_path):
         "kv put secret/quiet b=1",
         "kv undelete -versions=9 secret/quiet",
         "kv delete secret/quiet",
-        "kv get -field= secret/quiet",
+        "kv get secret/quiet",
         "policy write quiet grant.hcl",
     ):
         assert as_vault(root, tmp_path, *command.split()).stderr == ""
@@ -142,13 +142,6 @@ def test_a_script_for_vault_gets_no_hints(root, terminal, tmp_path):
     with pytest.raises(subprocess.CalledProcessError) as refusal:
         as_vault(root, tmp_path, "policy", "write", "quiet", "deny.hcl")
     assert "protects nothing" in refusal.value.stderr
-
-
-@pytest.mark.parametrize("flag", ["-wrap-ttl", "-field"])
-def test_an_empty_flag_that_holds_secrets_back_gets_a_warning(terminal, flag):
-    terminal.run("kv", "put", "secret/shown", "a=value")
-    done = terminal.run("kv", "get", flag + "=", "secret/shown")
-    assert done.stderr == f"WARNING! {flag} is empty, so it has no effect.\n" and "value" in done.stdout
 
 
 def test_the_doctor_names_a_token_that_has_ended(root, terminal):

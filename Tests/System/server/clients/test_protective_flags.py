@@ -100,20 +100,14 @@ def test_field_does_not_swallow_data_or_flags(root, terminal):
 @pytest.mark.parametrize(
     ("line", "status", "warning"),
     [
-        ("kv get -version=1 plain/warned", 0, "-version has no effect"),
-        ("kv put -cas=-2 secret/unchecked v=1", 0, "negative -cas"),
         ("kv cp secret/guarded plain/unguarded", 0, "lacks these: cas_required"),
-        ("token create -use-limit=-1", 0, "negative -use-limit"),
         ("token create -orphan -role=child", 0, "no_parent has no effect"),
         ("secrets enable -path=sealed -seal-wrap kv", 0, "seal_wrap has no effect"),
         ("secrets enable -path=old -options=max_versions=3 kv", 0, "max_versions has no effect"),
         ("auth tune -options=max_lease_ttl=1h userpass", 0, "max_lease_ttl has no effect"),
-        ("operator generate-root -status -pgp-key=a.asc", 0, "-pgp-key has no effect"),
-        ("operator rekey -pgp-keys=a.asc KEY", 1, "-pgp-keys has no effect"),
     ],
 )
 def test_commands_warn_of_flags_without_effect(root, terminal, line, status, warning):
-    root.write("plain/warned", v="1")
     root.write("auth/token/roles/child", orphan=False)
     root.write("secret/metadata/guarded", cas_required=True)
     root.answer("POST", "secret/data/guarded", {"data": {"v": "1"}, "options": {"cas": 0}})

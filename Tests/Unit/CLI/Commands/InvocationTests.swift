@@ -51,12 +51,13 @@ import Testing
     #expect(fixture.output == "b")
   }
 
-  @Test func onlyTheNamesOfFlagsAreFlagsAfterData() {
+  @Test func dataWithADashFollowsTheSeparator() {
     fixture.on("PUT /v1/x", 204)
-    #expect(fixture.run("write", "x", "-wrap-ttl", "1m", "-Xmx=1g", "a=b", "--", "-format=json") == 0)
+    #expect(fixture.run("write", "x", "-wrap-ttl", "1m", "a=b", "--", "-Xmx=1g", "-format=json") == 0)
     #expect(fixture.body(0) == #"{"-Xmx":"1g","-format":"json","a":"b"}"#)
     #expect(fixture.header("X-Vault-Wrap-TTL") == "1m0s")
-    #expect(fixture.errors.contains("The following arguments will not be parsed as flags: [-Xmx=1g]"))
+    #expect(fixture.run("write", "x", "-Xmx=1g", "a=b") == 1)
+    #expect(fixture.errors.contains("flag provided but not defined: -Xmx."))
   }
 
   @Test func selectingFlagsExist() {
@@ -127,11 +128,11 @@ import Testing
     #expect(fixture.run("read", token.replacing("hvs.x", with: "/a/b/")) == 0)
   }
 
-  @Test func emptyDurationsAreNotSent() {
-    fixture.on("POST /v1/auth/token/create", 200, #"{"auth":{"client_token":"t"}}"#).on(
+  @Test func anEmptyDurationThatProtectsNothingIsNotSet() {
+    fixture.on("PUT /v1/auth/token/renew-self", 200, #"{"auth":{"client_token":"t"}}"#).on(
       "POST /v1/sys/mounts/a/tune", 204)
-    #expect(fixture.run("token", "create", "-ttl=") == 0)
-    #expect(!fixture.body(0).contains("ttl"))
+    #expect(fixture.run("token", "renew", "-increment=") == 0)
+    #expect(fixture.body(0) == #"{"increment":0}"#)
     #expect(fixture.run("secrets", "tune", "-default-lease-ttl=system", "a") == 0)
     #expect(fixture.body(1) == #"{"default_lease_ttl":"system"}"#)
   }

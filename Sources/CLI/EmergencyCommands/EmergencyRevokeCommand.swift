@@ -43,7 +43,7 @@ struct EmergencyRevokeCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let given = try call.client()
-    let named = try KVPath(call, given, mount: call[mount], argument: call.argument(0))
+    let named = try KVPath(changing: call.argument(0), mount: call[mount], call, given)
     let (target, client) = try call.attempt("Error finding the namespace of the secret") { () throws(APIError) in
       try named.inOwnNamespace(given)
     }

@@ -31,7 +31,14 @@ private struct KVTransfer {
         &policy)
       if isTree { KVTree(root: source, client: client).require(below: Self.folder(source), &policy) }
     }
+    try source.refuseAPISpelling(of: isTree(call, source) ? Self.folder(source) : source.key, call, client)
     let pairs = try pairs(call, client, source, destination)
+    if isTree(call, source) || Self.isFolder(call.argument(1)) {
+      try destination.refuseAPISpelling(of: Self.folder(destination), call, client)
+    }
+    if !destination.key.isEmpty {
+      for (_, key) in pairs { try destination.refuseAPISpelling(of: key, call, client) }
+    }
     let isInPlace = isInPlace(call, source, destination)
     var done: [JSONValue] = []
     for (index, (from, to)) in pairs.enumerated() {
@@ -56,6 +63,7 @@ private struct KVTransfer {
       if output.isTable { output.line("\(old) -> \(new)") }
       done.append(["source": .string(old), "destination": .string(new)])
     }
+    if done.isEmpty { throw .remote("Nothing was changed: no secret below \(source.address) has a current value") }
     if !output.isTable { return output.structured(.array(done)) }
     if call[dryRun] { return output.line("Nothing was written.") }
     output.line("Success! \(removes ? "Moved" : "Copied") \(done.count) secret\(done.count == 1 ? "" : "s").")

@@ -24,19 +24,21 @@ struct KVDeleteCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let numbers = try KVFlags.numbers(call[versions]) as JSONValue
-    if call.isSet(versions), numbers == [] {
+    let numbers = try KVFlags.numbers(call[versions])
+    if call.isSet(versions), numbers.isEmpty {
       throw .local("No versions provided, use the \"-versions\" flag to specify the version to delete.")
     }
-    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let target = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
     let path = target.api("data")
     let selectsVersions = call.isSet(versions)
     // The engine would delete the only value, for good.
     if selectsVersions, !target.isVersioned { throw .local("-versions is not supported on KV Version 1") }
-    let secret = try call.attempt("Error deleting \(path)") { () throws(APIError) in
+    let (secret, isUnchanged) = try call.attempt("Error deleting \(path)") { () throws(APIError) in
       selectsVersions
-        ? try call.askingForHints(client).put(target.api("delete"), ["versions": numbers]) : try client.delete(path)
+        ? try call.askingForHints(client).change(KVVersions.request(target.api("delete"), numbers))
+        : try client.change(APIRequest("DELETE", path))
     }
+    if isUnchanged { return try target.reportUnchanged(versions: numbers, call, client) }
     try output.deleted(secret, path)
   }
 }
@@ -46,7 +48,8 @@ struct KVUndeleteCommand: Command {
   let synopsis = "Restore deleted versions of a secret"
   let usage = "KEY"
   let details = """
-    Restores deleted versions, unless they were destroyed. Warns of versions that it cannot restore.
+    Restores deleted versions, unless they were destroyed. Fails if it restores nothing because a
+    version is destroyed or does not exist.
 
         $ coffer kv undelete -versions=3 secret/app
     """
@@ -84,23 +87,28 @@ struct KVDestroyCommand: Command {
 }
 
 private enum KVVersions {
+  static func request(_ path: String, _ numbers: [Int64]) -> APIRequest {
+    APIRequest("PUT", path, body: ["versions": .array(numbers.map { .int($0) })])
+  }
+
   static func change(
     _ call: Invocation, area: String, mount: String, versions: [String]
   ) throws(CommandFailure) {
     let output = try call.output()
-    let numbers = try KVFlags.numbers(versions) as JSONValue
-    if numbers == [] {
+    let numbers = try KVFlags.numbers(versions)
+    if numbers.isEmpty {
       throw .local("No versions provided, use the \"-versions\" flag to specify the version to \(area).")
     }
     let client = try call.client()
-    let target = try KVPath(call, client, mount: mount, argument: call.argument(0))
+    let target = try KVPath(changing: call.argument(0), mount: mount, call, client)
     guard target.isVersioned else {
       throw .local("\(area.prefix(1).uppercased())\(area.dropFirst()) not supported on KV Version 1")
     }
     let path = target.api(area)
-    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
-      try call.askingForHints(client).put(path, ["versions": numbers])
+    let (secret, isUnchanged) = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
+      try call.askingForHints(client).change(request(path, numbers))
     }
+    if isUnchanged { return try target.reportUnchanged(versions: numbers, restores: area == "undelete", call, client) }
     try output.written(secret, path)
   }
 }

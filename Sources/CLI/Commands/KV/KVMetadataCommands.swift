@@ -3,12 +3,11 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-private enum KVMetadata {
-  /// The metadata path of a secret. Fails if the engine has no metadata.
-  static func path(_ call: Invocation, _ client: APIClient, _ mount: String) throws(CommandFailure) -> String {
-    let target = try KVPath(call, client, mount: mount, argument: call.argument(0))
-    guard target.isVersioned else { throw .local("Metadata not supported on KV Version 1") }
-    return target.api("metadata")
+extension KVPath {
+  /// Fails if the engine has no metadata.
+  fileprivate func metadataPath() throws(CommandFailure) -> String {
+    guard isVersioned else { throw .local("Metadata not supported on KV Version 1") }
+    return api("metadata")
   }
 }
 
@@ -30,7 +29,7 @@ struct KVMetadataGetCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let path = try KVMetadata.path(call, client, call[mount])
+    let path = try KVPath(call, client, mount: call[mount], argument: call.argument(0)).metadataPath()
     let secret = try call.attempt("Error reading \(path)") { () throws(APIError) in try client.read(path) }
     guard let secret else { throw .remote("No value found at \(path)") }
     if secret.data == nil && secret.wrapInfo == nil {
@@ -93,7 +92,7 @@ struct KVMetadataPutCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let path = try KVMetadata.path(call, client, call[settings.mount])
+    let path = try KVPath(changing: call.argument(0), mount: call[settings.mount], call, client).metadataPath()
     let body = try settings.body(call)
     let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.put(path, body) }
     try output.written(secret, path)
@@ -119,7 +118,7 @@ struct KVMetadataPatchCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let path = try KVMetadata.path(call, client, call[settings.mount])
+    let path = try KVPath(changing: call.argument(0), mount: call[settings.mount], call, client).metadataPath()
     var body = try settings.body(call)
     if call.isSet(remove) {
       var custom = body["custom_metadata"]?.objectValue ?? [:]
@@ -151,8 +150,12 @@ struct KVMetadataDeleteCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let path = try KVMetadata.path(call, client, call[mount])
-    let secret = try call.attempt("Error deleting \(path)") { () throws(APIError) in try client.delete(path) }
+    let target = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
+    let path = try target.metadataPath()
+    let (secret, isUnchanged) = try call.attempt("Error deleting \(path)") { () throws(APIError) in
+      try client.change(APIRequest("DELETE", path))
+    }
+    if isUnchanged { return try target.reportUnchanged(call, client) }
     try output.deleted(secret, path)
   }
 }

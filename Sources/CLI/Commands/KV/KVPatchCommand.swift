@@ -38,7 +38,7 @@ struct KVPatchCommand: Command {
     var data = try DataArguments.parse(call.arguments.dropFirst(), call.environment)
     for name in call[remove] { data[name] = .null }
     let client = try call.client()
-    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let target = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
     guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for patch support") }
     let path = target.api("data")
     let secret: Secret?

@@ -133,17 +133,13 @@ package enum KVFlags {
   }
 
   /// Accepts `1,2` and repeated flags.
-  package static func numbers(_ texts: [String]) -> [String] {
-    texts.flatMap { $0.split(separator: ",") }.map { Invocation.trimmed(String($0)) }.filter { !$0.isEmpty }
-  }
-
-  package static func numbers(_ texts: [String]) throws(CommandFailure) -> JSONValue {
-    var values: [JSONValue] = []
-    for text in numbers(texts) as [String] {
+  static func numbers(_ texts: [String]) throws(CommandFailure) -> [Int64] {
+    var numbers: [Int64] = []
+    for text in texts.flatMap({ $0.split(separator: ",") }).map({ Invocation.trimmed(String($0)) }) where !text.isEmpty {
       guard let number = Int64(text) else { throw .local("invalid version \"\(text)\"") }
-      values.append(.int(number))
+      numbers.append(number)
     }
-    return .array(values)
+    return numbers
   }
 }
 

@@ -34,7 +34,7 @@ struct KVPutCommand: Command {
     let options = try KVFlags.options(cas, call)
     let data = try DataArguments.parse(call.arguments.dropFirst(), call.environment)
     let client = try call.client()
-    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let target = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
     let path = target.api("data")
     var body = data
     if target.isVersioned {

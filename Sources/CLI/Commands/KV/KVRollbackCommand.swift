@@ -26,7 +26,7 @@ struct KVRollbackCommand: Command {
     guard let requestedVersion = call.given(version) else { throw .local("Version flag must be specified") }
     if requestedVersion <= 0 { throw .local("Invalid value \(requestedVersion) for the version flag") }
     let client = try call.client()
-    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let target = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
     guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for rollback support") }
     let path = target.api("data")
     try call.showPolicy { $0.allow(.read, .create, .update, path: path) }

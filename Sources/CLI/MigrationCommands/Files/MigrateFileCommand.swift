@@ -56,11 +56,14 @@ struct MigrateFileCommand: Command {
       if let member = values.members.first(where: { $0.value.objectValue == nil }) {
         throw .local("\(file): with -each, every member must be an object, but \(member.name) is none")
       }
+      try root.refuseAPISpelling(ofFolderWith: values.names, call, client)
       for (index, member) in values.members.enumerated() {
         call.environment.showProgress("Importing", done: index, of: values.count)
         try writer.write(member.value.objectValue ?? [:], to: folder + member.name)
       }
-    case .values(let values, _): try writer.write(values, to: root.key)
+    case .values(let values, _):
+      try root.refuseAPISpelling(of: root.key, call, client)
+      try writer.write(values, to: root.key)
     case .passwords(let export):
       var paths = ItemPaths()
       for (index, item) in export.items.enumerated() {

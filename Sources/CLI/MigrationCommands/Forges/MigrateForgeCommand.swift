@@ -44,7 +44,7 @@ struct MigrateForgeCommand: Command {
     }
     if StringSet(names).count != names.count { throw .local("A name is there twice") }
     let client = try call.client()
-    let root = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let root = try KVPath(changing: call.argument(0), mount: call[mount], call, client)
     guard let app = root.key.split(separator: "/").first else { throw .local("KEY must name a secret") }
     if !root.isVersioned && !call[force] {
       throw .local("\(root.mount)/ has version 1 of the engine, which cannot protect existing secrets: use -force")

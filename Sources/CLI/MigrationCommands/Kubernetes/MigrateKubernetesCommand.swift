@@ -117,6 +117,7 @@ struct MigrateKubernetesCommand: Command {
       call.environment.writeErrorBytes(Array("Note: \(found). It is taken as it is.\n".utf8))
     }
 
+    try root.refuseAPISpelling(ofFolderWith: migration.items.map(\.path), call, client)
     var report = SecretMigrationReport(migration: migration, root: root)
     var delivered: [SecretMigration.Item] = []
     for (index, item) in migration.items.enumerated() {

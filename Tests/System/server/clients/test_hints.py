@@ -81,15 +81,17 @@ def test_a_deleted_secret_leads_to_its_restoration(terminal):
     assert terminal.run(*undelete).stderr == terminal.run("kv", "get", "secret/my gone").stderr == ""
     terminal.run("kv", "destroy", "-versions=2", "secret/my gone")
     assert hint(terminal.run("kv", "get", "secret/my gone")) == ["kv", "metadata", "get", "secret/my gone"]
-    assert "are destroyed, so they were not changed: 2." in terminal.run(*undelete).stderr
+    assert "are destroyed, so they were not changed: 2." in terminal.run(*undelete, status=2).stderr
 
 
 @pytest.mark.parametrize("command", ["delete", "undelete", "destroy"])
 def test_a_version_that_does_not_exist_gets_a_warning(terminal, command):
     terminal.run("kv", "put", f"secret/{command}d", "a=1")
+    if command == "undelete":
+        terminal.run("kv", "delete", "secret/undeleted")
     done = terminal.run("kv", command, "-versions=1,9", f"secret/{command}d")
     assert "do not exist, so they were not changed: 9." in done.stderr and done.stdout.startswith("Success!")
-    assert "the secret does not exist" in terminal.run("kv", command, "-versions=1", "secret/never").stderr
+    assert "the secret does not exist" in terminal.run("kv", command, "-versions=1", "secret/never", status=2).stderr
 
 
 @pytest.mark.parametrize("version", ["1", "2"])
@@ -111,7 +113,8 @@ def test_hints_cost_no_request_and_reveal_nothing(root, terminal):
     terminal.run("kv", "put", "secret/blind", "hidden=1")
     writer = holder(root, rule("secret/+/blind", "update"))
     assert terminal.run("kv", "put", "secret/blind", "a=1", who=writer).stderr == ""
-    assert terminal.run("kv", "undelete", "-versions=9", "secret/blind", who=writer).stderr == ""
+    root.write("secret/delete/blind", versions=[1])
+    assert terminal.run("kv", "undelete", "-versions=1,9", "secret/blind", who=writer).stderr == ""
     writer.is_refused("GET", "secret/data/blind")
     denials = root.request("LIST", "sys/policies/explain")["data"]["key_info"]
     assert len([denial for denial in denials.values() if "blind" in denial["path"]]) == 1
@@ -132,7 +135,7 @@ def test_a_script_for_vault_gets_no_hints(root, terminal, tmp_path):
     terminal.run("kv", "put", "secret/quiet", "a=1")
     for command in (
         "kv put secret/quiet b=1",
-        "kv undelete -versions=9 secret/quiet",
+        "kv delete -versions=1,9 secret/quiet",
         "kv delete secret/quiet",
         "kv get secret/quiet",
         "policy write quiet grant.hcl",

@@ -76,6 +76,7 @@ struct KVRotationForgetCommand: Command {
     try call.showPolicy { policy in
       for area in ["data", "rotation-journal"] { policy.allow(.read, .update, path: target.api(area)) }
     }
+    try target.refuseAPISpelling(of: target.key, call, client)
     let lock: JournalLock?
     do throws(RotationError) { lock = try JournalLock(call, client, target, force: false) } catch {
       throw .remote(error.description)

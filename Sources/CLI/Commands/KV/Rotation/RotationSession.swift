@@ -55,7 +55,7 @@ package struct RotationSession {
     defer { lock?.release() }
     var rotation: SecretRotation
     do throws(RotationError) {
-      try refuseAPIPath()
+      try refuseAPISpelling()
       lock = try JournalLock(call, client, target, force: mode.isUrgent)
       if lock == nil { try goOnWithoutJournal() }
       rotation = try SecretRotation(vendor, ServerRotationStore(self, lock), mode, environment)
@@ -74,13 +74,12 @@ package struct RotationSession {
     return rotation
   }
 
-  /// `secret/data/shop` is the API's spelling of `secret/shop`. Rotating it would make a second secret.
-  private func refuseAPIPath() throws(RotationError) {
-    guard let key = target.key.after(prefix: "data/"), (try? client.stored(target.api("data")))?.data == nil else {
-      return
+  private func refuseAPISpelling() throws(RotationError) {
+    let problem: String?
+    do throws(APIError) { problem = try target.spellingProblem(of: target.key, client) } catch {
+      throw .store("Error looking for \(target.address): \(error)")
     }
-    throw .failed(
-      "Nothing was changed: there is no secret \(target.address). Write it without data/, as \(target.mount)/\(key)")
+    if let problem { throw .failed(problem) }
   }
 
   private func goOnWithoutJournal() throws(RotationError) {

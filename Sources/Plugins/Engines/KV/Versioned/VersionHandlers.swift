@@ -54,9 +54,12 @@ extension VersionedSecrets {
       let stored = try metadata(key, &transaction)
       let hints = wantsHints ? WriteHints.unchangedVersions(numbers, of: stored, restores: operation == "undelete") : []
       let reply = Reply.none.warningInHeaders(hints)
-      guard var metadata = stored, try body(&metadata, numbers, &transaction, key) else { return reply }
+      guard var metadata = stored, try body(&metadata, numbers, &transaction, key) else { return reply.unchanged() }
       transaction.put(Self.metadataKey(key), metadata.encoded)
-      return reply.reporting(Self.event(operation, operation, key, metadata, named: (field, numbers)))
+      // As in Vault, restoring a version that is not deleted has an author and an event.
+      let isSame = numbers.allSatisfy { metadata[$0] == stored?[$0] }
+      return (isSame ? reply.unchanged() : reply)
+        .reporting(Self.event(operation, operation, key, metadata, named: (field, numbers)))
     }
   }
 }

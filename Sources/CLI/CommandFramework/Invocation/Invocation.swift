@@ -65,7 +65,11 @@ package struct Invocation {
     } else if configuration.token.isEmpty {
       configuration.token = try TokenFile(environment).token() ?? ""
     }
-    var client = environment.client(configuration)
+    var connected = environment
+    if isSet(ClientFlags.namespace), !configuration.namespace.isEmpty {
+      connected.http = NamespaceGuard(base: environment.http)
+    }
+    var client = connected.client(configuration)
     client.announce = { [address = configuration.address] in announce($0, at: address) }
     if self[ClientFlags.outputCurl] {
       client.showsInstead = .curl(program: programName)

@@ -175,10 +175,11 @@ struct BlockReader {
   }
 
   func json(_ item: HCLItem) throws(ConfigurationFileError) -> JSONValue {
+    let reader = BlockReader(variables: variables.forField(item.key))
     switch item.content {
-    case .attribute(let value): return try json(value)
+    case .attribute(let value): return try reader.json(value)
     case .block(let labels, let body):
-      var value = try json(.object(body))
+      var value = try reader.json(.object(body))
       for label in labels.reversed() { value = .object([label: value]) }
       return value
     }

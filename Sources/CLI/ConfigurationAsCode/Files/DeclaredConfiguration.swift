@@ -216,6 +216,7 @@ package struct DeclaredConfiguration: Sendable {
       throw ConfigurationFileError("the variable \"\(labels[0])\" already has another default", at: position)
     }
     variables.values[labels[0]] = value
+    if value.isEmpty { variables.optional.insert(labels[0]) }
     return labels[0]
   }
 }

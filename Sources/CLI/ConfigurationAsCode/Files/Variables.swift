@@ -5,7 +5,11 @@ package import Primitives
 /// Replaces `${var.NAME}` in texts. `$${` is a literal `${`.
 package struct Variables: Sendable {
   package var values: StringMap<String>
+  /// The variables that declare an empty default.
+  var optional: StringSet = []
   private var isForPolicy = false
+  /// The field that is being read, if an empty value would lift its restriction.
+  private var restriction: String?
 
   package init(_ values: StringMap<String> = [:]) { self.values = values }
 
@@ -15,6 +19,21 @@ package struct Variables: Sendable {
     var variables = self
     variables.isForPolicy = true
     return variables
+  }
+
+  /// For the value of a field, and for all that is nested in it.
+  func forField(_ name: String) -> Variables {
+    var variables = self
+    if Self.restricts(name) { variables.restriction = name }
+    return variables
+  }
+
+  /// It goes by the words of the name, because plugins have fields that only they know.
+  private static func restricts(_ field: String) -> Bool {
+    let words: [Substring] = ["bound", "cidr", "cidrs", "allowed", "disallowed", "denied", "required"]
+    return field.split(separator: "_").contains(where: words.contains)
+      || ["max_ttl", "max_lease_ttl", "num_uses", "secret_id_ttl"].contains(where: field.hasSuffix)
+      || ["userfilter", "environment"].contains(field)
   }
 
   static func hasPolicySyntax(_ text: String) -> Bool {
@@ -55,6 +74,11 @@ package struct Variables: Sendable {
         guard let value = values[name] else {
           throw ConfigurationFileError(
             "the variable \(HCLText.quoted(name)) has no value. Use -var \(name)=VALUE, or give it a default")
+        }
+        if let restriction, !optional.contains(name), value.utf8.allSatisfy(" \t\r\n,".utf8.contains) {
+          throw ConfigurationFileError(
+            "the variable \(HCLText.quoted(name)) is empty, which would lift the restriction \(HCLText.quoted(restriction)). "
+              + "Give it a value, or declare it with default = \"\"")
         }
         if isForPolicy, Self.hasPolicySyntax(value) {
           throw ConfigurationFileError(

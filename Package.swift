@@ -418,7 +418,7 @@ let cli = Folder(
       "CommandFramework",
       imports: [
         "AccessPolicy", "Archive", "AutoAuth", "ChildPrograms", "Client", "EngineAPI", "HCL", "HTTPClient",
-        "HTTPClientAPI", "MemoryFiles", "SocketStream",
+        "HTTPClientAPI", "MemoryFiles", "SocketStream", "YAML",
       ]),
     Module(
       "Commands",

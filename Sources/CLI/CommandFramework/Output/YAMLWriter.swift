@@ -1,5 +1,6 @@
 package import JSONText
 internal import Primitives
+internal import YAML
 
 /// Writes a JSON value as block-style YAML 1.1, with sorted names. Strings that a parser could read as another type are
 /// quoted.
@@ -54,7 +55,7 @@ package enum YAMLWriter {
   }
 
   private static func scalar(_ text: String, indent: Int) -> String {
-    if isAmbiguous(text) || !text.unicodeScalars.allSatisfy(isPrintable) { return doubleQuoted(text) }
+    if ScalarForm.needsQuotes(text) || !text.unicodeScalars.allSatisfy(isPrintable) { return doubleQuoted(text) }
     if text.contains("\n") { return literal(text, indent: indent) ?? doubleQuoted(text) }
     return isPlain(text) ? text : "'" + text.replacing("'", with: "''") + "'"
   }
@@ -87,43 +88,6 @@ package enum YAMLWriter {
     }
     if text.hasPrefix("---") || text.hasPrefix("...") { return false }
     return !text.contains(": ") && !text.contains(" #")
-  }
-
-  private static func isAmbiguous(_ text: String) -> Bool {
-    switch text {
-    case "", "~", "null", "Null", "NULL", "true", "True", "TRUE", "false", "False", "FALSE", "y", "Y", "yes", "Yes",
-      "YES", "n", "N", "no", "No", "NO", "on", "On", "ON", "off", "Off", "OFF", "<<", "=", ".nan", ".NaN", ".NAN",
-      ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF", "-.inf", "-.Inf", "-.INF":
-      return true
-    default: break
-    }
-    guard let first = text.utf8.first, "+-.0123456789".utf8.contains(first) else { return false }
-    return isNumber(text) || isDate(text) || isSexagesimal(text)
-  }
-
-  private static func isNumber(_ text: String) -> Bool {
-    let bare = text.filter { $0 != "_" }
-    let digits = bare.hasPrefix("-") || bare.hasPrefix("+") ? bare.dropFirst() : bare[...]
-    for (prefix, radix) in [("0x", 16), ("0o", 8), ("0b", 2)] where digits.hasPrefix(prefix) {
-      return digits.count > 2 && UInt64(digits.dropFirst(2), radix: radix) != nil
-    }
-    guard digits.utf8.allSatisfy({ "0123456789.eE+-".utf8.contains($0) }), digits.contains(where: \.isNumber) else {
-      return false
-    }
-    if digits.utf8.allSatisfy({ $0.isASCIIDigit }) { return true }
-    let number = digits.hasSuffix(".") ? digits.dropLast() : digits
-    return Double(number.hasPrefix(".") ? "0" + number : String(number)) != nil
-  }
-
-  private static func isDate(_ text: String) -> Bool {
-    if Timestamp(rfc3339: text) != nil { return true }
-    return text.utf8.count == 10 && Timestamp(rfc3339: text + "T00:00:00Z") != nil
-  }
-
-  private static func isSexagesimal(_ text: String) -> Bool {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    return parts.count > 1 && parts.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0.isASCIIDigit } }
-      && parts.dropFirst().allSatisfy { (Int($0) ?? 60) < 60 }
   }
 
   private static func doubleQuoted(_ text: String) -> String {

@@ -41,29 +41,4 @@ enum YAMLScalar {
     let isHexadecimal = text.utf8.contains { ($0 | 0x20) == UInt8(ascii: "x") || ($0 | 0x20) == UInt8(ascii: "p") }
     return !isHexadecimal && !text.hasSuffix("e")
   }
-
-  /// Whether the text would be a date, which needs quotes when it is written.
-  static func isDate(_ text: String) -> Bool {
-    let layouts = [
-      "2006-1-2T15:4:5.999999999Z07:00", "2006-1-2t15:4:5.999999999Z07:00", "2006-1-2 15:4:5.999999999", "2006-1-2",
-    ]
-    let bytes = Array(text.utf8)
-    guard bytes.count >= 8, bytes[4] == UInt8(ascii: "-"), bytes[..<4].allSatisfy({ $0.isASCIIDigit }) else {
-      return false
-    }
-    return layouts.contains { (try? TimeLayout.parse(text, $0)) != nil }
-  }
-
-  /// Whether a text must be quoted, because it would mean something else.
-  static func needsQuotes(_ text: String) -> Bool {
-    if case .string = value(text) { return isDate(text) || isSexagesimal(text) }
-    return true
-  }
-
-  /// `1:30` is 90 in YAML 1.1.
-  private static func isSexagesimal(_ text: String) -> Bool {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    return parts.count > 1
-      && parts.allSatisfy { part in !part.isEmpty && part.utf8.allSatisfy { $0.isASCIIDigit || $0 == 46 } }
-  }
 }

@@ -1,5 +1,6 @@
 internal import GoTemplate
 internal import Primitives
+internal import YAML
 
 /// Writes texts in the style that libyaml chooses: plain if possible, with quotes, or as a block of lines.
 struct YAMLText {
@@ -26,7 +27,7 @@ struct YAMLText {
       return Array("!!binary ".utf8) + Array(Base64.encode(bytes).utf8)
     }
     let analysis = Self.analyze(UTF8Decoding.scalars(bytes))
-    if YAMLScalar.needsQuotes(text) { return doubleQuoted(bytes) }
+    if ScalarForm.needsQuotes(text) { return doubleQuoted(bytes) }
     if analysis.hasLineBreak, analysis.allowsBlock, !isKey { return block(bytes) }
     if analysis.hasLineBreak || !analysis.allowsSingleQuotes { return doubleQuoted(bytes) }
     if analysis.allowsPlain { return folded(bytes) { [$0] } }

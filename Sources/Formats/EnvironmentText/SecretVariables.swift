@@ -61,7 +61,14 @@ package struct SecretVariables {
   /// character's meaning depend on the locale or on the shell's options.
   package var exports: String {
     all.map { name, value in
-      let bytes: [UInt8] = value.utf8.flatMap { $0 == UInt8(ascii: "'") ? Array(#"'\''"#.utf8) : [$0] }
+      let bytes = value.utf8.flatMap { byte -> [UInt8] in
+        switch byte {
+        case UInt8(ascii: "'"): Array(#"'\''"#.utf8)
+        // Empty quotes keep a reader from taking it for a part of a line break.
+        case UInt8(ascii: "\r"): Array("\r''".utf8)
+        default: [byte]
+        }
+      }
       return "export \(name)='\(String(decoding: bytes, as: UTF8.self))'\n"
     }.joined()
   }

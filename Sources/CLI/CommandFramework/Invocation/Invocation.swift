@@ -151,7 +151,7 @@ package struct Invocation {
 
   package func print(_ line: String) { environment.writeOutput(Array((line + "\n").utf8)) }
 
-  package func warn(_ line: String) { environment.writeError(line, color: .yellow) }
+  package func warn(_ line: String) { environment.writeError(Table.printable(line), color: .yellow) }
 
   /// A warning about a call that is silent in Vault. Scripts that run this program as `vault` or `bao` do not get it.
   package func advise(_ line: String) { if environment.mayAddToErrors(as: programName) { warn(line) } }

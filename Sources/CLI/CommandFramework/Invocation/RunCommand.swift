@@ -54,7 +54,7 @@ struct CommandProgram {
       try command.run(call)
       return 0
     } catch {
-      if !error.message.isEmpty { environment.writeError(error.message, color: .red) }
+      if !error.message.isEmpty { environment.writeError(Table.printable(error.message), color: .red) }
       if showsHints, let cause = error.cause, let hint = HintTable(call: call).hint(for: cause) {
         if error.message.contains("\n"), !error.message.hasSuffix("\n") { environment.writeError("") }
         show(hint)

@@ -98,7 +98,7 @@ package struct Output {
   package func warnings(of secret: Secret) {
     let warnings = (secret.warnings ?? []).filter { !environment.shownWarnings.contains($0) }
     // The server suggests commands of `vault`, because its clients match the text.
-    environment.writeWarnings(warnings.map { $0.replacing("'vault kv ", with: "'\(programName) kv ") })
+    environment.writeWarnings(warnings.map { Table.printable($0).replacing("'vault kv ", with: "'\(programName) kv ") })
   }
 
   /// Vault hides the warnings with `-field`, although they name misspelt parameters.

@@ -33,11 +33,15 @@ package enum Table {
     }.joined(separator: "\n")
   }
 
-  /// Stored texts must not drive a terminal. Lines and tabs stay, as in certificates and policies.
-  private static func printable(_ text: String) -> String {
-    guard text.containsByte(where: { $0 < 0x20 || $0 == 0x7F || $0 == 0xC2 }) else { return text }
+  /// Stored texts must not drive a terminal, or reorder what it shows. Lines and tabs stay, as in certificates and
+  /// policies.
+  package static func printable(_ text: String) -> String {
+    guard text.containsByte(where: { $0 < 0x20 || $0 >= 0x7F }) else { return text }
     let scalars = Array(text.unicodeScalars)
     return zip(scalars, scalars.dropFirst() + [" "]).map { scalar, next in
+      if scalar.properties.isBidiControl {
+        return "\\u" + Hex.encode([UInt8(clamping: scalar.value >> 8), UInt8(truncatingIfNeeded: scalar.value)])
+      }
       let isLayout = scalar == "\n" || scalar == "\t" || scalar == "\r" && next == "\n"
       return scalar.properties.generalCategory == .control && !isLayout
         ? "\\x" + Hex.encode([UInt8(clamping: scalar.value)]) : String(scalar)

@@ -56,14 +56,14 @@ package struct DoctorCommand: Command {
         let id = finding.id.flatMap { $0 == finding.check || finding.kind == nil ? nil : " [\($0)]" } ?? ""
         let label = "[\(finding.acceptance == nil ? finding.severity.text : "accepted")]"
         let colored = call.environment.coloredOutput(label, finding.severity.color)
-        output.line("\(colored) \(finding.check): \(finding.message)\(id)")
+        output.line("\(colored) " + Table.printable("\(finding.check): \(finding.message)\(id)"))
         if let note = finding.acceptance {
           output.line(
             "    " + PlainText.oneLine("by \(note["by"].cell) until \(note["until"].cell): \(note["reason"].cell)"))
         } else if !finding.advice.isEmpty {
-          output.line("    → \(finding.advice)")
+          output.line("    → \(Table.printable(finding.advice))")
         }
-        if finding.isAcceptable, let id = finding.id { output.line("    ID: \(id)") }
+        if finding.isAcceptable, let id = finding.id { output.line("    ID: \(Table.printable(id))") }
       }
       let passed = findings.filter { $0.severity == .ok }.count
       if problems.isEmpty {

@@ -60,7 +60,7 @@ private struct KVTransfer {
         try copier.write(content, to: to)
         if removes { try copier.remove(from, content) }
       }
-      if output.isTable { output.line("\(old) -> \(new)") }
+      if output.isTable { output.line(Table.printable("\(old) -> \(new)")) }
       done.append(["source": .string(old), "destination": .string(new)])
     }
     if done.isEmpty { throw .remote("Nothing was changed: no secret below \(source.address) has a current value") }

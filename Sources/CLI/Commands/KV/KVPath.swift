@@ -154,8 +154,9 @@ extension Output {
   }
 
   func secretPath(_ path: String, title: String = "Secret Path") {
-    line(Table.title(title, width: path.count))
-    line(path)
+    let shown = Table.printable(path)
+    line(Table.title(title, width: shown.count))
+    line(shown)
     line("")
   }
 

@@ -71,7 +71,7 @@ struct MigrateFileCommand: Command {
         try write(item, to: folder + paths.path(of: item), &writer)
       }
     }
-    for note in content.notes { call.print("Note: \(note).") }
+    for note in content.notes { writer.report("Note: \(note).") }
     try writer.finish()
   }
 
@@ -87,10 +87,10 @@ struct MigrateFileCommand: Command {
     }
     let path = writer.root.api("data", key)
     if item.fields.isEmpty {
-      writer.call.print("Left out: \(path) has no values")
+      writer.report("Left out: \(path) has no values")
     } else {
       try writer.write(fields, to: key)
     }
-    for part in item.omitted { writer.call.print("Left out of \(path): \(part)") }
+    for part in item.omitted { writer.report("Left out of \(path): \(part)") }
   }
 }

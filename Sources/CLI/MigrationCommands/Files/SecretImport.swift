@@ -28,24 +28,27 @@ struct SecretImport {
     // A real import lets the server decide, because a converted storage takes more than its setting says.
     if isDryRun, let violation = root.limits.violation(storing: data) {
       tooLarge += 1
-      return call.print("Too large: \(path): \(violation)")
+      return report("Too large: \(path): \(violation)")
     }
-    if isDryRun { return call.print("\(path): \(data.names.joined(separator: ", "))") }
+    if isDryRun { return report("\(path): \(data.names.joined(separator: ", "))") }
     let copier = KVCopier(
       call: call, client: client, source: root, destination: root, isNewestOnly: true, overwrites: overwrites)
     if try copier.writeIfAllowed(KVCopier.Content(versions: [data]), to: key) {
-      call.print("Written: \(path) (\(data.count) field\(data.count == 1 ? "" : "s"))")
+      report("Written: \(path) (\(data.count) field\(data.count == 1 ? "" : "s"))")
     } else if let existing = try? copier.read(key), existing.versions == [data] {
-      call.print("Unchanged: \(path)")
+      report("Unchanged: \(path)")
     } else {
       different += 1
-      call.print("Not written: \(path) exists with other values")
+      report("Not written: \(path) exists with other values")
     }
   }
 
+  /// Names from the file must not drive the terminal.
+  func report(_ line: String) { call.print(Table.printable(line)) }
+
   /// Fails if secrets were not written.
   func finish() throws(CommandFailure) {
-    if isDryRun { call.print("Nothing was written.") }
+    if isDryRun { report("Nothing was written.") }
     if tooLarge > 0 { throw .remote("\(tooLarge) secret\(tooLarge == 1 ? " is" : "s are") too large for the server") }
     if different == 0 { return }
     throw .remote(

@@ -27,6 +27,9 @@ enum ForeignDocument {
       return "a state of Terraform. Convert it to an object of names and values"
     }
     if lists("accounts", with: "vaults") { return "a part of an export of 1Password. Import the whole .1pux file" }
+    if file["projects"]?.arrayValue != nil, lists("secrets", with: "key") {
+      return "an export of Bitwarden Secrets Manager. Convert its secrets to an object of names and values"
+    }
     let isExport =
       has("vaults", "encrypted") || has("AUTHENTIFIANT") || has("id", "title", "category", "fields")
       || lists("items", with: "fields") && lists("items", with: "title") || lists("records", with: "password")

@@ -65,18 +65,20 @@ struct MigrateFileCommand: Command {
       try root.refuseAPISpelling(of: root.key, call, client)
       try writer.write(values, to: root.key)
     case .passwords(let export):
-      var paths = ItemPaths()
-      for (index, item) in export.items.enumerated() {
+      let paths = ItemPaths.paths(of: export.items)
+      try root.refuseAPISpelling(ofFolderWith: paths, call, client)
+      for (index, (item, path)) in zip(export.items, paths).enumerated() {
         call.environment.showProgress("Importing", done: index, of: export.items.count)
-        try write(item, to: folder + paths.path(of: item), &writer)
+        try write(item, to: folder + path, plainKey: folder + ItemPaths.plainPath(of: item), &writer)
       }
     }
     for note in content.notes { writer.report("Note: \(note).") }
     try writer.finish()
   }
 
+  /// - Parameter plainKey: the key of the item if no other one had its name.
   private func write(
-    _ item: PasswordExport.Item, to key: String, _ writer: inout SecretImport
+    _ item: PasswordExport.Item, to key: String, plainKey: String, _ writer: inout SecretImport
   ) throws(CommandFailure) {
     var fields = item.fields
     // The path shows most names. A field keeps the others.
@@ -90,6 +92,13 @@ struct MigrateFileCommand: Command {
       writer.report("Left out: \(path) has no values")
     } else {
       try writer.write(fields, to: key)
+      if item.state != .live { writer.report("Note: \(path) is \(item.state.rawValue) in the password manager.") }
+      if key != plainKey {
+        writer.report("Note: \(path) has a number, because another item is \(writer.root.api("data", plainKey)).")
+      }
+      for field in item.numbered {
+        writer.report("Note: \(path) has another field named \(field.wanted), which became \(field.given).")
+      }
     }
     for part in item.omitted { writer.report("Left out of \(path): \(part)") }
   }

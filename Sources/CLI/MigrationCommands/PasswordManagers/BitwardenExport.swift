@@ -93,7 +93,7 @@ enum BitwardenExport {
       }
     }
     for field in item["fields"]?.arrayValue ?? [] { fields.add(field["name"]?.stringValue ?? "", field["value"]) }
-    fields.add("notes", item["notes"])
+    fields.add("notes", item["notes"], rank: .own)
     fields.omit(item["passwordHistory"]?.arrayValue?.count, "old password")
     let id = item["id"]?.stringValue ?? ""
     let hasFiles = try attachments.move(id, to: &fields)
@@ -105,16 +105,17 @@ enum BitwardenExport {
     var places = (item["collectionIds"]?.arrayValue ?? []).compactMap { $0.stringValue.flatMap { collections[$0] } }
     if let folder = item["folderId"]?.stringValue.flatMap({ folders[$0] }) { places.insert(folder, at: 0) }
     fields.omitted += places.dropFirst().map { "its place in \($0)" }
-    return PasswordExport.Item(
-      folders: (places.first ?? "").split(separator: "/").map(String.init), name: item["name"]?.stringValue ?? "",
-      fields: fields.object, omitted: fields.omitted)
+    func has(_ date: String) -> Bool { item[date]?.stringValue?.isEmpty == false }
+    return fields.item(
+      item["name"]?.stringValue ?? "", folders: (places.first ?? "").split(separator: "/").map(String.init),
+      state: has("deletedDate") ? .deleted : has("archivedDate") ? .archived : .live)
   }
 
   private static func add(_ login: JSONObject, to fields: inout ItemFields) {
-    fields.add("username", login["username"])
-    fields.add("password", login["password"])
-    fields.add("totp", login["totp"])
-    for address in login["uris"]?.arrayValue ?? [] { fields.add("url", address["uri"]) }
+    fields.add("username", login["username"], rank: .own)
+    fields.add("password", login["password"], rank: .own)
+    fields.add("totp", login["totp"], rank: .own)
+    for address in login["uris"]?.arrayValue ?? [] { fields.add("url", address["uri"], rank: .own) }
     fields.omit(login["fido2Credentials"]?.arrayValue?.count, "passkey")
     for member in login.members where !handledInLogins.contains(member.name) {
       fields.add(member.name, member.value)

@@ -1,13 +1,26 @@
 internal import Primitives
 
 /// Decides the paths of imported items: `FOLDER/NAME`. The same export always gives the same paths.
-struct ItemPaths {
+enum ItemPaths {
   static let maximumNameBytes = 100
 
-  private var names = UniqueNames()
+  /// The paths in the order of the items. A path that several items want goes to the first live one. The others get
+  /// numbers, but never the path that another item has by its own name.
+  static func paths(of items: [PasswordExport.Item]) -> [String] {
+    var paths = items.map(plainPath)
+    var names = UniqueNames()
+    var repeated: [Int] = []
+    for state in PasswordExport.State.allCases {
+      for index in items.indices where items[index].state == state {
+        if names.contains(paths[index]) { repeated.append(index) } else { _ = names.claim(paths[index]) }
+      }
+    }
+    for index in repeated { paths[index] = names.claim(paths[index]) }
+    return paths
+  }
 
-  mutating func path(of item: PasswordExport.Item) -> String {
-    names.claim((item.folders + [item.name]).map(Self.segment).joined(separator: "/"))
+  static func plainPath(of item: PasswordExport.Item) -> String {
+    (item.folders + [item.name]).map(segment).joined(separator: "/")
   }
 
   /// A name as a part of a path. Letters and digits of all languages stay, and so do `.`, `_`, `-` and `@`. Others

@@ -51,9 +51,10 @@ enum OnePasswordExport {
     let overview = item["overview"]?.objectValue ?? [:]
     for field in details["loginFields"]?.arrayValue ?? [] {
       let title = ["designation", "name", "id"].lazy.compactMap { field[$0]?.stringValue }.first { !$0.isEmpty }
-      fields.add(title ?? "", field["value"])
+      let isDesignated = field["designation"]?.stringValue?.isEmpty == false
+      fields.add(title ?? "", field["value"], rank: isDesignated ? .own : .other)
     }
-    fields.add("password", details["password"])
+    fields.add("password", details["password"], rank: .own)
     for section in details["sections"]?.arrayValue ?? [] {
       try ExportShape.check(section, of: place, lists: ["fields"])
       for field in section["fields"]?.arrayValue ?? [] {
@@ -62,14 +63,23 @@ enum OnePasswordExport {
       }
     }
     let addresses = (overview["urls"]?.arrayValue ?? []).compactMap { $0["url"]?.stringValue }
-    for address in addresses.isEmpty ? [overview["url"]?.stringValue ?? ""] : addresses { fields.add("url", address) }
-    fields.add("tags", (overview["tags"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", "))
-    fields.add("notes", details["notesPlain"])
+    for address in addresses.isEmpty ? [overview["url"]?.stringValue ?? ""] : addresses { fields.add("url", address, rank: .own) }
+    fields.add("tags", (overview["tags"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", "), rank: .own)
+    fields.add("notes", details["notesPlain"], rank: .own)
     for member in details.members where !handled.contains(member.name) { fields.add(member.name, member.value) }
     if let document = details["documentAttributes"] { try attach(document, to: &fields, &attachments) }
     fields.omit(details["passwordHistory"]?.arrayValue?.count, "old password")
-    return PasswordExport.Item(
-      folders: [vault], name: overview["title"]?.stringValue ?? "", fields: fields.object, omitted: fields.omitted)
+    return fields.item(overview["title"]?.stringValue ?? "", folders: [vault], state: state(of: item))
+  }
+
+  private static func state(of item: JSONObject) -> PasswordExport.State {
+    // Older versions have only `trashed`.
+    if item["trashed"] == true { return .deleted }
+    switch item["state"]?.stringValue {
+    case "archived": return .archived
+    case "deleted", "trashed": return .deleted
+    default: return .live
+    }
   }
 
   /// The value of a field is an object with one member, whose name is the type.
@@ -79,7 +89,7 @@ enum OnePasswordExport {
     let title = field["title"]?.stringValue ?? ""
     for member in field["value"]?.objectValue?.members ?? [] {
       switch member.name {
-      case "totp": fields.add("totp", member.value, section: section)
+      case "totp": fields.add("totp", member.value, section: section, rank: .own)
       case "file": try attach(member.value, to: &fields, &attachments)
       case "date":
         let day = member.value.int64Value.map { JSONValue.string(String(Timestamp(seconds: $0).rfc3339.prefix(10))) }

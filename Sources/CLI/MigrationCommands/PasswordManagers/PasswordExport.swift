@@ -11,6 +11,17 @@ struct PasswordExport: Equatable {
     var fields: JSONObject
     /// What the secret does not contain, in words.
     var omitted: [String] = []
+    var numbered: [NumberedField] = []
+    var state: State = .live
+  }
+
+  /// In the order in which items get a path that several want.
+  enum State: String, CaseIterable { case live, archived, deleted }
+
+  /// A field whose name another one has.
+  struct NumberedField: Equatable {
+    let wanted: String
+    let given: String
   }
 
   var items: [Item] = []

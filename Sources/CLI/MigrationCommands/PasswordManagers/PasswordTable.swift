@@ -35,11 +35,15 @@ enum PasswordTable {
     for title in header.values {
       var column = Column(title)
       // A second column for the name or the folder must not replace the first one.
-      if column == .name { if hasName { column = .field(title) } else { hasName = true } }
-      if column == .folder { if hasFolder { column = .field(title) } else { hasFolder = true } }
+      if column == .name { if hasName { column = .field(title, .other) } else { hasName = true } }
+      if column == .folder { if hasFolder { column = .field(title, .other) } else { hasFolder = true } }
       columns.append(column)
     }
-    return hasName && columns.contains(.field("password")) ? columns : nil
+    return hasName && passwordIndex(in: columns) != nil ? columns : nil
+  }
+
+  private static func passwordIndex(in columns: [Column]) -> Int? {
+    columns.firstIndex(of: .field("password", .own)) ?? columns.firstIndex(of: .field("password", .alias))
   }
 
   /// Refuses a row whose password may not be the one that was exported.
@@ -47,7 +51,7 @@ enum PasswordTable {
   {
     if row.values == header.values { throw UnreadableImport("line \(row.line) names the columns again") }
     // Some programs leave out empty notes at the end of a row.
-    guard let at = columns.firstIndex(of: .field("password")), at < row.values.count else {
+    guard let at = passwordIndex(in: columns), at < row.values.count else {
       throw UnreadableImport("line \(row.line) ends before the column of the password")
     }
     let password = row.values[at]
@@ -73,26 +77,33 @@ enum PasswordTable {
   }
 
   enum Column: Equatable {
-    case name, folder, collections, customFields, address, ignored
+    case name, folder, collections, customFields, archiveMark, archiveDate, ignored
+    case address(ItemFields.Rank)
     /// The rest become fields with the names that other exports have, too.
-    case field(String)
+    case field(String, ItemFields.Rank)
 
-    /// Names of both programs, which also differ between versions.
+    /// Names of both programs, which also differ between versions. 1Password 7 can have both spellings, and
+    /// `login_password` is then only a field of a web form.
     init(_ title: String) {
       switch title.trimmingWhitespace().lowercased() {
       case "name", "title": self = .name
       case "folder", "vault": self = .folder
       case "collections": self = .collections
       case "fields": self = .customFields
-      case "login_uri", "url", "urls", "website": self = .address
-      case "login_username", "username": self = .field("username")
-      case "login_password", "password": self = .field("password")
-      case "login_totp", "otpauth", "one-time password": self = .field("totp")
-      case "notes": self = .field("notes")
-      case "tags": self = .field("tags")
-      case "type", "favorite", "favorite status", "archived", "archived status", "archiveddate", "reprompt":
-        self = .ignored
-      default: self = .field(title)
+      case "url", "urls", "website": self = .address(.own)
+      case "login_uri": self = .address(.alias)
+      case "username": self = .field("username", .own)
+      case "login_username": self = .field("username", .alias)
+      case "password": self = .field("password", .own)
+      case "login_password": self = .field("password", .alias)
+      case "otpauth", "one-time password": self = .field("totp", .own)
+      case "login_totp": self = .field("totp", .alias)
+      case "notes": self = .field("notes", .own)
+      case "tags": self = .field("tags", .own)
+      case "archived", "archived status": self = .archiveMark
+      case "archiveddate": self = .archiveDate
+      case "type", "favorite", "favorite status", "reprompt": self = .ignored
+      default: self = .field(title, .other)
       }
     }
   }
@@ -101,6 +112,7 @@ enum PasswordTable {
     var fields = ItemFields()
     var name = ""
     var folders: [String] = []
+    var state = PasswordExport.State.live
     for (index, value) in row.values.enumerated() where !value.isEmpty {
       guard index < columns.count else {
         throw UnreadableImport("line \(row.line) has more values than the first line has columns")
@@ -110,16 +122,21 @@ enum PasswordTable {
       case .folder: folders = [value]
       case .collections: folders = value.split(separator: ",").map(String.init)
       case .customFields: for (name, value) in customFields(value) { fields.add(name, value) }
-      case .address: for address in addresses(value) { fields.add("url", address) }
-      case .field(let name): fields.add(name, value)
+      case .address(let rank): for address in addresses(value) { fields.add("url", address, rank: rank) }
+      case .field(let name, let rank): fields.add(name, value, rank: rank)
+      case .archiveMark: if archiveMarks.contains(value.trimmingWhitespace().lowercased()) { state = .archived }
+      case .archiveDate: if !value.trimmingWhitespace().isEmpty { state = .archived }
       case .ignored: continue
       }
     }
     fields.omitted += folders.dropFirst().map { "its place in \($0)" }
-    return PasswordExport.Item(
-      folders: (folders.first ?? "").split(separator: "/").map(String.init), name: name, fields: fields.object,
-      omitted: fields.omitted)
+    return fields.item(name, folders: (folders.first ?? "").split(separator: "/").map(String.init), state: state)
   }
+
+  /// A spreadsheet saves `true` in its own language.
+  private static let archiveMarks: StringSet = [
+    "true", "1", "yes", "archived", "wahr", "vrai", "verdadero", "verdadeiro", "vero", "waar",
+  ]
 
   /// Lines with `name: value`. Other lines continue a value.
   private static func customFields(_ text: String) -> [(name: String, value: String)] {

@@ -36,7 +36,8 @@ struct AuditVerifyCommand: Command {
   private let anchor = Flag<[String]>(
     "anchor", "SEQ:HASH of an entry that the log must contain, as printed by an earlier run. Repeatable.")
   private let device = Flag<String>(
-    "device", "Audit device whose newest entry must be in the log. The command asks the server for that entry.").protecting
+    "device", "Audit device whose newest entry must be in the log. The command asks the server for that entry."
+  ).protecting
   private let partial = Flag<Bool>(
     "partial", "Accept a log without its beginning, for example because old files were deleted.")
   private let nodes = Flag<Int64>(

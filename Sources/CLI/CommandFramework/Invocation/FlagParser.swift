@@ -53,8 +53,11 @@ struct FlagParser {
         break
       }
       guard word.hasPrefix("-"), word.utf8.count > 1 else {
-        if dashedWords == .flagsAmongData, !result.arguments.isEmpty, Self.typographicDashes.contains(where: word.hasPrefix) {
-          throw .local("argument \(result.arguments.count + 1) begins with a typographic dash. A flag needs \"-\". \(Self.dataAdvice)")
+        if dashedWords == .flagsAmongData, !result.arguments.isEmpty,
+          Self.typographicDashes.contains(where: word.hasPrefix)
+        {
+          let place = "argument \(result.arguments.count + 1)"
+          throw .local("\(place) begins with a typographic dash. A flag needs \"-\". \(Self.dataAdvice)")
         }
         result.arguments.append(word)
         if dashedWords == .forwarded {

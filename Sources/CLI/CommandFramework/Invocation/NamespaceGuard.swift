@@ -17,6 +17,7 @@ struct NamespaceGuard: HTTPClient {
   ]
   /// The ends of such paths in auth methods.
   private static let harmlessEndings: [String] = ["/login", "/oidc/auth_url", "/oidc/poll", "/config/check"]
+  private static let objectFolders: StringSet = ["certs", "groups", "map", "role", "roles", "users"]
 
   func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     try base.send(Self.guarded(request))
@@ -43,11 +44,9 @@ struct NamespaceGuard: HTTPClient {
   }
 
   private static func isHarmless(inMethod path: String) -> Bool {
-    let segments = path.split(separator: "/")
+    let folders = path.split(separator: "/").dropFirst(2).dropLast().map(String.init)
     // `auth/userpass/users/login` is a user, and `auth/userpass/login/ann` a login.
-    if segments.dropFirst(2).dropLast().contains(where: ["users", "groups", "role", "roles", "certs"].contains) {
-      return false
-    }
-    return harmlessEndings.contains(where: path.hasSuffix) || segments.dropFirst(2).dropLast().last == "login"
+    if folders.contains(where: { objectFolders.contains($0) }) { return false }
+    return harmlessEndings.contains(where: path.hasSuffix) || folders.last == "login"
   }
 }

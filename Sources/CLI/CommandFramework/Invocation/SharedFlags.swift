@@ -33,7 +33,8 @@ extension Flag<String> {
 
 enum OutputFlags {
   static var field: Flag<String> {
-    Flag<String>("field", "Print only the field with this name, without a newline when the output is not a terminal.").protecting
+    Flag<String>("field", "Print only the field with this name, without a newline when the output is not a terminal.")
+      .protecting
   }
   static var format: Flag<String> {
     Flag(
@@ -79,7 +80,8 @@ package enum ClientFlags {
     Flag("namespace", aliases: ["ns"], variable: "VAULT_NAMESPACE", "Namespace of the request.")
   }
   package static var wrapTTL: Flag<TimeSpan> {
-    Flag<TimeSpan>("wrap-ttl", variable: "VAULT_WRAP_TTL", "Wrap the response in a single-use token with this TTL.").protecting
+    Flag<TimeSpan>("wrap-ttl", variable: "VAULT_WRAP_TTL", "Wrap the response in a single-use token with this TTL.")
+      .protecting
   }
   package static var multiFactor: Flag<[String]> {
     Flag("mfa", variable: "VAULT_MFA", "Second factor of a login, as METHOD[:PASSCODE]. Repeatable.")

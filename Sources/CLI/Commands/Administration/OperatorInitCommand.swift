@@ -25,7 +25,8 @@ struct OperatorInitCommand: Command {
     "recovery-shares", default: 5, "Number of recovery keys to create, if the server uses auto-unseal.")
   private let recoveryThreshold = Flag<Int64>(
     "recovery-threshold", default: 3, "Number of recovery keys that an operation needs.")
-  private let recoveryKeys = Flag<[String]>("recovery-pgp-keys", "PGP public keys that encrypt the recovery keys.").protecting
+  private let recoveryKeys = Flag<[String]>("recovery-pgp-keys", "PGP public keys that encrypt the recovery keys.")
+    .protecting
   private let recoveryUnseal = Flag<Bool>(
     "recovery-keys-unseal",
     "The recovery keys can also unseal the server if all its seals are lost. Then enough of them can also decrypt a "

@@ -6,9 +6,12 @@ internal import Primitives
 /// Flags that several operator commands share.
 enum OperatorFlags {
   static var pgpKeys: Flag<[String]> {
-    Flag<[String]>("pgp-keys", "PGP public keys that encrypt the new keys: files or base64, separated by commas.").protecting
+    Flag<[String]>("pgp-keys", "PGP public keys that encrypt the new keys: files or base64, separated by commas.")
+      .protecting
   }
-  static var nonce: Flag<String> { Flag<String>("nonce", "Nonce of the operation that the key is meant for.").protecting }
+  static var nonce: Flag<String> {
+    Flag<String>("nonce", "Nonce of the operation that the key is meant for.").protecting
+  }
   static var initiate: Flag<Bool> { Flag("init", "Start the operation.") }
   static var cancel: Flag<Bool> { Flag("cancel", "Cancel the operation.") }
   static var status: Flag<Bool> { Flag("status", "Show the progress of the operation.") }

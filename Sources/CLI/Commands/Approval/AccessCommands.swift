@@ -37,7 +37,8 @@ struct AccessRequestCommand: Command {
   let arity: Arity = .exactly(1)
   let sharedFlags: SharedFlags = [.client, .format, .field]
   private let reason: Flag<String> = Flag("reason", "Why you need it. Approvers see this. Required.")
-  private let ttl: Flag<TimeSpan> = Flag<TimeSpan>("ttl", "Lifetime of the token. Default: that of the role.").protecting
+  private let ttl: Flag<TimeSpan> = Flag<TimeSpan>("ttl", "Lifetime of the token. Default: that of the role.")
+    .protecting
   private let wait: Flag<Bool> = Flag("wait", "Wait until the request is approved, is denied or expires.")
   var flags: [any AnyFlag] { [reason, ttl, wait] }
 

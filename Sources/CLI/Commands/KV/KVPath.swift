@@ -135,7 +135,8 @@ package enum KVFlags {
   /// Accepts `1,2` and repeated flags.
   static func numbers(_ texts: [String]) throws(CommandFailure) -> [Int64] {
     var numbers: [Int64] = []
-    for text in texts.flatMap({ $0.split(separator: ",") }).map({ Invocation.trimmed(String($0)) }) where !text.isEmpty {
+    for text in texts.flatMap({ $0.split(separator: ",") }).map({ Invocation.trimmed(String($0)) }) where !text.isEmpty
+    {
       guard let number = Int64(text) else { throw .local("invalid version \"\(text)\"") }
       numbers.append(number)
     }

@@ -44,7 +44,8 @@ struct MountFlags {
   let lockoutThreshold = Flag<Int64>("user-lockout-threshold", default: 0, "Failed logins before a user is locked out.")
   let lockoutDuration = Flag<TimeSpan>("user-lockout-duration", "Duration of a lockout.").protecting
   let lockoutReset = Flag<TimeSpan>(
-    "user-lockout-counter-reset-duration", "Time after which failed logins are no longer counted.").protecting
+    "user-lockout-counter-reset-duration", "Time after which failed logins are no longer counted."
+  ).protecting
   let lockoutDisable = Flag<Bool>("user-lockout-disable", "Disable user lockout.")
 
   var auth: [any AnyFlag] { [tokenType, lockoutThreshold, lockoutDuration, lockoutReset, lockoutDisable] }

@@ -28,7 +28,8 @@ struct SSHCommand: Command, ForwardsFlags {
   let noExec = Flag<Bool>("no-exec", "Print the credentials and do not connect.")
   let hostKeyMountPoint = Flag<String>(
     "host-key-mount-point", variable: "VAULT_SSH_HOST_KEY_MOUNT_POINT",
-    "Mount path of the SSH engine that signs host keys. ssh then trusts only hosts with a signed key.").protecting
+    "Mount path of the SSH engine that signs host keys. ssh then trusts only hosts with a signed key."
+  ).protecting
   let hostKeyHostnames = Flag<String>(
     "host-key-hostnames", default: "*", variable: "VAULT_SSH_HOST_KEY_HOSTNAMES",
     "Hosts whose keys -host-key-mount-point signs, separated by commas.")
@@ -40,7 +41,8 @@ struct SSHCommand: Command, ForwardsFlags {
     "valid-principals", "Users in the certificate, separated by commas. The user of the destination by default.")
   let hostKeyChecking = Flag<String>(
     "strict-host-key-checking", variable: "VAULT_SSH_STRICT_HOST_KEY_CHECKING",
-    "Value of ssh's option StrictHostKeyChecking.").protecting
+    "Value of ssh's option StrictHostKeyChecking."
+  ).protecting
   let knownHostsFile = Flag<String>(
     "user-known-hosts-file", variable: "VAULT_SSH_USER_KNOWN_HOSTS_FILE", "Value of ssh's option UserKnownHostsFile.")
   let executable = Flag<String>(

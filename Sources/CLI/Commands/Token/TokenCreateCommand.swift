@@ -17,9 +17,11 @@ struct TokenCreateCommand: Command {
   private let id = Flag<String>("id", "Value of the token. Only root tokens can set it. Random by default.")
   private let displayName = Flag<String>("display-name", "Name of the token in lists and logs.")
   private let ttl = Flag<TimeSpan>("ttl", "TTL of the token. It can be renewed.").protecting
-  private let maxTTL = Flag<TimeSpan>("explicit-max-ttl", "Maximum lifetime of the token, including renewals.").protecting
+  private let maxTTL = Flag<TimeSpan>("explicit-max-ttl", "Maximum lifetime of the token, including renewals.")
+    .protecting
   private let period = Flag<TimeSpan>(
-    "period", "Create a periodic token, which never expires if it is renewed within this time.").protecting
+    "period", "Create a periodic token, which never expires if it is renewed within this time."
+  ).protecting
   private let renewable = Flag<Bool>("renewable", default: true, "Whether the token can be renewed.")
   private let orphan = Flag<Bool>("orphan", "Create the token without a parent. With -role, the role decides.")
   private let noDefault = Flag<Bool>("no-default-policy", "Do not add the policy \"default\".")

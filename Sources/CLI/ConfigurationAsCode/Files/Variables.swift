@@ -77,8 +77,8 @@ package struct Variables: Sendable {
         }
         if let restriction, !optional.contains(name), value.utf8.allSatisfy(" \t\r\n,".utf8.contains) {
           throw ConfigurationFileError(
-            "the variable \(HCLText.quoted(name)) is empty, which would lift the restriction \(HCLText.quoted(restriction)). "
-              + "Give it a value, or declare it with default = \"\"")
+            "the variable \(HCLText.quoted(name)) is empty, which would lift the restriction "
+              + "\(HCLText.quoted(restriction)). Give it a value, or declare it with default = \"\"")
         }
         if isForPolicy, Self.hasPolicySyntax(value) {
           throw ConfigurationFileError(

@@ -68,7 +68,8 @@ struct EventsForwardCommand: Command {
     """
     Sign as Standard Webhooks does, with the key in @FILE or $NAME. The key has at least 16 bytes, or is whsec_ \
     and base64.
-    """).protecting
+    """
+  ).protecting
   private let retryTimeout = Flag<TimeSpan>("retry-for", default: .hours(1), "How long an event is tried again.")
   private let filter = Flag<String>("filter", "Post only events that match this expression.").protecting
   private let paths = Flag<[String]>("path", "Post only events of this path. Repeatable.").protecting

@@ -14,7 +14,8 @@ package struct TenantOptions: Sendable, Equatable {
   private static let strict = Flag<Bool>(
     "strict-logins", "Refuse each CA and header in such logins that -allow-in-logins does not name.")
   private static let mount = Flag<[String]>(
-    "auth-mounts", "Auth methods that may get tokens of ServiceAccounts, separated by commas. By default, all.").protecting
+    "auth-mounts", "Auth methods that may get tokens of ServiceAccounts, separated by commas. By default, all."
+  ).protecting
 
   package static var loginFlags: [any AnyFlag] { [allow, strict, mount] }
   package static var flags: [any AnyFlag] { [identity] + loginFlags }

@@ -63,8 +63,11 @@ enum OnePasswordExport {
       }
     }
     let addresses = (overview["urls"]?.arrayValue ?? []).compactMap { $0["url"]?.stringValue }
-    for address in addresses.isEmpty ? [overview["url"]?.stringValue ?? ""] : addresses { fields.add("url", address, rank: .own) }
-    fields.add("tags", (overview["tags"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", "), rank: .own)
+    for address in addresses.isEmpty ? [overview["url"]?.stringValue ?? ""] : addresses {
+      fields.add("url", address, rank: .own)
+    }
+    fields.add(
+      "tags", (overview["tags"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", "), rank: .own)
     fields.add("notes", details["notesPlain"], rank: .own)
     for member in details.members where !handled.contains(member.name) { fields.add(member.name, member.value) }
     if let document = details["documentAttributes"] { try attach(document, to: &fields, &attachments) }

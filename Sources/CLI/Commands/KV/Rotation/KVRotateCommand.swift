@@ -24,7 +24,8 @@ struct KVRotateCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
   private let mount = KVFlags.mount
   private let grace: Flag<TimeSpan> = Flag<TimeSpan>(
-    "grace", default: .seconds(10), "Time for consumers to switch before -revoke runs.").protecting
+    "grace", default: .seconds(10), "Time for consumers to switch before -revoke runs."
+  ).protecting
   private let force: Flag<Bool> = Flag("force", "With -apply, rotate also if the current value fails the check.")
   var flags: [any AnyFlag] { [mount, grace, force] + ProgramVendor.flags }
 

@@ -9,11 +9,14 @@ package struct ProgramVendor: Vendor {
   private static let field: Flag<String> = Flag(
     "field", "Store the output in this field and keep the others. Without it, the output is a JSON object.")
   private static let apply: Flag<String> = Flag<String>(
-    "apply", "Shell command that sets the new value in the other system. It gets the data as JSON. Needs -check.").protecting
+    "apply", "Shell command that sets the new value in the other system. It gets the data as JSON. Needs -check."
+  ).protecting
   private static let check: Flag<String> = Flag<String>(
-    "check", "Shell command that tests the new value, which it gets as JSON. If it fails, nothing is published.").protecting
+    "check", "Shell command that tests the new value, which it gets as JSON. If it fails, nothing is published."
+  ).protecting
   private static let revoke: Flag<String> = Flag<String>(
-    "revoke", "Shell command that revokes the value that it gets as JSON: the old one, or a new one that has failed.").protecting
+    "revoke", "Shell command that revokes the value that it gets as JSON: the old one, or a new one that has failed."
+  ).protecting
   package static var flags: [any AnyFlag] { [field, apply, check, revoke] }
 
   private let call: Invocation

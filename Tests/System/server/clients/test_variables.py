@@ -32,6 +32,8 @@ def test_values_arrive_unchanged(user, binary):
         shown = subprocess.check_output([shell, "-c", ". ./lines && python3 show.py"], cwd=user.folder)
         assert json.loads(shown).items() >= VALUES.items()
     assert not (user.folder / "ran").exists()
+    user.run("migrate file -type=env -as-is secret/again lines")
+    assert user.read("secret/data/again")["data"] == VALUES
 
 
 def test_the_agent_logs_in_below_and_writes_exports(user):

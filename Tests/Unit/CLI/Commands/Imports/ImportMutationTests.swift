@@ -60,7 +60,6 @@ import Testing
   @Test func manyEqualNames() throws {
     let row = "x,p\n"
     let export = try PasswordTable.read("name,password\n" + String(repeating: row, count: 50_000))
-    var paths = ItemPaths()
-    #expect(Set(export.items.map { ByteKey(paths.path(of: $0)) }).count == 50_000)
+    #expect(Set(ItemPaths.paths(of: export.items).map { ByteKey($0) }).count == 50_000)
   }
 }

@@ -15,9 +15,8 @@ import Testing
   func namesBecomeValidParts(name: String, part: String) { #expect(ItemPaths.segment(name) == part) }
 
   @Test func equalPathsGetNumbers() {
-    var paths = ItemPaths()
     let names = ["a b", "a-b", "a-b-2", "a?b", "a b"]
-    let found = names.map { paths.path(of: PasswordExport.Item(folders: ["F"], name: $0, fields: [:])) }
-    #expect(found == ["F/a-b", "F/a-b-2", "F/a-b-2-2", "F/a-b-3", "F/a-b-4"])
+    let found = ItemPaths.paths(of: names.map { PasswordExport.Item(folders: ["F"], name: $0, fields: [:]) })
+    #expect(found == ["F/a-b", "F/a-b-3", "F/a-b-2", "F/a-b-4", "F/a-b-5"])
   }
 }

@@ -1,6 +1,5 @@
 package import Client
 package import CommandFramework
-internal import JSONText
 internal import Primitives
 
 /// Policies and templates spell the secret `secret/app` as `secret/data/app`, and people copy that into commands. A

@@ -1,6 +1,6 @@
 package import Client
 package import CommandFramework
-package import JSONText
+internal import JSONText
 internal import Primitives
 
 /// The mount of a KV engine, its version, and a key in it.

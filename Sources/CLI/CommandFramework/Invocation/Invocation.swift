@@ -65,7 +65,11 @@ package struct Invocation {
     } else if configuration.token.isEmpty {
       configuration.token = try TokenFile(environment).token() ?? ""
     }
-    var client = environment.client(configuration)
+    var connected = environment
+    if isSet(ClientFlags.namespace), !configuration.namespace.isEmpty {
+      connected.http = NamespaceGuard(base: environment.http)
+    }
+    var client = connected.client(configuration)
     client.announce = { [address = configuration.address] in announce($0, at: address) }
     if self[ClientFlags.outputCurl] {
       client.showsInstead = .curl(program: programName)
@@ -147,7 +151,7 @@ package struct Invocation {
 
   package func print(_ line: String) { environment.writeOutput(Array((line + "\n").utf8)) }
 
-  package func warn(_ line: String) { environment.writeError(line, color: .yellow) }
+  package func warn(_ line: String) { environment.writeError(Table.printable(line), color: .yellow) }
 
   /// A warning about a call that is silent in Vault. Scripts that run this program as `vault` or `bao` do not get it.
   package func advise(_ line: String) { if environment.mayAddToErrors(as: programName) { warn(line) } }

@@ -1,6 +1,6 @@
 package import Client
 package import CommandFramework
-package import JSONText
+internal import JSONText
 internal import Primitives
 
 /// The mount of a KV engine, its version, and a key in it.
@@ -121,24 +121,26 @@ package enum KVFlags {
   package static var versions: Flag<[String]> { Flag("versions", "Version numbers, separated by commas. Repeatable.") }
 
   /// The `options` of a write to a versioned engine.
-  static func options(_ cas: Flag<Int64>, _ call: Invocation) -> JSONObject {
-    if call[cas] >= 0 { return ["cas": .int(call[cas])] }
-    if call[cas] != cas.defaultValue { call.warn("WARNING! A negative -cas has no effect: the write is not checked.") }
-    return [:]
+  static func options(_ cas: Flag<Int64>, _ call: Invocation) throws(CommandFailure) -> JSONObject {
+    try number(cas, call).map { ["cas": .int($0)] } ?? [:]
+  }
+
+  /// Nil for the flag's default, which means that it is not set.
+  static func number(_ flag: Flag<Int64>, _ call: Invocation) throws(CommandFailure) -> Int64? {
+    if call[flag] == flag.defaultValue { return nil }
+    if call[flag] < 0 { throw .local("-\(flag.name) cannot be negative. Give another number, or omit the flag") }
+    return call[flag]
   }
 
   /// Accepts `1,2` and repeated flags.
-  package static func numbers(_ texts: [String]) -> [String] {
-    texts.flatMap { $0.split(separator: ",") }.map { Invocation.trimmed(String($0)) }.filter { !$0.isEmpty }
-  }
-
-  package static func numbers(_ texts: [String]) throws(CommandFailure) -> JSONValue {
-    var values: [JSONValue] = []
-    for text in numbers(texts) as [String] {
+  static func numbers(_ texts: [String]) throws(CommandFailure) -> [Int64] {
+    var numbers: [Int64] = []
+    for text in texts.flatMap({ $0.split(separator: ",") }).map({ Invocation.trimmed(String($0)) }) where !text.isEmpty
+    {
       guard let number = Int64(text) else { throw .local("invalid version \"\(text)\"") }
-      values.append(.int(number))
+      numbers.append(number)
     }
-    return .array(values)
+    return numbers
   }
 }
 
@@ -153,8 +155,9 @@ extension Output {
   }
 
   func secretPath(_ path: String, title: String = "Secret Path") {
-    line(Table.title(title, width: path.count))
-    line(path)
+    let shown = Table.printable(path)
+    line(Table.title(title, width: shown.count))
+    line(shown)
     line("")
   }
 

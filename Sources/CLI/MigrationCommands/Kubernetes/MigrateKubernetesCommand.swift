@@ -67,7 +67,7 @@ struct MigrateKubernetesCommand: Command {
     Only these namespaces, separated by commas. By default all but kube-system and coffer, whose Secrets are \
     needed before Coffer runs.
     """)
-  private let omitted = Flag<[String]>("skip", "A NAMESPACE or NAMESPACE/NAME to leave out. Repeatable.")
+  private let omitted = Flag<[String]>("skip", "A NAMESPACE or NAMESPACE/NAME to leave out. Repeatable.").protecting
   private let helm = Flag<Bool>(
     "helm",
     """
@@ -117,6 +117,7 @@ struct MigrateKubernetesCommand: Command {
       call.environment.writeErrorBytes(Array("Note: \(found). It is taken as it is.\n".utf8))
     }
 
+    try root.refuseAPISpelling(ofFolderWith: migration.items.map(\.path), call, client)
     var report = SecretMigrationReport(migration: migration, root: root)
     var delivered: [SecretMigration.Item] = []
     for (index, item) in migration.items.enumerated() {

@@ -14,8 +14,7 @@ extension TokenEndpoints {
         + "current TTLs apply when they are renewed.",
       [.read: { engine, call in try engine.role(call.capture("role_name")).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles) { engine, role, call in
-      let warnings = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
-      return .warnings(warnings, notes: role.ignoredSettings)
+      .warnings(try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL))
     },
   ]
 

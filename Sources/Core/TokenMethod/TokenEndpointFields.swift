@@ -20,10 +20,11 @@ enum TokenEndpointFields {
     """)
   static let metadata = Field.keyValues("meta", "Key-value pairs that lookups and the audit log show.")
   static let noParent = Field.bool(
-    "no_parent", "Create an orphan, which is not revoked together with the caller's token. Needs sudo.")
+    "no_parent",
+    "Create an orphan, which is not revoked together with the caller's token. Needs sudo, or a role with `orphan`.")
   static let noDefaultPolicy = Field.bool("no_default_policy", "Leave the `default` policy out.")
   static let renewable = Field.bool("renewable", "Whether the token can be renewed. True by default.")
-  static let ttl = time("ttl", "The token's initial TTL.")
+  static let ttl = time("ttl", "The token's initial TTL. A periodic token gets at most its period.")
   static let lease = time("lease", "The old name of `ttl`.", deprecated: true).olderName(of: "ttl")
   static let explicitMaxTTL = time(
     "explicit_max_ttl", "The token's maximum TTL, which renewals cannot exceed.")
@@ -31,7 +32,7 @@ enum TokenEndpointFields {
     "period", "Create a periodic token: it has no maximum TTL and must be renewed once per period. Needs sudo.")
   static let displayName = Field.string("display_name", "A name for the audit log.")
   static let numberOfUses = Field.int("num_uses", "The number of requests the token can be used for. 0 means no limit.")
-  static let type = Field.string("type", "`service` or `batch`.")
+  static let type = Field.string("type", "`service` or `batch`. A role with `token_type=service` refuses `batch`.")
   static let entityAlias = Field.string(
     "entity_alias", "The alias of the entity that the token belongs to. Needs a role.")
 

@@ -139,7 +139,7 @@ struct TokenEndpoints: Engine {
     let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now)
     if Self.isLasting(issued.entry) { state.snapshotScheduler.hurry() }
-    return Self.reply(issued).warningInHeaders(request.ignoredSettings(in: issued.entry, role: role))
+    return Self.reply(issued)
   }
 
   /// Whether the token is made to outlast its maker's session. Its holder cannot get another by logging in, so it

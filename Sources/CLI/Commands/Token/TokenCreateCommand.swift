@@ -21,7 +21,7 @@ struct TokenCreateCommand: Command {
   private let period = Flag<TimeSpan>(
     "period", "Create a periodic token, which never expires if it is renewed within this time.")
   private let renewable = Flag<Bool>("renewable", default: true, "Whether the token can be renewed.")
-  private let orphan = Flag<Bool>("orphan", "Create the token without a parent. With -role, the role decides.")
+  private let orphan = Flag<Bool>("orphan", "Create the token without a parent. With -role, the role must agree.")
   private let noDefault = Flag<Bool>("no-default-policy", "Do not add the policy \"default\".")
   private let uses = Flag<Int64>(
     "use-limit", default: 0, "Number of requests that the token can be used for; 0 for no limit.")

@@ -15,20 +15,18 @@ extension TokenRequest {
     let parentPolicies = StringSet(parent.policies.map(PolicyNames.normalized))
     let mayGrant = context.hasSudo || role?.hasAllowedPolicies == true
     let mayHaveDefault = mayGrant || parentPolicies.contains("default")
+    let omitsDefault = noDefaultPolicy || role?.noDefaultPolicy == true
     var all: [String]
     if let role, role.hasPolicyLists {
       all = try role.policies(
-        requested: requested, withoutDefault: noDefaultPolicy || role.noDefaultPolicy || !mayHaveDefault,
-        parent: parent.policies)
+        requested: requested, withoutDefault: omitsDefault || !mayHaveDefault, parent: parent.policies)
     } else if requested.isEmpty {
       all = PolicyNames.normalized(parent.policies, addingDefault: false)
     } else {
-      // If the role has no policy lists, its `noDefaultPolicy` has no effect. Clients rely on `default` to look up and
-      // renew such tokens.
       all = PolicyNames.normalized(requested, addingDefault: mayHaveDefault)
     }
-    // A request without `default` wins over all other sources of this policy.
-    if noDefaultPolicy { all.removeAll { $0 == "default" } }
+    // A request or a role without `default` wins over all other sources of this policy.
+    if omitsDefault { all.removeAll { $0 == "default" } }
     let borrowed = mayGrant ? [] : all.filter { !parentPolicies.contains($0) }
     try check(borrowed: borrowed, from: context.identityPolicies, sharesEntity: sharesEntity)
     for name in all where !limit.isEmpty && name != "default" && !limit.contains(name) {

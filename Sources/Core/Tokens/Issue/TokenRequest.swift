@@ -99,6 +99,11 @@ extension TokenRequest {
     let type = try tokenType(role)
     var warnings = try checkID(context)
     let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
+    if noParent && !isOrphan {
+      throw EngineError.invalid(
+        "no_parent has no effect with a role that has orphan=false: leave it out, or use a role with orphan=true"
+      ).concerning("no_parent")
+    }
     let sharesEntity = !isOrphan && entityAlias.isEmpty && !parent.entityID.isEmpty && parent.namespaceID == namespace
     let chosen = try choosePolicies(parent: parent, role: role, sharesEntity: sharesEntity, context)
     let policies = chosen.own
@@ -141,22 +146,6 @@ extension TokenRequest {
     return TokenDraft(entry: entry, isOrphan: isOrphan, warnings: warnings)
   }
 
-  /// Warnings about what the request or the role has asked for, and the new token lacks.
-  package func ignoredSettings(in token: TokenEntry, role: TokenRole?) -> [String] {
-    var warnings: [String] = []
-    if noParent, !token.orphan {
-      warnings.append("no_parent has no effect with a role that lacks orphan=true: the token ends with its parent")
-    }
-    if type == "batch", token.type != .batch {
-      warnings.append("type=batch has no effect with a role that has token_type=service")
-    }
-    if ttl > .zero, token.type == .service, RenewalTerms(of: token, role: role).period > .zero, token.ttl > ttl {
-      warnings.append("ttl has no effect on a periodic token: limit its lifetime with explicit_max_ttl")
-    }
-    if token.policies.contains("default") { warnings += role?.ignoredSettings ?? [] }
-    return warnings
-  }
-
   private func checkForTenant() throws(EngineError) {
     // A refused duplicate would tell about the tokens of other namespaces.
     if id?.isEmpty == false { throw .invalid("token IDs can only be manually specified in the root namespace") }
@@ -169,6 +158,13 @@ extension TokenRequest {
   }
 
   private func tokenType(_ role: TokenRole?) throws(EngineError) -> TokenType {
+    // Vault's command line always sends `service`, so only `batch` is the caller's choice.
+    if type == "batch", role?.kind == .service {
+      throw EngineError.invalid(
+        "type=batch has no effect with a role that has token_type=service: leave it out, or use a role with "
+          + "token_type=default-service"
+      ).concerning("type")
+    }
     let isCounted = (role?.numberOfUses ?? 0) > 0
     let wanted =
       switch role?.kind {
@@ -236,7 +232,8 @@ extension TokenRequest {
       guard let effective = EffectiveTTL.granted(ttl, within: limits, age: .zero) else {
         throw .invalid("no time to live is left")
       }
-      entry.ttl = effective.ttl
+      // The request's TTL also shortens the first period of a periodic token.
+      entry.ttl = RenewalTerms.lesser(effective.ttl, self.ttl)
       warnings += effective.warnings
     } else if explicitMaxTTL > .zero {
       entry.ttl = explicitMaxTTL

@@ -40,7 +40,7 @@ extension TokenRole {
   package func grantablePolicies(among names: [String]) -> [String] {
     guard hasAllowedPolicies else { return [] }
     return (allowedPolicies + names).filter { name in
-      (tokenPolicies.isEmpty || name == "default" || tokenPolicies.contains(name))
+      (name == "default" ? !noDefaultPolicy : tokenPolicies.isEmpty || tokenPolicies.contains(name))
         && (try? policies(requested: [name], withoutDefault: noDefaultPolicy, parent: [])) != nil
     }
   }

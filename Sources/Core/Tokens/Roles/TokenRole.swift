@@ -61,12 +61,6 @@ package struct TokenRole: Sendable, Equatable {
   package var hasAllowedPolicies: Bool { !allowedPolicies.isEmpty || !allowedPoliciesGlob.isEmpty }
   var hasPolicyLists: Bool { hasAllowedPolicies || !disallowedPolicies.isEmpty || !disallowedPoliciesGlob.isEmpty }
 
-  /// Warnings about settings that do not restrict the role's tokens.
-  package var ignoredSettings: [String] {
-    guard noDefaultPolicy, !hasPolicyLists else { return [] }
-    return ["token_no_default_policy has no effect in a role without allowed or disallowed policies"]
-  }
-
   /// The API path in the entries of its tokens.
   var tokenPath: String { "auth/token/create/" + name + (pathSuffix.isEmpty ? "" : "/" + pathSuffix) }
 

@@ -35,8 +35,10 @@ extension TokenRole: Record {
       "given role path suffix contains invalid characters; it must have three or more, of letters, digits, \"_\" "
         + "and, but not at its ends, \"-\" and single \".\""
     ) { $0.isEmpty || isPathSuffix($0) }
-    role.field(\.noDefaultPolicy, "token_no_default_policy", "Leave the `default` policy out.")
-      .stored(as: "no_default_policy")
+    role.field(
+      \.noDefaultPolicy, "token_no_default_policy",
+      "Leave the `default` policy out, even if the creator has it or a list names it."
+    ).stored(as: "no_default_policy")
     role.field(
       \.kind, "token_type", "`service` or `batch`; `default-service` or `default-batch` let the request choose."
     ).parsed(kind(named:)).stored(as: "kind")

@@ -99,7 +99,7 @@ def test_children_keep_the_addresses(bench, kind):
     ("route", "fields", "inherits"),
     [
         ("create", {}, True),
-        ("create/child", {"no_parent": True}, True),
+        ("create/child", {}, True),
         ("create", {"no_parent": True}, False),
         ("create-orphan", {}, False),
         ("create/orphan", {}, False),

@@ -104,7 +104,7 @@ def test_field_does_not_swallow_data_or_flags(root, terminal):
         ("kv put -cas=-2 secret/unchecked v=1", 0, "negative -cas"),
         ("kv cp secret/guarded plain/unguarded", 0, "lacks these: cas_required"),
         ("token create -use-limit=-1", 0, "negative -use-limit"),
-        ("token create -orphan -role=child", 0, "no_parent has no effect"),
+        ("token create -orphan -role=child", 2, "no_parent has no effect"),
         ("secrets enable -path=sealed -seal-wrap kv", 0, "seal_wrap has no effect"),
         ("secrets enable -path=old -options=max_versions=3 kv", 0, "max_versions has no effect"),
         ("auth tune -options=max_lease_ttl=1h userpass", 0, "max_lease_ttl has no effect"),
@@ -147,13 +147,23 @@ def test_kv_warns_of_settings_that_the_mount_overrides(root):
     assert warnings(root, "keeping/metadata/a", 204, max_versions=5) == ""
 
 
-def test_tokens_warn_of_what_the_role_overrides(root):
-    assert "token_no_default_policy" in warnings(root, "auth/token/roles/bare", 204, token_no_default_policy=True)
-    assert "token_no_default_policy" in warnings(root, "auth/token/create/bare", 200, policies=["default"])
+@pytest.mark.parametrize("lists", [{}, {"disallowed_policies": "other"}, {"allowed_policies": "default,bare"}], ids=str)
+def test_no_token_of_a_role_without_the_default_policy_has_it(root, lists):
+    root.request("DELETE", "auth/token/roles/bare")
+    assert warnings(root, "auth/token/roles/bare", 204, token_no_default_policy=True, **lists) == ""
+    maker = holder(root, "bare", "auth/token/create/bare", "update")
+    for policies in ([], ["bare"], ["bare", "default"]):
+        assert maker.request("POST", "auth/token/create/bare", {"policies": policies})["auth"]["policies"] == ["bare"]
+
+
+def test_a_token_gets_what_was_asked_for_or_is_refused(root):
     root.write("auth/token/roles/lasting", token_type="service", token_period="1h", orphan=True)
-    assert "type=batch has no effect" in warnings(root, "auth/token/create/lasting", 200, type="batch")
-    assert "ttl has no effect" in warnings(root, "auth/token/create/lasting", 200, ttl="1m")
+    root.is_refused("POST", "auth/token/create/lasting", {"type": "batch"}, 400, "token_type=service")
     assert warnings(root, "auth/token/create/lasting", 200, no_parent=True) == ""
+    for path, fields in (("create/lasting", {}), ("create", {"period": "1h"})):
+        auth = root.request("POST", f"auth/token/{path}", {"ttl": "1m", **fields})["auth"]
+        renewed = root.request("POST", "auth/token/renew", {"token": auth["client_token"]})["auth"]
+        assert (auth["lease_duration"], renewed["lease_duration"]) == (60, 3600)
 
 
 def test_transit_warns_of_settings_that_a_key_keeps(root):

@@ -1,5 +1,6 @@
 internal import Client
 internal import CommandFramework
+internal import HTTPClientAPI
 internal import Primitives
 
 struct RaftSnapshotSaveCommand: Command {
@@ -13,6 +14,9 @@ struct RaftSnapshotSaveCommand: Command {
 
     An existing file is replaced only by a complete snapshot. A pipe or a device, such as
     /dev/stdout, gets the snapshot while it arrives, and the command fails if it was incomplete.
+
+    If every seal of the server fails and there are no unseal keys, nothing can open the snapshot.
+    The command then keeps the file, and exits with status 2.
     """
   let arity = Arity.custom(
     1...1, few: "Incorrect arguments (expected 1, got %)", many: "Incorrect arguments (expected 1, got %)")
@@ -28,7 +32,7 @@ struct RaftSnapshotSaveCommand: Command {
     var file: (any OutputFile)?
     var failure: FileError?
     var received = 0
-    _ = try call.attempt("Error taking the snapshot") { () throws(APIError) in
+    let response = try call.attempt("Error taking the snapshot") { () throws(APIError) in
       try client.raw(APIRequest("GET", "sys/storage/raft/snapshot")) { chunk in
         guard verifier.add(chunk) else { return false }
         received += chunk.count
@@ -43,6 +47,14 @@ struct RaftSnapshotSaveCommand: Command {
     if let failure { throw .local("Error writing the snapshot: \(failure)") }
     if let fault = verifier.finish() { throw .remote("Error taking the snapshot: \(fault.rawValue)") }
     do throws(FileError) { try file?.finish() } catch { throw .local("Error writing the snapshot: \(error)") }
+    if response[header: "x-coffer-no-key"] != nil {
+      throw .remote(
+        """
+        The snapshot is saved, but no key opens it at present: every seal of the server has failed its last test, and \
+        there are no unseal keys. Do not restart the server. Repair a seal, or run "coffer operator unseal-keys add", \
+        and save another snapshot.
+        """)
+    }
     // A script may have joined standard error to the snapshot.
     let isStream = path.hasPrefix("/dev/") || path.hasPrefix("/proc/")
     if isStream, !call.environment.isErrorTerminal { return }

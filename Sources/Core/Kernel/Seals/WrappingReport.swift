@@ -15,6 +15,8 @@ struct WrappingReport: Sendable {
   var verified: Timestamp?
   /// Counts the checks in the order in which they began.
   var number: Int = 0
+  /// Every seal has failed, and there are no unseal keys.
+  var hasNoWorkingKey: Bool = false
 
   mutating func warn(_ subject: String, kind: ProblemKind = .keys, _ text: String) {
     warnings.append(ServerProblem(kind, text, of: subject))
@@ -22,6 +24,8 @@ struct WrappingReport: Sendable {
 
   /// Operators rely on each seal in case another one is lost, so they must learn about a broken seal early.
   mutating func addFailures(of checks: [SealCheck], _ configuration: SealConfiguration, _ seals: ConfiguredSeals) {
+    let failures = checks.count(where: { $0.failure != nil })
+    hasNoWorkingKey = failures > 0 && failures == configuration.seals.count && configuration.keySets.isEmpty
     let advice =
       if checks.contains(where: { $0.failure == nil }) {
         "another seal still can. Bring this one back, or let `operator rekey` wrap the root key with its present key"

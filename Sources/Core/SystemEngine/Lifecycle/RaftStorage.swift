@@ -63,6 +63,9 @@ extension SystemEngine {
         a `name` that `snapshot-auto/files/NAME` lists, and the caller must be allowed to read that list, too. \
         The audit log contains both names in plain text.
 
+        A new snapshot has the header `X-Coffer-No-Key` if every seal has failed its last test and there are no \
+        unseal keys, so that nothing can open it at present.
+
         While a snapshot is downloaded, the database cannot reuse the space of changed and deleted values, so \
         every write grows `state/data.mdb`. Save the snapshot on the server's machine or over a fast connection, \
         and copy it afterwards.
@@ -171,7 +174,10 @@ extension SystemEngine {
     let (session, state) = try call.active
     let query = session.inbound.query
     if query["schedule"] == nil, query["file"] == nil {
-      return Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
+      let hasNoKey = session.node.hasNoWorkingKey(state)
+      var reply = Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
+      if hasNoKey { reply.headers.append(("X-Coffer-No-Key", "true")) }
+      return reply
     }
     guard let schedule = query["schedule"]?.stringValue, let file = query["file"]?.stringValue else {
       throw EngineError.invalid("a stored snapshot needs one schedule and one file")

@@ -6,7 +6,7 @@ from harness.client import Client
 from harness.waiting import eventually
 
 from .installation import Installation
-from .key_systems import AWS, Google, Static
+from .key_systems import AWS, Google, Static, Transit
 
 pytestmark = pytest.mark.independent
 
@@ -49,6 +49,19 @@ def test_only_the_loss_of_all_seals_forbids_a_restart(servers, tmp_path):
     system.go_down()
     site.check()
     assert site.warnings().count("do not restart") == 2
+
+
+def test_saving_a_snapshot_fails_while_no_key_opens_it(servers, tmp_path):
+    system = Transit(servers, tmp_path)
+    site = Installation(servers, system)
+    save = ("operator", "raft", "snapshot", "save", str(tmp_path / "saved.snap"))
+    system.forbid_decryption()
+    site.check()
+    done = site.cli.run(*save)
+    assert done.returncode == 2 and "no key opens it" in done.stderr
+    system.allow("+")
+    site.restore(save[-1])
+    site.cli.output(*save)
 
 
 @pytest.mark.long

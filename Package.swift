@@ -269,9 +269,9 @@ let core = Folder(
     Module(
       "SystemEngine",
       imports: [
-        "AccessPolicy", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "FieldCopies",
-        "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging", "ServerMetrics",
-        "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
+        "AccessPolicy", "AuditAPI", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events",
+        "FieldCopies", "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging",
+        "ServerMetrics", "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
@@ -314,7 +314,7 @@ let server = Folder(
     Module(
       "PodCertificates", imports: ["Cryptography", "KubernetesClient", "ServerLogging", "X509"],
       tests: ["ClusterFixture"]),
-    Module("ServerConfiguration", imports: ["HCL", "ServerProblems"], tests: []),
+    Module("ServerConfiguration", imports: ["AuditAPI", "HCL", "ServerProblems"], tests: []),
     Module("ServiceRegistration", imports: ["KubernetesClient", "ServerLogging"], tests: []),
     Module("MemoryStore", at: "Stores/Memory", imports: ["StorageAPI"], tests: []),
     Module(

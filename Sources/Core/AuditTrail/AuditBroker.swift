@@ -63,6 +63,8 @@ package final class AuditBroker: Sendable {
   private let delivery: AuditDelivery
   private let allowsPrefix: Bool
   private let configuration = Locked(EnabledDevices())
+  /// Those of replaced devices. They stay open until the next maintenance, for entries that are on their way.
+  private let replacedWriters: Locked<[DeviceWriter]> = Locked([])
 
   /// - Parameters:
   ///   - waitLimit: how long one entry waits for all devices together.
@@ -116,16 +118,23 @@ package final class AuditBroker: Sendable {
   ) throws(AuditConfigurationError) -> AuditDeviceHandle {
     let path = Self.normalised(path)
     try checkFree(path)
+    let (parsed, device) = try openDevice(
+      path: path, type: type, options: options, isDeclared: isDeclared, memory: memory)
+    return try tested(handle(path, parsed, salt, device))
+  }
+
+  private func openDevice(
+    path: String, type: String, options: StringMap<String>, isDeclared: Bool, memory: AuditDeviceState?
+  ) throws(AuditConfigurationError) -> (AuditOptions, any AuditDevice) {
     let (deviceType, parsed) = try check(type: type, options: options)
     let context = deviceContext(path: path, options: options, isDeclared: isDeclared, memory: memory)
-    let device: any AuditDevice
-    do throws(AuditDeviceError) {
-      device = try deviceType.make(context)
-    } catch {
+    do throws(AuditDeviceError) { return (parsed, try deviceType.make(context)) } catch {
       throw Self.cannotCreate(error)
     }
-    let handle = self.handle(path, parsed, salt, device)
-    if parsed.skipsTest { return handle }
+  }
+
+  private func tested(_ handle: AuditDeviceHandle) throws(AuditConfigurationError) -> AuditDeviceHandle {
+    if handle.options.skipsTest { return handle }
     do throws(AuditDeviceError) {
       try handle.writer.write(testLine(handle))
     } catch {
@@ -141,10 +150,53 @@ package final class AuditBroker: Sendable {
     try configuration.withLock { state throws(AuditConfigurationError) in
       if state.devices.contains(where: { Self.overlap($0.path, handle.path) }) { throw Self.pathInUse }
       if handle.options.isFallback, state.devices.contains(where: { $0.options.isFallback }) {
-        throw AuditConfigurationError("a fallback device is enabled already: invalid configuration")
+        throw Self.secondFallback
       }
       state = EnabledDevices(devices: state.devices + [handle], headers: state.headers)
     }
+  }
+
+  /// Gives a declared device other settings, without a moment in which it misses entries. After an error, it goes on
+  /// as before.
+  /// - Parameters:
+  ///   - keepsFile: whether it writes to the same file as before. Two writers would break the file's chain, so the new
+  ///     device takes over the writer of the old one, and writes no test entry.
+  ///   - commit: runs when the new device is open. Nothing fails after it.
+  package func replace(
+    path: String, type: String, options: StringMap<String>, salt: SecretBytes, memory: AuditDeviceState?,
+    keepsFile: Bool, commit: () throws -> Void
+  ) throws {
+    guard let old = devices.first(where: { $0.path == path }) else {
+      throw AuditConfigurationError("the device is not enabled")
+    }
+    let (parsed, device) = try openDevice(path: path, type: type, options: options, isDeclared: true, memory: memory)
+    if parsed.isFallback, devices.contains(where: { $0 !== old && $0.options.isFallback }) {
+      device.close()
+      throw Self.secondFallback
+    }
+    let new: AuditDeviceHandle =
+      if keepsFile {
+        AuditDeviceHandle(
+          path: path, options: parsed, hash: SaltedHash(salt: salt), writer: old.writer, metrics: metrics)
+      } else {
+        try tested(handle(path, parsed, salt, device))
+      }
+    do { try commit() } catch {
+      if keepsFile { device.close() } else { abandon(new) }
+      throw error
+    }
+    if keepsFile { old.writer.replaceDevice(with: device) }
+    configuration.withLock { state in
+      state = EnabledDevices(devices: state.devices.map { $0 === old ? new : $0 }, headers: state.headers)
+    }
+    if keepsFile { return }
+    old.writer.removeReserve()
+    removeGauges(["free_bytes", "seconds_until_full"], of: old)
+    replacedWriters.withLock { $0.append(old.writer) }
+  }
+
+  private func closeReplacedWriters() {
+    for writer in replacedWriters.withLock({ exchange(&$0, with: []) }) { writer.close() }
   }
 
   /// Closes a prepared device without enabling it.
@@ -202,6 +254,7 @@ package final class AuditBroker: Sendable {
       return state.devices
     }
     for handle in removed { retire(handle) }
+    closeReplacedWriters()
   }
 
   /// All devices open their files again, for example after log rotation. If this fails, the old file stays in use.
@@ -217,6 +270,7 @@ package final class AuditBroker: Sendable {
 
   /// Rotates, compresses and deletes files, and warns of full volumes. Call this every few seconds.
   package func maintain() {
+    closeReplacedWriters()
     for handle in devices {
       guard let condition = handle.writer.maintain() else { continue }
       let label = [("device", handle.path)]
@@ -369,9 +423,11 @@ package final class AuditBroker: Sendable {
 
   private func retire(_ handle: AuditDeviceHandle) {
     handle.writer.close()
-    for name in ["queue", "failing", "free_bytes", "seconds_until_full"] {
-      metrics.removeGauge("vault.audit.device." + name, [("device", handle.path)])
-    }
+    removeGauges(["queue", "failing", "free_bytes", "seconds_until_full"], of: handle)
+  }
+
+  private func removeGauges(_ names: [String], of handle: AuditDeviceHandle) {
+    for name in names { metrics.removeGauge("vault.audit.device." + name, [("device", handle.path)]) }
   }
 
   private func deviceContext(
@@ -404,6 +460,9 @@ package final class AuditBroker: Sendable {
   }
 
   private static let pathInUse = AuditConfigurationError("path already in use: invalid configuration")
+
+  private static let secondFallback: AuditConfigurationError = AuditConfigurationError(
+    "a fallback device is enabled already: invalid configuration")
 
   private static func cannotCreate(_ error: AuditDeviceError) -> AuditConfigurationError {
     AuditConfigurationError("unable to create new audit backend: \(error.message)")

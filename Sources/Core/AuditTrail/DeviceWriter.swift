@@ -50,18 +50,44 @@ final class DeviceWriter: Sendable {
   static let unresponsive = AuditDeviceError("the device does not respond")
   private static let closed = AuditDeviceError("the device is disabled")
 
-  private let device: any AuditDevice
+  private struct Devices {
+    var current: any AuditDevice
+    /// They may still be writing.
+    var replaced: [any AuditDevice] = []
+  }
+
+  private let devices: Locked<Devices>
   private let waitLimit: WaitLimit
   /// Whether the device has its own thread. Otherwise, the requests' threads write.
   let hasThread: Bool
   private let queue = ConditionLocked(Queue())
 
   init(device: any AuditDevice, waitLimit: WaitLimit) {
-    self.device = device
+    devices = Locked(Devices(current: device))
     self.waitLimit = waitLimit
     hasThread = !device.isPrompt
     // Without its thread, the device never writes. Its entries time out, and the server logs these timeouts.
     if hasThread { BackgroundThread { self.writeUntilClosed() }?.detach() }
+  }
+
+  private var device: any AuditDevice { devices.withLock { $0.current } }
+
+  /// The next write closes the present device, and goes to this one.
+  func replaceDevice(with device: any AuditDevice) {
+    devices.withLock { devices in
+      devices.replaced.append(devices.current)
+      devices.current = device
+    }
+  }
+
+  /// The device, after those that it replaces have closed and saved their state. No write may be running.
+  private func soleDevice() -> any AuditDevice {
+    let taken = devices.withLock { (devices: inout Devices) -> Devices in
+      defer { devices.replaced = [] }
+      return devices
+    }
+    for replaced in taken.replaced { replaced.close() }
+    return taken.current
   }
 
   var chainHead: AuditChainHead? { device.chainHead }
@@ -97,14 +123,14 @@ final class DeviceWriter: Sendable {
     guard let mayWrite else { throw Self.unresponsive }
     guard mayWrite else { throw Self.closed }
     let outcome: Result<Void, AuditDeviceError>
-    do throws(AuditDeviceError) { outcome = .success(try device.writeToReserve(line)) } catch {
+    do throws(AuditDeviceError) { outcome = .success(try soleDevice().writeToReserve(line)) } catch {
       outcome = .failure(error)
     }
     let isLast = queue.update { queue in
       queue.writeStart = nil
       return queue.isClosed && queue.collecting.entries == 0
     }
-    if isLast { device.close() }
+    if isLast { soleDevice().close() }
     try outcome.get()
   }
 
@@ -206,7 +232,7 @@ final class DeviceWriter: Sendable {
       queue.isClosed = true
       return queue.writeStart == nil && queue.collecting.entries == 0 && !hasThread
     }
-    if isIdle { device.close() }
+    if isIdle { soleDevice().close() }
   }
 
   private func markWriting(_ queue: inout Queue) { queue.writeStart = waitLimit.now() }
@@ -244,7 +270,7 @@ final class DeviceWriter: Sendable {
         return (nil, queue.waiters > 0, queue.isClosed && isEmpty && !hasThread)
       }
       if mustWake { queue.update { _ in } }
-      if isLast { device.close() }
+      if isLast { soleDevice().close() }
       guard let next else { break }
       done = (next.0, deliver(next.1))
     }
@@ -255,7 +281,7 @@ final class DeviceWriter: Sendable {
   private static let maxRounds = 4
 
   private func deliver(_ lines: [[UInt8]]) -> Result<Void, AuditDeviceError> {
-    do throws(AuditDeviceError) { return .success(try device.write(Self.joined(lines))) } catch {
+    do throws(AuditDeviceError) { return .success(try soleDevice().write(Self.joined(lines))) } catch {
       return .failure(error)
     }
   }
@@ -274,7 +300,7 @@ final class DeviceWriter: Sendable {
         if queue.collecting.entries > 0 { return .some(takeBatch(&queue)) }
         return queue.isClosed ? .some(nil) : nil
       }
-      guard let work = next ?? nil else { return device.close() }
+      guard let work = next ?? nil else { return soleDevice().close() }
       _ = perform(work.1, for: work.0)
     }
   }

@@ -16,6 +16,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case auditBlocked = "audit_blocked"
   case auditFailing = "audit_failing"
   case auditVolumeLow = "audit_volume_low"
+  case auditStanzaRefused = "audit_stanza_refused"
   case certificateExpiring = "certificate_expiring"
   case certificateExpired = "certificate_expired"
   case sealTokenExpiring = "seal_token_expiring"

@@ -88,6 +88,11 @@ extension ProblemKind {
         .warning, group: "audit", summary: "an audit volume will be full within 30 days",
         remedy: "enlarge it, or keep the files for a shorter time", runbook: "a-blocked-audit-device",
         end: "the audit volume has enough space again")
+    case .auditStanzaRefused:
+      ProblemDefinition(
+        .failure, group: "audit", summary: "an audit stanza is not in effect",
+        remedy: "remove the cause, and reload the server", runbook: "other-problems",
+        end: "the audit devices match their stanzas")
     case .certificateExpiring:
       ProblemDefinition(
         .warning, summary: "the certificate of a listener has to be renewed", remedy: "replace its files",

@@ -6,6 +6,7 @@ import JSONText
 package import Primitives
 internal import SecretMemory
 internal import ServerLogging
+internal import ServerProblems
 import StorageAPI
 
 /// The enabled audit devices, in storage and in operation.
@@ -14,6 +15,7 @@ package final class AuditTable: Sendable {
   private let states: AuditDeviceStates
   private let random: RandomSource
   private let entries = Locked<[AuditTableEntry]>([])
+  private let refusedStanzas: Locked<[ServerProblem]> = Locked([])
   private let changing = FiberMutex(())
   private let headers: StoredObject
   let broker: AuditBroker
@@ -67,11 +69,7 @@ package final class AuditTable: Sendable {
       let device = try broker.prepare(
         path: entry.path, type: entry.type, options: entry.options, salt: record.salt, isDeclared: entry.isDeclared,
         memory: states.state(record.memoryID))
-      var batch = WriteBatch()
-      batch.put(entry.storageKey, record.encoded)
-      do {
-        _ = try store.commit(batch)
-      } catch {
+      do { try save(record) } catch {
         broker.abandon(device)
         throw error
       }
@@ -112,48 +110,86 @@ package final class AuditTable: Sendable {
 
   // MARK: Devices in the configuration
 
-  /// Enables and disables devices to match the configuration. An existing device cannot be changed, because its old and
-  /// new entries could not be compared any more. Such changes are logged and ignored.
+  /// The stanzas that the last `apply` could not put into effect.
+  var stanzaProblems: [ServerProblem] { refusedStanzas.withLock { $0 } }
+
+  /// Enables, changes and disables devices to match the configuration. A device that cannot be changed stays as it is.
+  /// - Parameter isReload: a failed change is an error only then, because it must not keep a server sealed.
   /// - Throws: if a device cannot be enabled. The others are processed nevertheless.
-  package func apply(_ declared: [AuditTableEntry]) throws {
+  package func apply(_ declared: [AuditTableEntry], isReload: Bool = false) throws {
     try changing.withLock { (_) throws in
-      for entry in all where entry.isDeclared {
-        let hasStanza = declared.contains { $0.path == entry.path }
-        if var converted = try record(of: entry), converted.awaitsStanza {
-          guard hasStanza else { continue }
-          converted.awaitsStanza = false
-          _ = try store.commit(WriteBatch(writes: [.put(key: entry.storageKey, value: converted.encoded)]))
-        } else if !hasStanza {
-          try disableLocked(entry)
-          log.info("audit device disabled: it was removed from the configuration", [("path", entry.path)])
-        }
-      }
+      try disableUndeclared(declared)
       var failure: (any Error)?
-      for entry in declared {
-        if let existing = all.first(where: { $0.path == entry.path }) {
-          if !existing.isDeclared {
-            log.error(
-              "the configuration declares an audit device that was already enabled through the API",
-              [("path", entry.path)])
-          } else if existing != entry {
-            log.error(
-              "a changed declaration of an audit device has no effect: use another path",
-              [("path", entry.path)])
-          }
-          continue
-        }
-        do {
-          try enableLocked(entry)
-          log.info("audit device enabled by its stanza", [("path", entry.path)])
-        } catch {
-          log.error(
-            "audit device cannot be enabled by its stanza",
-            [("path", entry.path), ("error", Failures.message(error))])
-          failure = failure ?? error
+      var problems: [ServerProblem] = []
+      // Another device may have to give up being the fallback first.
+      for entry in declared.filter({ !$0.isFallback }) + declared.filter(\.isFallback) {
+        let existing = all.first { $0.path == entry.path }
+        do { try apply(entry, to: existing) } catch {
+          let fate = existing == nil ? "cannot be enabled by its stanza" : "stays as it is, unlike its stanza"
+          let reason = Failures.message(error)
+          log.error("audit device \(fate)", [("path", entry.path), ("error", reason)])
+          problems.append(
+            ServerProblem(.auditStanzaRefused, "the audit device \(entry.path) \(fate): \(reason)", of: entry.path))
+          if existing == nil || isReload { failure = failure ?? error }
         }
       }
+      refusedStanzas.withLock { [problems] in $0 = problems }
       if let failure { throw failure }
     }
+  }
+
+  private func disableUndeclared(_ declared: [AuditTableEntry]) throws {
+    for entry in all where entry.isDeclared {
+      let hasStanza = declared.contains { $0.path == entry.path }
+      if var converted = try record(of: entry), converted.awaitsStanza {
+        guard hasStanza else { continue }
+        converted.awaitsStanza = false
+        try save(converted)
+      } else if !hasStanza {
+        try disableLocked(entry)
+        log.info("audit device disabled: it was removed from the configuration", [("path", entry.path)])
+      }
+    }
+  }
+
+  private func apply(_ entry: AuditTableEntry, to existing: AuditTableEntry?) throws {
+    if let existing, !existing.isDeclared {
+      if existing.worksLike(entry) { return }
+      throw EngineError.invalid(
+        "it was already enabled through the API, with other options: disable it, or give the stanza another path")
+    }
+    guard entry != existing else { return }
+    let reasons = entry.ineffectiveOptions(replacing: existing)
+    guard reasons.isEmpty else { throw EngineError.invalid(reasons.joined(separator: "; ")) }
+    if let stored = try existing.flatMap(record(of:)) {
+      try change(stored, to: entry)
+      log.info("audit device changed by its stanza", [("path", entry.path)])
+    } else {
+      try enableLocked(entry)
+      log.info("audit device enabled by its stanza", [("path", entry.path)])
+    }
+  }
+
+  /// The device keeps its key, so that its old and new entries can be compared.
+  private func change(_ stored: AuditRecord, to entry: AuditTableEntry) throws {
+    let record = AuditRecord(stored, changedTo: entry, random: random)
+    if entry.worksLike(stored.entry) {
+      try save(record)
+    } else {
+      do {
+        try broker.replace(
+          path: entry.path, type: entry.type, options: entry.options, salt: record.salt,
+          memory: states.state(record.memoryID), keepsFile: entry.sharesFile(with: stored.entry)
+        ) { try save(record) }
+      } catch let error as AuditConfigurationError {
+        throw EngineError.invalid(error.message)
+      }
+    }
+    entries.withLock { $0 = $0.map { $0.path == entry.path ? entry : $0 } }
+  }
+
+  private func save(_ record: AuditRecord) throws {
+    _ = try store.commit(WriteBatch(writes: [.put(key: record.entry.storageKey, value: record.encoded)]))
   }
 
   /// The newest entry of a device that chains its entries; nil for other devices.

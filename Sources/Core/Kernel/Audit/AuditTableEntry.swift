@@ -26,6 +26,18 @@ package struct AuditTableEntry: Sendable, Equatable {
   }
 
   var storageKey: String { StoragePaths.auditDevices + Hex.encode(path.utf8) }
+  var isFallback: Bool { Bool(go: options["fallback"] ?? "") == true }
+  fileprivate var isChained: Bool { Bool(go: options["chain"] ?? "") == true }
+
+  func sharesFile(with other: AuditTableEntry) -> Bool {
+    guard case .auditFile(let own, _)? = LocalOutput(self), case .auditFile(let others, _)? = LocalOutput(other) else {
+      return false
+    }
+    return own == others
+  }
+
+  /// Whether both write the same entries to the same place.
+  func worksLike(_ other: AuditTableEntry) -> Bool { type == other.type && options == other.options }
 }
 
 /// The stored form of an audit device.
@@ -44,6 +56,14 @@ struct AuditRecord {
     self.entry = entry
     self.salt = if let salt, salt.count > 0 { salt } else { SecretBytes(count: 32, fill: random.fill) }
     memoryID = Hex.encode(random.bytes(16))
+  }
+
+  /// The same device with other settings. It keeps its key, and its state if it continues its chain.
+  init(_ stored: AuditRecord, changedTo entry: AuditTableEntry, random: RandomSource) {
+    self.entry = entry
+    salt = stored.salt
+    let continuesChain = LocalOutput(entry) == LocalOutput(stored.entry) && entry.isChained == stored.entry.isChained
+    memoryID = continuesChain ? stored.memoryID : Hex.encode(random.bytes(16))
   }
 
   init?(_ bytes: [UInt8]) {

@@ -42,7 +42,7 @@ package final class Lifecycle: NodePart {
   /// Applies a reloaded configuration: immediately if the node is unsealed, otherwise at the next unsealing.
   package func declare(auditDevices: [AuditTableEntry]) throws {
     declaredAuditDevices.withLock { $0 = auditDevices }
-    try state?.audit.apply(auditDevices)
+    try state?.audit.apply(auditDevices, isReload: true)
   }
 
   package func watch(_ watcher: any LifecycleWatcher) { self.watcher.withLock { $0 = watcher } }

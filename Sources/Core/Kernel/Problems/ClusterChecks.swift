@@ -115,7 +115,8 @@ extension Node {
 
   private func engineProblems(_ state: ActiveState, now: Timestamp) throws -> ProblemLedger.Finding {
     let tenants = state.tenantProblems.examine(state.namespaces)
-    let problems = try state.rootNamespace.mountProblems() + tenants.problems
+    let ofAuditDevices = state.audit.all.flatMap(\.contradictionProblems)
+    let problems = try state.rootNamespace.mountProblems() + tenants.problems + ofAuditDevices
     let isTakenOver = problemList.problems { $0 == .engines }.contains {
       $0.since.map { $0 < state.since } == true
     }

@@ -87,6 +87,7 @@ extension Node {
       case .none: earlier.first { $0.subject == device.path }?.cause
       }
     }
+    let refusedStanzas: [ServerProblem] = audit?.stanzaProblems ?? []
     let servesAll = devices.contains { $0.takesAllRequests && failure($0) == nil }
     return .complete(
       devices.compactMap { device in
@@ -97,6 +98,6 @@ extension Node {
         guard let time = isLow ? .zero : device.timeUntilFull, time < GrowthForecast.warningTime else { return nil }
         let cause = "the volume of the audit device \(device.path) will be full in \(time.seconds / 3600) hours"
         return ServerProblem(.auditVolumeLow, cause, of: device.path)
-      })
+      } + refusedStanzas)
   }
 }

@@ -1,3 +1,4 @@
+internal import AuditAPI
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
@@ -24,7 +25,8 @@ extension SystemEngine {
         Fields.path.description, Fields.type.description, Fields.description.description, Fields.options.description,
         Fields.local.description,
       ], summary: "Enable and disable an audit device",
-      [.update: { try enableDevice($1) }, .delete: { try disableDevice($1) }]),
+      [.update: { try enableDevice($1) }, .delete: { try disableDevice($1) }]
+    ).refusing(contradictionsOf: AuditDeviceSettings.self),
     Route(
       "audit-hash/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop],
       fields: [Fields.path.description, Fields.input.description],
@@ -70,6 +72,9 @@ extension SystemEngine {
       path: MountPath.normalized(call.capture("path")), type: try call[Fields.type] ?? "",
       description: try call[Fields.description] ?? "", local: try call[Fields.local] ?? false,
       options: try call[Fields.options] ?? [:])
+    let options = JSONObject(entry.options.sorted { $0.key < $1.key }.map { ($0.key, JSONValue.string($0.value)) })
+    try call.refuseMisspelt(options, among: AuditOptionNames.all)
+    try AuditDeviceSettings(entry).check(replacing: nil, in: call)
     let existing = audit.all
     // Two devices with the same file would break each other's hash chain and log rotation.
     if entry.type == "file", let file = entry.options["file_path"], !file.isEmpty,
@@ -82,7 +87,7 @@ extension SystemEngine {
       throw EngineError.invalid(refusal)
     }
     try audit.enable(entry)
-    return Reply(.none, warnings: entry.ignoredOptions, status: 204)
+    return .none
   }
 
   private static func disableDevice(_ call: Call) throws -> Reply {

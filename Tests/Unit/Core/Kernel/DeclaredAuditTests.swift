@@ -1,5 +1,6 @@
 import EngineAPI
 import Primitives
+import ServerProblems
 import Testing
 
 @testable import Kernel
@@ -22,9 +23,9 @@ private func paths(_ server: TestServer) throws -> [String] {
   #expect(try paths(server) == ["b/", "c/"])
   // An unchanged device keeps its key.
   #expect(audit.hash("b/", input: "x") == hash)
-  // Changing a declaration has no effect.
+  // So does a changed one.
   try server.node.lifecycle.declare(auditDevices: [declared("b/", ["log_raw": "true"]), declared("c/")])
-  #expect(audit.all.first == declared("b/"))
+  #expect(audit.all.first == declared("b/", ["log_raw": "true"]) && audit.hash("b/", input: "x") == hash)
 }
 
 @Test func apiAndConfigurationDoNotChangeEachOthersDevices() throws {
@@ -60,4 +61,21 @@ private func paths(_ server: TestServer) throws -> [String] {
   try server.node.lifecycle.declare(auditDevices: [declared("a/"), bad])
   #expect(throws: (any Error).self) { try server.unseal() }
   #expect(server.node.state == nil)
+}
+
+/// Earlier releases have stored such devices.
+@Test func aStoredOptionWithoutEffectIsOnlyAProblem() throws {
+  let server = try TestServer()
+  let stored = declared("a/", ["chain": "true"])
+  try #require(server.node.state).audit.enable(stored)
+  server.node.lifecycle.seal()
+  let edited = declared("a/", ["chain": "true", "elide_list_responses": "true"])
+  try server.node.lifecycle.declare(auditDevices: [edited])
+  try server.unseal()
+  #expect(server.node.state?.audit.all == [edited])
+  server.node.examineCluster()
+  #expect(server.node.sharedProblems.contains { $0.id == "restriction_ineffective:sys/audit/a/chain" })
+  try server.node.lifecycle.declare(auditDevices: [declared("a/")])
+  server.node.examineCluster()
+  #expect(!server.node.sharedProblems.contains { $0.kind == .restrictionIneffective })
 }

@@ -18,6 +18,8 @@ struct DevelopmentServer {
   init(_ call: Invocation) { self.call = call }
 
   func plan() throws -> ServerPlan {
+    let configured = try ConfigurationReader(environment: call.environment.variables)
+      .developmentSettings(paths: call[ServerCommand.config])
     let address =
       call.given(ServerCommand.devAddress) ?? call.environment.variables["VAULT_DEV_LISTEN_ADDRESS"] ?? "127.0.0.1:8200"
     guard let (host, port) = Self.split(address) else {
@@ -38,10 +40,9 @@ struct DevelopmentServer {
     // The data is lost when the process ends, and there is no data folder for the operator's socket.
     settings.allowsUnauthenticatedRootGeneration = true
     var shown = configuration(host, port, settings, certificate)
-    let configured = configuredSettings()
-    shown.namespaceNetworks = configured?.networks
-    shown.plugins = configured?.plugins ?? PluginConfiguration()
-    shown.files = configured?.files ?? []
+    shown.namespaceNetworks = configured.networks
+    shown.plugins = configured.plugins
+    shown.files = configured.files
     if let folder = call.given(ServerCommand.devPluginFolder), !folder.isEmpty { shown.plugins.folder = folder }
     settings.namespaceNetworks = shown.namespaceNetworks ?? .default
     settings.sanitizedConfiguration = shown.sanitized
@@ -57,21 +58,12 @@ struct DevelopmentServer {
       ("Listener 1", "tcp (addr: \"\(address)\", tls: \"\(tls == nil ? "disabled" : "enabled")\")"),
       ("Log Level", plan.log.level.rawValue), ("Storage", "inmem"), ("Version", "Coffer v\(Version.number)"),
     ]
-    plan.notifications = configured?.notifications
+    plan.notifications = configured.notifications
     plan.plugins = PluginPlan(shown, environment: call.environment.variables)
     let files = call.environment.files
     plan.cleanUp = { certificate?.removeTemporaryFiles(files) }
     plan.prepare = { node, printLine in try prepare(node, address: apiAddress, certificate: certificate, printLine) }
     return plan
-  }
-
-  /// Scripts pass `-config` with an empty folder, so an error does not stop the server.
-  private func configuredSettings() -> ConfigurationReader.DevelopmentSettings? {
-    let reader = ConfigurationReader(environment: call.environment.variables)
-    do throws(ConfigurationError) { return try reader.developmentSettings(paths: call[ServerCommand.config]) } catch {
-      call.warn("-config has no effect: \(error)")
-      return nil
-    }
   }
 
   private func prepare(

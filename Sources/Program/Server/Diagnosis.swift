@@ -119,6 +119,9 @@ struct Diagnosis {
     findings += configuration.auditDevices.map {
       Finding(name: "audit", status: .skipped, message: "\($0.path): not tried; the server opens it when it unseals")
     }
+    findings += Self.ineffectiveAuditOptions(configuration).map {
+      Finding(name: "audit", status: .warning, message: $0)
+    }
     let plugins = PluginPlan(configuration, environment: environment.variables)
     if let warning = PluginPrograms(plugins.settings).warning() {
       findings.append(Finding(name: "plugins", status: .warning, message: warning))
@@ -167,7 +170,7 @@ struct Diagnosis {
     for finding in findings { printLine("[ \(finding.status.text) ] \(finding.name): \(finding.message)") }
     let failures = findings.filter { $0.status == .failure }.count
     if failures > 0 { throw .local("\(failures) check\(failures == 1 ? "" : "s") failed") }
-    let isComplete = !findings.contains { $0.status == .skipped || $0.status == .warning && $0.name == "certificate" }
+    let isComplete = !findings.contains { $0.status != .ok }
     printLine(isComplete ? "\nEverything is ready: all checks passed." : "\nAll other checks passed.")
   }
 
@@ -183,6 +186,15 @@ struct Diagnosis {
   // MARK: Checks
 
   private struct CheckFailure: Error, CustomStringConvertible { let description: String }
+
+  /// Only warnings, because a device that is already enabled with such options keeps working.
+  static func ineffectiveAuditOptions(_ configuration: ServerConfiguration) -> [String] {
+    ConfiguredServer.auditDevices(configuration).flatMap { device in
+      device.ineffectiveOptions(replacing: nil).map {
+        "\(device.path): \($0). The server refuses this stanza, unless the device already has these options"
+      }
+    }
+  }
 
   /// On any free port, because a running server has that of the listener.
   private static func certificate(of listener: ListenerSettings, now: Timestamp) -> [Finding] {

@@ -39,7 +39,8 @@ struct ServerCommand: Command {
   static let drill = Flag<Bool>(
     "drill", "With -restore: test the snapshot in memory, without calls to any other system but the seals.")
   static let dev = Flag<Bool>(
-    "dev", "Start a development server: in memory, unsealed, and without its data after it stops.")
+    "dev",
+    "Start a development server: in memory, unsealed, and without its data after it stops. Not with a storage stanza.")
   static let devRootToken = Flag<String>(
     "dev-root-token-id", variable: "VAULT_DEV_ROOT_TOKEN_ID", "Root token of the development server.")
   static let devAddress = Flag<String>(

@@ -35,6 +35,12 @@ package enum ConfigurationDocuments {
     return unique
   }
 
+  /// Whether the path is a folder without configuration files.
+  static func isEmptyFolder(_ path: String, _ files: ConfigurationFiles) -> Bool {
+    guard case .folder(let names)? = try? files.open(path) else { return false }
+    return !names.contains(where: isConfiguration)
+  }
+
   private static func normalized(_ path: String) -> String {
     let names = path.split(separator: "/").map { String($0) }.filter { $0 != "." }
     return (path.hasPrefix("/") ? "/" : "") + names.joined(separator: "/")

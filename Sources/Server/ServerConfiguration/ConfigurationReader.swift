@@ -26,8 +26,16 @@ package struct ConfigurationReader: Sendable {
   }
 
   package func developmentSettings(paths: [String]) throws(ConfigurationError) -> DevelopmentSettings {
+    // Scripts pass `-config` with an empty folder.
+    let paths = paths.filter { !ConfigurationDocuments.isEmptyFolder($0, files) }
     let top = TopLevel(
       documents: paths.isEmpty ? [] : try ConfigurationDocuments.read(paths: paths, files), environment: environment)
+    try KeySpelling.check(top.documents)
+    for storage in try top.storages() where storage.labels.first?.hasPrefix("inmem") != true {
+      throw storage.error(
+        "a development server keeps its data only in memory: start the server without -dev (in a container, with the "
+          + "command \"server\"), or remove this stanza")
+    }
     return try DevelopmentSettings(
       networks: top.namespaceNetworks(),
       notifications: NotificationConfiguration(top.stanzas("notifications", labels: 0), environment: environment),
@@ -37,6 +45,7 @@ package struct ConfigurationReader: Sendable {
   // MARK: Combining the files
 
   private func configuration(_ documents: [Stanza]) throws(ConfigurationError) -> ServerConfiguration {
+    try KeySpelling.check(documents)
     var warnings: [String] = []
     for document in documents where document.isSet("plugin") { throw PluginConfiguration.refusal(ofBlockIn: document) }
     for document in documents { warnings += try document.checkKeys(TopLevel.keys) }
@@ -47,7 +56,7 @@ package struct ConfigurationReader: Sendable {
     configuration.plugins = PluginConfiguration(documents, environment: environment)
     if configuration.plugins.folder != nil { configuration.files = documents.map(\.file) }
 
-    let storages = try top.stanzas("storage", labels: 1) + top.stanzas("backend", labels: 1)
+    let storages = try top.storages()
     guard let first = storages.first else { throw Self.missing("storage", documents) }
     if storages.count > 1 {
       let location = ConfigurationError.location(first.file, first.line).dropLast(2)

@@ -112,7 +112,7 @@ struct InitializationReader {
     return value
   }
 
-  /// Other stanzas only warn. This one works once, so a misspelled key could not be corrected afterwards.
+  /// Other stanzas refuse only near misses. This one works once, so a wrong key could not be corrected afterwards.
   static func refuseUnknownKeys(_ stanza: Stanza, _ keys: StringMap<KeySupport>) throws(ConfigurationError) {
     if let key = stanza.body.keys.first(where: { keys[$0] == nil }) {
       throw stanza.error("unknown key \"\(key)\"", at: key)

@@ -11,6 +11,10 @@ struct TopLevel {
     return found
   }
 
+  func storages() throws(ConfigurationError) -> [Stanza] {
+    try stanzas("storage", labels: 1) + stanzas("backend", labels: 1)
+  }
+
   /// An error with the location of the last file that sets the key.
   func error(_ message: String, at key: String) -> ConfigurationError {
     let document = documents.last { $0.body.contains(key) }

@@ -28,7 +28,7 @@ struct ChartDiagnosis {
     func finding(_ status: Diagnosis.Status, _ message: String) -> Diagnosis.Finding {
       Diagnosis.Finding(name: "server", status: status, message: message)
     }
-    do throws(ConfigurationError) { _ = try ConfigurationDocuments.read(paths: paths, files) } catch {
+    do throws(ConfigurationError) { try KeySpelling.check(ConfigurationDocuments.read(paths: paths, files)) } catch {
       return [finding(.failure, error.description)]
     }
     guard settings.hasAllServerFiles else {
@@ -43,7 +43,7 @@ struct ChartDiagnosis {
         return [finding(.failure, problem)]
       }
       return [finding(.ok, "the settings are valid; the files and variables that they name were not checked")]
-        + configuration.warnings.map { finding(.warning, $0) }
+        + (configuration.warnings + Diagnosis.ineffectiveAuditOptions(configuration)).map { finding(.warning, $0) }
     case .failure(let error):
       // An error that is the same with and without the unknown variables does not depend on them.
       guard case .failure(error) = read(assuming: unknown) else {

@@ -88,6 +88,7 @@ def install(chart):
             {"preset": PRESET, "server": {"extraConfig": 'seal "awskm" {}'}},
             'server.extraConfig:1: seal "awskm": unknown',
         ),
+        ({"server": {"extraConfig": "\nmax_lease_tll = 1"}}, 'server.extraConfig:2: unknown key "max_lease_tll"'),
         ({"server": {"standalone": {"config": RAFT}}}, 'a "listener" stanza is required'),
         ({"server": {"ha": {"enabled": True, "raft": {"config": RAFT + "}"}}}}, "server.ha.raft.config:8: "),
         ({"server": {"ha": {"clusterAddr": "https://$(HOSTNAME):82o1"}}}, "server.ha.clusterAddr: VAULT_CLUSTER_ADDR"),

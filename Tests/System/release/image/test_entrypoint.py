@@ -91,6 +91,11 @@ SCRIPTS = [
         "0000000000000000",
     ),
     (
+        "the default command refuses a storage that it would not use",
+        f"VAULT_LOCAL_CONFIG='{RAFT}' timeout 60 docker-entrypoint.sh server -dev 2>&1 | grep -o 'only in memory'",
+        "only in memory",
+    ),
+    (
         "VAULT_LOCAL_CONFIG configures the server",
         f"export VAULT_LOCAL_CONFIG='{RAFT}'; serve server; "
         "vault status | awk '/^(Initialized|Storage)/ { print $NF }'; "

@@ -482,8 +482,10 @@ struct InvalidConfigurationTests {
   /// Invalid configurations, the line of the error, and a part of its message.
   static let invalidConfigurations: [(String, Int, String)] = [
     ("", 0, "\"storage\" stanza is required"),
-    ("storage \"inmem\" {}\nlistner \"tcp\" {}", 0, "is required (unknown here: \"listner\")"),
-    (listener("tls_disabled = true"), 2, "(unknown here: \"tls_disabled\")"),
+    ("storage \"inmem\" {}\nlistner \"tcp\" {}", 2, "unknown key \"listner\": did you mean \"listener\"?"),
+    ("storage \"inmem\" {}\nsocket \"tcp\" {}", 0, "is required (unknown here: \"socket\")"),
+    (listener("tls_disabled = true"), 3, "did you mean \"tls_disable\"?"),
+    (listener("no_tls = true"), 2, "(unknown here: \"no_tls\")"),
     (completeConfiguration("api_addr = \"https://a \""), 3, "must not contain spaces"),
     (
       completeConfiguration(

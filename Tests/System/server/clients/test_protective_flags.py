@@ -1,4 +1,4 @@
-"""A flag or field that protects is enforced in every mode, or else the caller gets a warning."""
+"""A flag or field that protects is enforced in every mode, or else refused."""
 
 import base64
 import json
@@ -99,13 +99,12 @@ def test_field_does_not_swallow_data_or_flags(root, terminal):
     ("line", "status", "warning"),
     [
         ("kv cp secret/guarded plain/unguarded", 0, "lacks these: cas_required"),
-        ("token create -orphan -role=child", 0, "no_parent has no effect"),
-        ("secrets enable -path=sealed -seal-wrap kv", 0, "seal_wrap has no effect"),
-        ("secrets enable -path=old -options=max_versions=3 kv", 0, "max_versions has no effect"),
-        ("auth tune -options=max_lease_ttl=1h userpass", 0, "max_lease_ttl has no effect"),
+        ("token create -orphan -role=child", 2, "no_parent has no effect"),
+        ("secrets enable -path=old -options=max_versions=3 kv", 2, "max_versions has no effect"),
+        ("auth tune -options=max_lease_ttl=1h userpass", 2, "max_lease_ttl has no effect"),
     ],
 )
-def test_commands_warn_of_flags_without_effect(root, terminal, line, status, warning):
+def test_commands_name_a_protection_that_would_be_lost(root, terminal, line, status, warning):
     root.write("auth/token/roles/child", orphan=False)
     root.write("secret/metadata/guarded", cas_required=True)
     root.answer("POST", "secret/data/guarded", {"data": {"v": "1"}, "options": {"cas": 0}})
@@ -119,33 +118,23 @@ def test_a_wrapped_login_prints_nothing_with_no_print(root, terminal):
     assert done.stdout == "" and "no token was stored" in done.stderr
 
 
-def test_cas_required_as_a_mount_option_warns_at_each_unchecked_write(root, terminal):
-    assert "cas_required has no effect" in warnings(
-        root, "sys/mounts/loose", 204, type="kv", options={"cas_required": "true"}
-    )
-    assert "no check-and-set" in warnings(root, "loose/a", 204, v="1")
-    assert "write it to loose/config" in terminal.run("secrets", "tune", "-version=2", "loose").stderr
-    assert "no check-and-set" in warnings(root, "loose/data/a", 200, data={"v": "2"})
-    assert warnings(root, "loose/data/a", 200, data={"v": "3"}, options={"cas": 2}) == ""
-    assert warnings(root, "sys/mounts/loose/tune", 204, options={"cas_required": ""}) == ""
+@pytest.mark.parametrize("lists", [{}, {"disallowed_policies": "other"}, {"allowed_policies": "default,bare"}], ids=str)
+def test_no_token_of_a_role_without_the_default_policy_has_it(root, lists):
+    root.request("DELETE", "auth/token/roles/bare")
+    assert warnings(root, "auth/token/roles/bare", 204, token_no_default_policy=True, **lists) == ""
+    maker = holder(root, "bare", "auth/token/create/bare", "update")
+    for policies in ([], ["bare"], ["bare", "default"]):
+        assert maker.request("POST", "auth/token/create/bare", {"policies": policies})["auth"]["policies"] == ["bare"]
 
 
-def test_kv_warns_of_settings_that_the_mount_overrides(root):
-    assert "no check-and-set" in warnings(root, "plain/data/a", 204, data={"v": "1"}, options={"cas": 0})
-    root.write("sys/mounts/keeping", type="kv-v2")
-    root.write("keeping/config", max_versions=5, delete_version_after="-1s")
-    assert "max_versions has no effect" in warnings(root, "keeping/metadata/a", 204, max_versions=1)
-    assert "delete_version_after has no" in warnings(root, "keeping/metadata/a", 204, delete_version_after="1h")
-    assert warnings(root, "keeping/metadata/a", 204, max_versions=5) == ""
-
-
-def test_tokens_warn_of_what_the_role_overrides(root):
-    assert "token_no_default_policy" in warnings(root, "auth/token/roles/bare", 204, token_no_default_policy=True)
-    assert "token_no_default_policy" in warnings(root, "auth/token/create/bare", 200, policies=["default"])
+def test_a_token_gets_what_was_asked_for_or_is_refused(root):
     root.write("auth/token/roles/lasting", token_type="service", token_period="1h", orphan=True)
-    assert "type=batch has no effect" in warnings(root, "auth/token/create/lasting", 200, type="batch")
-    assert "ttl has no effect" in warnings(root, "auth/token/create/lasting", 200, ttl="1m")
+    root.is_refused("POST", "auth/token/create/lasting", {"type": "batch"}, 400, "token_type=service")
     assert warnings(root, "auth/token/create/lasting", 200, no_parent=True) == ""
+    for path, fields in (("create/lasting", {}), ("create", {"period": "1h"})):
+        auth = root.request("POST", f"auth/token/{path}", {"ttl": "1m", **fields})["auth"]
+        renewed = root.request("POST", "auth/token/renew", {"token": auth["client_token"]})["auth"]
+        assert (auth["lease_duration"], renewed["lease_duration"]) == (60, 3600)
 
 
 def test_one_time_passwords_have_the_ttl_of_their_role(root):
@@ -154,17 +143,6 @@ def test_one_time_passwords_have_the_ttl_of_their_role(root):
         root.write("ssh/roles/brief", **role, **limits)
         assert root.request("POST", "ssh/creds/brief", {"ip": "127.0.0.1"})["lease_duration"] == seconds
     assert root.read("ssh/roles/brief").items() >= {"ttl": 3600, "max_ttl": 180}.items()
-
-
-def test_ssh_roles_warn_of_restrictions_that_do_not_apply(root):
-    signing = {"key_type": "ca", "allow_user_certificates": True}
-    assert "cidr_list has no effect" in warnings(root, "ssh/roles/ca", 204, **signing, cidr_list="127.0.0.0/8")
-    assert warnings(root, "ssh/roles/ca", 204, **signing, cidr_list="") == ""
-    role = {"key_type": "otp", "default_user": "ann", "exclude_cidr_list": "127.0.0.2/32"}
-    forced = {"force-command": "true"}
-    assert "default_critical_options" in warnings(root, "ssh/roles/any", 204, **role, default_critical_options=forced)
-    root.write("ssh/config/zeroaddress", roles="any")
-    assert "exclude_cidr_list has no effect" in warnings(root, "ssh/creds/any", 200, ip="127.0.0.2")
 
 
 def test_ssh_with_a_password_trusts_only_signed_hosts(root, terminal):
@@ -219,3 +197,19 @@ def test_a_failed_move_prints_its_cause(root, terminal):
         lease = root.request("GET", "queue/creds/r")["lease_id"]
         assert lease in terminal.run("secrets", "move", "queue", "moved", status=2).stderr
         root.write("sys/leases/revoke-force/queue")
+
+
+@pytest.mark.parametrize("flag", ["-namespace=shop", "-auth-mounts=kubernetes", "-strict-logins"])
+def test_the_manifests_of_the_injector_warn_of_the_flags_of_the_operator(terminal, flag):
+    done = terminal.run("kubernetes", "manifests", "-injector", "-serve=vso", flag)
+    assert f"{flag.split('=')[0]} has no effect" in done.stderr
+
+
+def test_exec_heeds_or_warns_of_its_flags(root, terminal):
+    root.write("secret/data/job", data={"v": "1"})
+    program = ["-env=V=secret/job#v", "--", "/bin/echo", "ran"]
+    done = terminal.run("exec", "-role=narrow", *program)
+    assert done.stdout == "ran\n" and "-role has no effect" in done.stderr
+    for flag in ("-output-policy", "-output-curl-string"):
+        done = terminal.run("exec", flag, *program)
+        assert done.stdout == "" and "has not started" in done.stderr

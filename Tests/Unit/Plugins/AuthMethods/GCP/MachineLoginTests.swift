@@ -129,8 +129,6 @@ import Testing
     arguments: [
       (["bound_zones": "europe-west3-a,b"], true), (["bound_zones": "europe-west3-b"], false),
       (["bound_regions": "europe-west3"], true), (["bound_regions": "europe-west"], false),
-      // Regions do not count beside zones.
-      (["bound_regions": "x", "bound_zones": "europe-west3-a"], true),
       (["bound_service_accounts": .string(GoogleEmulation.account)], true),
       (["bound_service_accounts": .string(GoogleEmulation.accountID)], true),
       (["bound_service_accounts": "x@shop.iam.gserviceaccount.com"], false), (["bound_service_accounts": "*"], true),
@@ -138,8 +136,7 @@ import Testing
   func tokensSayTheRest(restriction: JSONObject, isAdmitted: Bool) throws {
     var fields = restriction
     fields["bound_projects"] = "shop"
-    let hasBoth = fields["bound_regions"] != nil && fields["bound_zones"] != nil
-    try write(fields, role: "bound", warnings: hasBoth ? ["bound_regions has no effect with bound_zones"] : [])
+    try write(fields, role: "bound")
     #expect((try login(role: "bound").grant != nil) == isAdmitted)
     #expect(google.http.requests.count == 1)
   }

@@ -28,9 +28,11 @@ struct ExecCommand: Command, ForwardsFlags {
   private static let redact = Flag<Bool>(
     "redact", "Replace the secrets in the program's output. This guards against accidents only.")
   private static let method = Flag<String>(
-    "method", "Log in with this auth method: jwt, kubernetes or approle. Default: use the current token.")
+    "method", "Log in with this auth method: jwt, kubernetes or approle. Default: use the current token."
+  ).protecting
   private static let mount = Flag<String>("mount", "Path of the auth method, if it is not the default.")
   private static let role = Flag<String>("role", "Role for jwt and kubernetes, or the role ID for approle.")
+    .protecting
   private static let credentials = Flag<String>(
     "credentials", "JWT or secret ID: @FILE reads a file, and $NAME an environment variable.")
 

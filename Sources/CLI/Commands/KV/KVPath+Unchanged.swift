@@ -15,7 +15,9 @@ extension KVPath {
     let problem = try call.attempt("Nothing was changed. Error looking for \(address)") { () throws(APIError) in
       try numbers.isEmpty ? secretProblem(client) : versionProblem(numbers, restores: restores, client)
     }
-    if let problem { throw .remote("Nothing was changed: \(problem)") }
+    // Scripts repeat the deletion of a whole secret, as that of any other object.
+    if let problem, !numbers.isEmpty { throw .remote("Nothing was changed: \(problem)") }
+    if let problem { call.advise("WARNING! \(problem)") }
     try call.output().unchanged()
   }
 

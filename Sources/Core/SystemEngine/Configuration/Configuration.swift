@@ -60,10 +60,10 @@ extension SystemEngine {
     ]
     // A read returns the default headers, too, and clients write them back.
     let additional = (try call[Fields.headers] ?? []).filter { name in !defaults.contains { $0 == name } }
-    let (stored, configuration): (JSONObject, JSONObject) = (
-      state.cors.value,
-      ["enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(defaults + additional)]
-    )
+    let stored = state.cors.value
+    let configuration: JSONObject = [
+      "enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(defaults + additional),
+    ]
     try call.noteResets(among: [Fields.headers.description], from: stored.isEmpty ? nil : stored, to: configuration)
     try state.cors.change { $0 = configuration }
     return .none

@@ -6,7 +6,7 @@ internal import Primitives
 /// `coffer operator raft snapshot open`: tests that a snapshot can be restored (a drill), or gives access to its
 /// secrets without a server.
 struct SnapshotOpenCommand: Command, ForwardsFlags {
-  private static let maxAge: Flag<TimeSpan> = Flag("max-age", "Fail if the snapshot is older.")
+  private static let maxAge: Flag<TimeSpan> = Flag<TimeSpan>("max-age", "Fail if the snapshot is older.").protecting
   private static let record: Flag<Bool> = Flag(
     "record", "After a good drill, show the running server that the key file exists.")
 

@@ -31,7 +31,8 @@ extension Call {
   package func noteResets(among declared: [FieldDescription], from old: JSONObject?, to new: JSONObject) throws {
     guard let old else { return }
     try noteResets(among: declared) { name in
-      let (before, after) = (old[name] ?? .null, new[name] ?? .null)
+      let before: JSONValue = old[name] ?? .null
+      let after: JSONValue = new[name] ?? .null
       return before != after && !(before.isUnset && after.isUnset)
     }
   }

@@ -175,6 +175,15 @@ def test_a_version_that_was_missed_is_an_error(root, run):
     assert root.answer("POST", "secret/undelete/missed", {"versions": [1]}).status == 204
 
 
+def test_a_deletion_that_missed_its_secret_is_no_success(root, run):
+    for line in ("delete secret/ap", "delete plain/ap", "metadata delete secret/ap"):
+        done = run(f"kv {line}")
+        assert "there is no secret" in done.stderr and done.stdout == "Nothing was changed.\n"
+    root.write("secret/data/deleted", data={"v": "1"})
+    assert run("kv delete secret/deleted").stdout.startswith("Success!")
+    assert run("kv delete secret/deleted").stdout == "Nothing was changed.\n"
+
+
 def test_a_repetition_is_no_error_and_no_success(root, run):
     root.write("secret/data/twice/a", data={"v": "1"})
     for command in ("delete", "undelete", "destroy"):

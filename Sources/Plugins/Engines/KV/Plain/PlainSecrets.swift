@@ -95,10 +95,12 @@ struct PlainSecrets: Engine {
 
   private func delete(_ call: Call) throws -> Reply {
     let key = try Self.key(call)
+    // A damaged value cannot be read, and must still go.
+    let isAbsent = (try? values.get(key) == nil) == true
     var batch = WriteBatch()
     batch.delete(Self.folder + key)
     try commit(batch)
-    return .none.reporting(ChangeEvent("kv-v1/delete", path: key))
+    return (isAbsent ? Reply.none.unchanged() : Reply.none).reporting(ChangeEvent("kv-v1/delete", path: key))
   }
 
   /// Commits only if no upgrade has started, because an upgrade could lose concurrent writes.

@@ -100,7 +100,7 @@ extension VersionedSecrets {
     return try storage.transaction { transaction in
       guard var metadata = try metadata(key, &transaction),
         metadata.delete(metadata.current, at: call.now, by: Self.author(call))
-      else { return .none }
+      else { return Reply.none.unchanged() }
       transaction.put(Self.metadataKey(key), metadata.encoded)
       return .none.reporting(Self.event("data-delete", "data", key, metadata))
     }

@@ -123,7 +123,7 @@ extension VersionedSecrets {
       guard let metadata = try metadata(key, &transaction) else {
         // A rotation that was to create the secret has recorded its attempts.
         return try transaction.get(rotationState(key).key) == nil
-          ? .none : .warnings(deleteRotationState(key, &transaction))
+          ? Reply.none.unchanged() : .warnings(deleteRotationState(key, &transaction))
       }
       for number in metadata.numbers { transaction.delete(Self.versionKey(key, number)) }
       transaction.delete(Self.metadataKey(key))

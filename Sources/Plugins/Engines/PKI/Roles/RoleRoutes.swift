@@ -41,7 +41,8 @@ extension PKIMount {
 
   private func check(_ role: inout Role, _ call: Call) throws -> Reply {
     var warnings = try role.check()
-    let (name, acme) = (call.capture("name"), try acmeSettings())
+    let name = call.capture("name")
+    let acme = try acmeSettings()
     try call.refuse(
       acme.contradictions(ofRole: name, role), unlessAmong: acme.contradictions(ofRole: name, roles[name].replaced()))
     warnings += issuerWarnings(&role, try authorities(), setsSignatureBits: call.fields["signature_bits"] != nil)

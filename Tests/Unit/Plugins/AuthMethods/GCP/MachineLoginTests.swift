@@ -19,12 +19,10 @@ import Testing
     try write(["bound_projects": "shop", "token_policies": "shop"])
   }
 
-  private func write(_ fields: JSONObject, role: String = "vm", warnings: [String] = []) throws {
+  private func write(_ fields: JSONObject, role: String = "vm") throws {
     var fields = fields
     fields["type"] = "gce"
-    var expected = TestResponse(status: 204)
-    expected.warnings = warnings
-    #expect(try mount.call(.update, "role/" + role, fields) == expected)
+    #expect(try mount.call(.update, "role/" + role, fields) == TestResponse(status: 204))
   }
 
   private func login(

@@ -4,11 +4,13 @@ internal import Primitives
 internal import ServerLogging
 
 extension MountedEngine.BoundRoute {
-  /// Whether writes store a role, a configuration or the like.
+  /// Whether writes set the limits of a role, a configuration, a token or a SecretID. What clients watch for changes is
+  /// a secret.
   fileprivate var storesSettings: Bool {
     let path = pattern.description
-    return traits.isDisjoint(with: [.unauthenticated, .rawBody, .external, .pluginFields])
-      && (operations.contains(.delete) || path.contains("config") || path.hasSuffix("/tune"))
+    return traits.isDisjoint(with: [.unauthenticated, .rawBody, .external, .pluginFields, .reportsChanges])
+      && (operations.contains(.delete) || path.hasPrefix("create")
+        || ["config", "/tune", "secret-id"].contains(where: { path.contains($0) }))
   }
 }
 
@@ -23,6 +25,12 @@ extension Exchange {
     let read = StringSet(route.fields.compactMap(\.responseName)).subtracting(route.fieldNames)
     let sent = JSONObject(members: fields.members.filter { !read.contains($0.name) })
     try call.refuseMisspelt(sent, among: route.fields.map(\.name))
+    // The flag is `-policy`, and a token without `policies` gets all of its creator's.
+    for name in sent.names where name.hasSuffix("policy") && !route.fieldNames.contains(name) {
+      let plural = String(name.dropLast()) + "ies"
+      guard route.fieldNames.contains(plural), fields[plural] == nil, fields[name]?.isNull == false else { continue }
+      throw EngineError.invalid("unknown field \"\(name)\": did you mean \"\(plural)\"?").concerning(plural)
+    }
   }
 
   /// - Parameter text: how a name appears.

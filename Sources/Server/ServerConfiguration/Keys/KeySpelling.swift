@@ -10,7 +10,9 @@ package enum KeySpelling {
   package static func check(_ documents: [Stanza]) throws(ConfigurationError) {
     for document in documents {
       for (title, keys) in ServerStanzas.all {
-        for stanza in stanzas(title, in: document) { try check(stanza, among: Array(keys.keys)) }
+        let ignored = keys.compactMap { key, support -> String? in if case .withoutEffect = support { key } else { nil }
+        }
+        for stanza in stanzas(title, in: document) { try check(stanza, among: Array(keys.keys), ignored: ignored) }
       }
       for device in (try? document.stanzas("audit", labels: 2)) ?? [] {
         for options in (try? device.stanzas("options", labels: 0, keepsCase: true)) ?? [] {
@@ -20,9 +22,11 @@ package enum KeySpelling {
     }
   }
 
-  private static func check(_ stanza: Stanza, among known: [String]) throws(ConfigurationError) {
+  /// - Parameter ignored: known keys without effect. Nothing is lost if one of them is misspelt.
+  private static func check(_ stanza: Stanza, among known: [String], ignored: [String] = []) throws(ConfigurationError)
+  {
     // Stanzas can be repeated, so one that is present can still be the meant one.
-    let missing = known.filter { stanza.body.item($0)?.isBlock ?? true }
+    let missing = known.filter { !ignored.contains($0) && stanza.body.item($0)?.isBlock ?? true }
     for key in stanza.body.keys where !known.contains(key) {
       guard let meant = NearestWord.misspelt(as: key, among: missing) else { continue }
       throw stanza.error("unknown key \"\(key)\": did you mean \"\(meant)\"?", at: key)

@@ -109,11 +109,15 @@ def test_check_and_set_on_version_1_is_refused(root):
         ("auth/jwt/role/typo", {"role_type": "jwt", "user_claim": "sub", "bound_claim": {"a": "b"}}, "bound_claims"),
         ("auth/userpass/users/typo", {"password": "word", "token-bound-cidrs": "10.0.0.0/8"}, "token_bound_cidrs"),
         ("auth/token/roles/typo", {"Allowed_Policies": "a"}, "allowed_policies"),
+        ("auth/token/roles/typo", {"allowed_policy": "a"}, "allowed_policies"),
+        ("auth/token/create", {"policy": "a"}, "policies"),
+        ("auth/token/create", {"policies": ["a"], "num_use": 1}, "num_uses"),
         ("pki/roles/typo", {"allow_ip_san": False}, "allow_ip_sans"),
         ("ssh/roles/typo", OTP | {"tll": "1m"}, "ttl"),
         ("database/config/typo", REDIS | {"ca_certs": "a"}, "ca_cert"),
         ("history/config", {"cas_requird": True}, "cas_required"),
         ("history/data/typo", {"data": {"a": "b"}, "options": {"cass": 0}}, "cas"),
+        ("history/data/typo", {"data": {"a": "b"}, "option": {"cas": 0}}, "options"),
         ("sys/mounts/typo", {"type": "kv", "config": {"max_lease_tll": "1h"}}, "max_lease_ttl"),
         ("sys/mounts/typo", {"type": "kv", "options": {"verison": "2"}}, "version"),
         ("sys/auth/userpass/tune", {"user_lockout_config": {"lockout_treshold": "2"}}, "lockout_threshold"),
@@ -129,6 +133,7 @@ def test_other_unknown_fields_and_those_of_terraform_pass(root):
     root.write("sys/mounts/transit", type="transit")
     root.write("transit/keys/a")
     root.write("transit/keys/a/config", min_encryption_versoin=1)
+    root.write("database/config/terraform", **REDIS, tls=False, insecure_tls=False, ca_cert="0")
     root.write("sys/policies/acl/a", policy='path "a" { capabilities = ["read"] }', cas=None)
     root.write("identity/entity/name/a", external_policies=True, team="shop")
     root.write("auth/token/roles/both", allowed_policies="a", allowed_policie="b")

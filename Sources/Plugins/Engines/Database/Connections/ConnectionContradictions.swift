@@ -43,6 +43,8 @@ extension ConnectionRecord {
   private func sets(_ field: String) -> Bool {
     if let secret = secrets[field] { return secret.count > 0 }
     if field == "tls" { return (try? details.bool(field)) ?? false }
-    return !text(field).isEmpty && !(field == "password_authentication" && text(field) == "password")
+    // Terraform's provider sends these if its file lacks the field.
+    let defaults: StringMap<String> = ["password_authentication": "password", "ca_cert": "0"]
+    return !text(field).isEmpty && text(field) != defaults[field]
   }
 }

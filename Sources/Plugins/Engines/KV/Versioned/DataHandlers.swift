@@ -151,7 +151,10 @@ extension VersionedSecrets {
 
   /// The version number in `options.cas`, or nil if there is none.
   private static func checkAndSet(_ call: Call) throws -> Int64? {
-    guard let options = try field(call, Fields.options) else { return nil }
+    guard let options = try field(call, Fields.options) else {
+      if call.fields.count > 1 { try call.refuseMisspelt(call.fields, among: [Fields.options.name]) }
+      return nil
+    }
     guard let raw = options["cas"] else {
       try call.refuseMisspelt(options, among: ["cas"])
       return nil

@@ -5,7 +5,7 @@ internal import Primitives
 /// Only the form counts. Readers differ in the numbers that they can hold, and some fail on a date such as 2024-13-45.
 package enum ScalarForm {
   package static func needsQuotes(_ text: String) -> Bool {
-    guard case .text = PlainScalar(text), text != "<<", text != "=" else { return true }
+    guard case .text = PlainScalar(text) else { return true }
     guard let first = text.utf8.first, "+-.0123456789".utf8.contains(first) else { return false }
     return isNumber(text) || isTimestamp(text)
   }

@@ -43,7 +43,8 @@ extension KeyRecord {
     guard bindings == .contextAndAssociatedData else {
       return call.setsAnywhere(name) ? "associated_data has no effect, except with encrypt and decrypt: omit it" : nil
     }
-    guard Call.isSet(call.fields[name]), !call.batchItems.isEmpty else { return nil }
+    let data = call.fields[name]
+    guard Call.isSet(data), call.batchItems.contains(where: { $0[name] != data }) else { return nil }
     return "associated_data has no effect beside batch_input: set it in each item"
   }
 }

@@ -215,9 +215,10 @@ def test_review_of_stored_rules(bench, status):
 
 
 def test_unknown_fields_are_reported(bench, status):
-    answer = bench.write("auth/roles/role/typo", {"token_bound_cidr": "10.0.0.0/8", "S3cret": "x"}, (204,))
-    assert answer.headers.get("x-coffer-warning").endswith("unrecognized parameters: [? token_bound_cidr]")
-    assert "token_bound_cidr" in bench.program.log_tail() and "S3cret" not in bench.program.log_tail()
+    bench.write("auth/roles/role/typo", {"token_bound_cidr": "10.0.0.0/8"}, (400,))
+    answer = bench.write("auth/roles/role/typo", {"token_networks": "10.0.0.0/8", "S3cret": "x"}, (204,))
+    assert answer.headers.get("x-coffer-warning").endswith("unrecognized parameters: [? token_networks]")
+    assert "token_networks" in bench.program.log_tail() and "S3cret" not in bench.program.log_tail()
     assert not bench.write("auth/roles/role/typo", {"token_ttl": "1h"}).headers.get("x-coffer-warning")
     answer = bench.root.request("GET", "/v1/sys/mounts", headers=[("X-Vault-Namespace", "team")])
     assert "X-Vault-Namespace" in answer.headers.get("x-coffer-warning")

@@ -321,8 +321,11 @@ def test_older_restrictions_of_gcp_roles(bench):
     names = {name: name + "s" for name in ("bound_zone", "bound_region", "bound_instance_group")}
     names |= {"project_id": "bound_projects", "service_accounts": "bound_service_accounts"}
     value = "a@shop.iam.gserviceaccount.com"
-    bench.write("auth/gcp/role/a", {"type": "gce", **dict.fromkeys(names, value)})
-    bench.write("auth/gcp/role/a", dict.fromkeys(names, ""))
-    role = bench.read("auth/gcp/role/a").json["data"]
-    assert [role[name] for name in names.values()] == [[value]] * 5
+    # A role has either zones or regions.
+    for path, other in (("auth/gcp/role/a", "bound_region"), ("auth/gcp/role/b", "bound_zone")):
+        older = [name for name in names if name != other]
+        bench.write(path, {"type": "gce", **dict.fromkeys(older, value)})
+        bench.write(path, dict.fromkeys(names, ""))
+        role = bench.read(path).json["data"]
+        assert [role[names[name]] for name in older] == [[value]] * 4
     bench.write("auth/gcp/role/a", {"project_id": "a", "bound_projects": "b"}, status=(400,))

@@ -99,7 +99,7 @@ import Testing
     #expect(fixture.body(1) == #"{"x":"1","y":"two"}"#)
     fixture.onPreflight("flat/a", version: 1, mount: "flat/")
       .on("GET /v1/flat/a", 200, #"{"request_id":"r","lease_duration":2764800,"data":{"x":"1","y":"two"}}"#)
-    #expect(fixture.run("kv", "get", "-version=1", "flat/a") == 0)
+    #expect(fixture.run("kv", "get", "flat/a") == 0)
     #expect(fixture.output == "== Data ==\nKey    Value\n---    -----\nx      1\ny      two\n")
   }
 

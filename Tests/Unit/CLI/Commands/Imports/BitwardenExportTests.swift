@@ -38,7 +38,8 @@ import Testing
           fields: [
             "username": "mona", "password": "s3cret", "totp": "JBSWY3DP", "url": "https://a", "url-2": "https://b",
             "PIN": "12", "PIN-2": "34", "password-2": "other", "field": "x", "notes": "two\nlines",
-          ], omitted: ["1 passkey", "2 old passwords"]),
+          ], omitted: ["1 passkey", "2 old passwords"],
+          numbered: [.init(wanted: "PIN", given: "PIN-2"), .init(wanted: "password", given: "password-2")]),
         PasswordExport.Item(
           name: "Card", fields: ["cardholderName": "M", "brand": "Visa", "number": "4111", "expMonth": "1"]),
         PasswordExport.Item(name: "Key", fields: ["privateKey": "PEM", "publicKey": "ssh-ed25519 A"]),

@@ -19,6 +19,8 @@ import Testing
     #expect(
       fixture.output == """
         Written: secret/data/team/Work/Servers/Git-Hub (11 fields)
+        Note: secret/data/team/Work/Servers/Git-Hub has another field named PIN, which became PIN-2.
+        Note: secret/data/team/Work/Servers/Git-Hub has another field named password, which became password-2.
         Left out of secret/data/team/Work/Servers/Git-Hub: 1 passkey
         Left out of secret/data/team/Work/Servers/Git-Hub: 2 old passwords
         Written: secret/data/team/Card (4 fields)

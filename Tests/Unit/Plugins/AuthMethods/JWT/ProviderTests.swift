@@ -53,7 +53,8 @@ struct ProviderTests {
       return accepts ? nil : OutboundResponse(status: 406)
     }
     #expect(try people.login().status == 200)
-    #expect(try people.mount.call(.update, "config", ["jwks_url": .string(keysURL)]).status == 204)
+    #expect(
+      try people.mount.call(.update, "config", ["jwks_url": .string(keysURL), "oidc_client_id": ""]).status == 204)
   }
 
   @Test(arguments: [(401, "invalid_client"), (401, "unauthorized_client"), (400, "invalid_request")])
@@ -168,7 +169,7 @@ struct ProviderTests {
 
   @Test func namespaceInStateOutlastsAWriteWithoutIt() throws {
     let mount = try People(config: ["namespace_in_state": false]).mount
-    try mount.expect(try mount.call(.update, "config", ["jwks_url": .string(keysURL)]))
+    try mount.expect(try mount.call(.update, "config", ["jwks_url": .string(keysURL), "oidc_client_id": ""]))
     #expect(try mount.call(.read, "config")["namespace_in_state"] == false)
   }
 }

@@ -158,7 +158,8 @@ struct AWSSecretsTests {
 
   @Test(arguments: ["assumed_role", "federation_token"]) func groupsLimitASession(type: String) throws {
     let mount = try MountedFixture(service)
-    let role: JSONObject = ["credential_type": .string(type), "role_arns": "arn:a", "iam_groups": "empty"]
+    let arns: JSONValue = type == "assumed_role" ? "arn:a" : ""
+    let role: JSONObject = ["credential_type": .string(type), "role_arns": arns, "iam_groups": "empty"]
     #expect(try mount.call(.update, "roles/app", role).status == 204)
     #expect(try mount.call(.read, "creds/app").error.contains("nothing would limit"))
     let limits: JSONObject = [
@@ -176,7 +177,8 @@ struct AWSSecretsTests {
   @Test(arguments: ["iam_user", "assumed_role", "federation_token", "session_token"])
   func aRoleWithADeviceNeedsItsCode(type: String) throws {
     let mount = try MountedFixture(service)
-    let role: JSONObject = ["credential_type": .string(type), "role_arns": "arn:a", "mfa_serial_number": "arn:phone"]
+    let arns: JSONValue = type == "assumed_role" ? "arn:a" : ""
+    let role: JSONObject = ["credential_type": .string(type), "role_arns": arns, "mfa_serial_number": "arn:phone"]
     #expect(try mount.call(.update, "roles/app", role).status == 204)
     #expect(try mount.call(.read, "creds/app").error.contains("mfa_code is required"))
     #expect(try mount.call(.update, "creds/app", ["mfa_code": "123456"]).status == 200)

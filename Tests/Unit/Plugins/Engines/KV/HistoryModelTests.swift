@@ -67,8 +67,10 @@ struct HistoryModelTests {
         try kv.call(.delete, "data/k")
         if !model.entries.isEmpty { model.entries[model.entries.count - 1].deleted = true }
       case 9 where !model.entries.isEmpty:
-        model.limit = Int64(pick(6))
-        try kv.call(.update, "metadata/k", ["max_versions": .int(model.limit)])
+        let limit = Int64(pick(6))
+        let isRefused = limit > 0 && limit < model.mountLimit && limit != model.limit
+        #expect(try kv.call(.update, "metadata/k", ["max_versions": .int(limit)]).status == (isRefused ? 400 : 204))
+        if !isRefused { model.limit = limit }
       case 10 where pick(4) == 0:
         model.mountLimit = Int64(pick(6))
         try kv.call(.update, "config", ["max_versions": .int(model.mountLimit)])

@@ -24,6 +24,7 @@ extension MountedPKI {
     #expect(root.status == 200, "\(root.error)")
     var role: JSONObject = ["key_type": "ec", "allowed_domains": "example.com", "allow_subdomains": true, "ttl": "1h"]
     for member in fields.members { role[member.name] = member.value }
+    if role["allow_any_name"] == true { role["allowed_domains"] = "" }
     let response = try pki.write("roles/web", role)
     #expect(response.status == 200, "\(response.error)")
     return pki

@@ -27,12 +27,14 @@ private func lifetime(
   #expect(throws: EngineError.self) { try lifetime(until: "next year") }
 }
 
-@Test func requestsCannotChangeAFixedEndOfTheRole() throws {
+@Test func requestsCanOnlyShortenAFixedEndOfTheRole() throws {
   var limits = Lifetime.Limits(defaultTTL: .hours(1), maxTTL: .hours(5))
   limits.notAfter = "2032-01-01T00:00:00Z"
-  for end in ["", "2031-01-01T00:00:00Z", "2033-01-01T00:00:00Z"] {
+  for end in ["", "2033-01-01T00:00:00Z"] {
     #expect(try lifetime(until: end, limits: limits).notAfter.timestamp == Timestamp(rfc3339: "2032-01-01T00:00:00Z"))
   }
+  let earlier = "2031-01-01T00:00:00Z"
+  #expect(try lifetime(until: earlier, limits: limits).notAfter.timestamp == Timestamp(rfc3339: earlier))
   #expect(throws: EngineError.self) { try lifetime(ttl: .hours(2), limits: limits) }
 }
 

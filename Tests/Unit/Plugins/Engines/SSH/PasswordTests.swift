@@ -107,7 +107,7 @@ import Testing
   }
 
   @Test func zeroAddressRoles() throws {
-    let ssh = try mounted(["cidr_list": ""])
+    let ssh = try mounted(["cidr_list": "", "exclude_cidr_list": ""])
     #expect(try ssh.write("creds/r", ["ip": "10.0.0.1"]).error == "Error validating IP: IP does not belong to role")
     #expect(try ssh.read("config/zeroaddress").status == 404)
     #expect(try ssh.write("config/zeroaddress").error == "Missing roles")

@@ -2,12 +2,20 @@ internal import Primitives
 
 /// Which texts need quotes, because a reader of YAML 1.1 or 1.2 would take them for another type.
 ///
-/// Only the form counts. Readers differ in the numbers that they can hold, and some fail on a date such as 2024-13-45.
+/// Only the form counts. Readers differ in the numbers that they can hold.
 package enum ScalarForm {
-  package static func needsQuotes(_ text: String) -> Bool {
+  /// - Parameter likeGo: leaves out what no reader takes for another value, but PyYAML fails on: `=`, `<<` and a date
+  ///   such as 2024-13-01. Templates render the same bytes as Vault Agent then.
+  package static func needsQuotes(_ text: String, likeGo: Bool = false) -> Bool {
     guard case .text = PlainScalar(text) else { return true }
+    if text == "=" || text == "<<" { return !likeGo }
     guard let first = text.utf8.first, "+-.0123456789".utf8.contains(first) else { return false }
-    return isNumber(text) || isTimestamp(text)
+    return isNumber(text) || isTimestamp(text) && (!likeGo || hasMonthAndDay(text))
+  }
+
+  private static func hasMonthAndDay(_ timestamp: String) -> Bool {
+    let numbers = timestamp.split { !$0.isNumber }.compactMap { Int($0) }
+    return numbers.count >= 3 && (1...12).contains(numbers[1]) && (1...31).contains(numbers[2])
   }
 
   private static func isNumber(_ text: String) -> Bool {

@@ -55,8 +55,6 @@ package enum YAMLWriter {
   }
 
   private static func scalar(_ text: String, indent: Int) -> String {
-    // PyYAML cannot read these two without quotes. Templates leave them as Vault Agent does.
-    if text == "=" || text == "<<" { return doubleQuoted(text) }
     if ScalarForm.needsQuotes(text) || !text.unicodeScalars.allSatisfy(isPrintable) { return doubleQuoted(text) }
     if text.contains("\n") { return literal(text, indent: indent) ?? doubleQuoted(text) }
     return isPlain(text) ? text : "'" + text.replacing("'", with: "''") + "'"

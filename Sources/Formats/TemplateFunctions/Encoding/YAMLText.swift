@@ -27,7 +27,7 @@ struct YAMLText {
       return Array("!!binary ".utf8) + Array(Base64.encode(bytes).utf8)
     }
     let analysis = Self.analyze(UTF8Decoding.scalars(bytes))
-    if ScalarForm.needsQuotes(text) { return doubleQuoted(bytes) }
+    if ScalarForm.needsQuotes(text, likeGo: true) { return doubleQuoted(bytes) }
     if analysis.hasLineBreak, analysis.allowsBlock, !isKey { return block(bytes) }
     if analysis.hasLineBreak || !analysis.allowsSingleQuotes { return doubleQuoted(bytes) }
     if analysis.allowsPlain { return folded(bytes) { [$0] } }

@@ -226,7 +226,7 @@ def test_reads_logins_and_the_environment_need_no_namespace(root, run):
 
 
 def test_yaml_keeps_texts_that_look_like_other_types(root, run, terminal):
-    quoted = ["0x" + "ab12" * 16, "-1:30", "12:30:45.5", "1_0:30", "2024-01-01 10:00:00", "2024-13-45", "0b" + "1" * 70]
+    quoted = ["0x" + "ab12" * 16, "-1:30", "12:30:45.5", "1_0:30", "2024-01-01 10:00:00", "0b" + "1" * 70]
     quoted += ["2001-12-14 21:59:43.10 -5", "2001-1-2t3:04:05Z", "1e999", "0x_", "9" * 30, "+.5", "1."]
     plain = ["10.0.0.1:8200", "1.2.3", "0xZ", "8080:80", "2024-01-01x", "1e", "-x", "12ab"]
     values = {f"k{index}": text for index, text in enumerate(quoted + plain)}
@@ -239,8 +239,9 @@ def test_yaml_keeps_texts_that_look_like_other_types(root, run, terminal):
     for text in (run("kv get -format=yaml -field=data secret/forms").stdout, terminal.text("out.yaml")):
         assert yaml.safe_load(text) == values
         assert sorted(line.partition(": ")[2] for line in text.splitlines() if '"' not in line) == sorted(plain)
-    root.write("secret/data/signs", data={"a": "=", "b": "<<"})
-    assert yaml.safe_load(run("kv get -format=yaml -field=data secret/signs").stdout) == {"a": "=", "b": "<<"}
+    unreadable = {"a": "=", "b": "<<", "c": "2024-13-45"}
+    root.write("secret/data/signs", data=unreadable)
+    assert yaml.safe_load(run("kv get -format=yaml -field=data secret/signs").stdout) == unreadable
 
 
 def test_stored_names_do_not_reorder_the_terminal(root, run):

@@ -13,7 +13,7 @@ package struct SecretHistory {
   package let current: Int64
   /// Without the oldest ones that the server has removed.
   package let versions: [Int64: Version]
-  package let settings: JSONObject
+  package var settings: JSONObject
 
   /// Nil if the secret does not exist.
   /// - Parameter get: returns the data of the response to a read.

@@ -21,9 +21,10 @@ struct SecretCopy {
       isListed = false
       copy.log.difference("the token of the old server may not list \(path)")
     }
+    let mount: JSONObject = root.isVersioned ? (try? target.read(root.mount + "/config")) ?? [:] : [:]
     for (index, key) in keys.enumerated() {
       copy.call.environment.showProgress("Copying \(root.mount)/", done: index, of: keys.count)
-      try copy.step { if root.isVersioned { try copyVersioned(key) } else { try copyPlain(key) } }
+      try copy.step { if root.isVersioned { try copyVersioned(key, below: mount) } else { try copyPlain(key) } }
     }
     guard isListed else { return }
     let copied = StringSet(keys)
@@ -56,13 +57,18 @@ struct SecretCopy {
     finish(key, isEqual: try target.read(path) == value)
   }
 
-  private func copyVersioned(_ key: String) throws {
+  /// - Parameter mount: the configuration on the new server.
+  private func copyVersioned(_ key: String, below mount: JSONObject) throws {
     func readOriginal(_ path: String, version: Int64?) throws -> JSONObject? {
       let data = try copy.source.read(path, version: version)
       if data?["metadata_cas_required"] == true { copy.log.difference("\(name(key)) has lost metadata_cas_required") }
       return data
     }
-    guard let original = try SecretHistory.read(key, in: root, get: readOriginal) else { return }
+    guard var original = try SecretHistory.read(key, in: root, get: readOriginal) else { return }
+    for (field, none) in Self.limits(in: original.settings, overriddenBy: mount) {
+      original.settings[field] = none
+      copy.log.note("\(name(key)): \(field) was left out, because the mount's config overrides it")
+    }
     func read() throws -> SecretHistory? { try SecretHistory.read(key, in: root, get: target.read) }
     var history = try read()
     if let conflict = history?.conflict(with: original) {
@@ -71,18 +77,34 @@ struct SecretCopy {
       history = nil
     }
     if history?.current != original.current || history?.settings != original.settings {
-      try append(original, after: history?.current ?? 0, to: key)
+      try append(original, after: history?.current ?? 0, to: key, below: mount)
       history = try read()
     }
     if let written = history, try repeatDeletions(of: original, in: written, key) { history = try read() }
     finish(key, isEqual: history?.isCopy(of: original) == true)
   }
 
+  /// They have no effect, so the new server refuses them. Each comes with its value for "not set".
+  private static func limits(in settings: JSONObject, overriddenBy mount: JSONObject) -> [(String, JSONValue)] {
+    var found: [(String, JSONValue)] = []
+    if let own = settings["max_versions"]?.int64Value, own > 0, own < mount["max_versions"]?.int64Value ?? 0 {
+      found.append(("max_versions", .int(0)))
+    }
+    if let own = settings["delete_version_after"]?.stringValue, own != "0s",
+      mount["delete_version_after"]?.stringValue?.hasPrefix("-") == true
+    {
+      found.append(("delete_version_after", "0s"))
+    }
+    return found
+  }
+
   /// Writes the versions after `last`, and the settings.
-  private func append(_ original: SecretHistory, after last: Int64, to key: String) throws {
+  private func append(_ original: SecretHistory, after last: Int64, to key: String, below mount: JSONObject) throws {
     // A lower limit only takes effect with the next write, so the original can have more versions than it allows.
     var settings = original.settings
-    if original.versions.count > 1 { settings["max_versions"] = .int(original.versions.count) }
+    if original.versions.count > 1 {
+      settings["max_versions"] = .int(max(Int64(original.versions.count), mount["max_versions"]?.int64Value ?? 0))
+    }
     try target.write(root.api("metadata", key), settings)
     for previous in stride(from: last, to: original.current, by: 1) {
       var value = SecretHistory.placeholder

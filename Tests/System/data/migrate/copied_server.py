@@ -67,7 +67,9 @@ def fill_secrets(old):
     old.put("pruned", *"abcdefghijklmn")
     old.write(KV + "metadata/lowered", {"max_versions": 14})
     old.put("lowered", *"abcdefghijklmn")
+    old.write(KV + "config", {"max_versions": 0})
     old.write(KV + "metadata/lowered", {"max_versions": 2})
+    old.write(KV + "config", {"max_versions": 12})
     old.write(KV + "metadata/planned", {"custom_metadata": {"owner": "shop"}, "delete_version_after": "24h"})
 
 

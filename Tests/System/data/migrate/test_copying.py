@@ -123,7 +123,8 @@ class TestCopying:
             },
         )
         assert new.read(KV + "data/withdrawn").get("data") is None, "no older value becomes current"
-        assert new.read(KV + "metadata/lowered")["max_versions"] == 2
+        assert new.read(KV + "metadata/lowered")["max_versions"] == 0
+        assert "lowered: max_versions was left out" in copying.first_report
         planned = new.read(KV + "metadata/planned")
         assert (planned["custom_metadata"], planned["delete_version_after"]) == ({"owner": "shop"}, "24h0m0s")
         assert new.read("plain/app") == {"value": "a"}
@@ -149,7 +150,7 @@ class TestCopying:
         for key in ("after-settings", "between-versions", "before-deletions"):
             old.put(key, "a", "b", "c")
             old.change("delete", key, 2)
-            new.write(KV + "metadata/" + key, {"max_versions": 3})
+            new.write(KV + "metadata/" + key, {"max_versions": 12})
         new.put("between-versions", "a", None)
         new.put("before-deletions", "a", None, "c")
         copying.copy()

@@ -5,6 +5,8 @@ internal import Primitives
 
 private enum Fields {
   static let enable = Field.bool("enable", "Whether websites of other origins can use the API.")
+  /// The name in a read, which clients write back.
+  static let enabled: Field<Bool> = enable.underOlderName("enabled")
   static let origins = Field.strings("allowed_origins", "The allowed origins, or `*` for all.")
   static let headers = Field.strings("allowed_headers", "Allowed request headers in addition to the standard ones.")
   static let values = Field.strings("values", "The header's values.")
@@ -17,7 +19,9 @@ extension SystemEngine {
   static let configurationRoutes: [Route<SystemEngine>] = [
     Route(
       "config/cors", traits: [.sudo, .dataAtTop, .replacesObject],
-      fields: [Fields.enable.description, Fields.origins.description, Fields.headers.description],
+      fields: [
+        Fields.enable.description, Fields.enabled.description, Fields.origins.description, Fields.headers.description,
+      ],
       summary: "The settings for cross-origin requests (CORS)",
       [.read: { try cors($1) }, .update: { try setCORS($1) }, .delete: { try clearCORS($1) }]),
     Route(
@@ -46,7 +50,7 @@ extension SystemEngine {
 
   private static func setCORS(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    if try call[Fields.enable] == false { return try clearCORS(call) }
+    if try call[Fields.enable] ?? call[Fields.enabled] == false { return try clearCORS(call) }
     let origins = try call[Fields.origins] ?? []
     guard !origins.isEmpty else {
       throw EngineError.list(status: 400, ["at least one origin or the wildcard must be provided"])

@@ -262,10 +262,10 @@ def test_the_gitops_files_pass_and_give_the_same_manifests_as_the_pod(chart, too
 
 
 def test_the_warnings_of_a_hook_that_succeeds_can_be_read(chart):
-    values = {"server": {"extraConfig": 'default_lease_tll = "12h"'}}
+    values = {"server": {"extraConfig": 'usual_lease_time = "12h"'}}
     status, log = chart.check(**values)
     assert status == 0
-    assert "default_lease_tll" in log
+    assert "usual_lease_time" in log
     annotations = job_for("pre-upgrade", chart.render(**values))["metadata"]["annotations"]
     assert "hook-succeeded" not in annotations["helm.sh/hook-delete-policy"]
     assert "hook-succeeded" in annotations["helm.sh/hook-output-log-policy"]

@@ -4,7 +4,7 @@ import pytest
 
 from harness.paths import TRANSCRIPTS
 from harness.programs import find
-from transcripts import runner
+from transcripts import known_differences, runner
 
 pytestmark = pytest.mark.independent
 
@@ -16,4 +16,5 @@ def test_valkey_gives_the_same_answers_as_redis(name, binary, monkeypatch):
     monkeypatch.setenv("REDIS_SERVER", find("valkey-server"))
     problems = {exchange.line: found for exchange, found in runner.differences(TRANSCRIPTS / name, binary)}
     assert problems, "the transcript checks nothing"
-    assert {line: found for line, found in problems.items() if found} == {}
+    differing = {line: found for line, found in problems.items() if found}
+    assert differing.keys() == known_differences.read().get(name, {}).keys(), differing

@@ -40,8 +40,7 @@ struct CheckCommand: Command {
     variables, or with a fallback. {{ .Secrets.host }} needs host, but {{ .Secrets.host | default "db"
     }} does not.
     - For injector templates, the syntax and the requests of all branches are checked, but fields are
-    not. So with error-on-missing-key-X, a missing field can stop the agent although the check has
-    passed.
+    not. So a missing field can stop the agent although the check has passed.
     - A wrong mount or KV version, or a path such as secret/data/data/shop, is reported as such, not as
     a missing rule.
     - Templates must have valid syntax.

@@ -60,9 +60,13 @@ struct Evaluator {
       switch node {
       case .text(let text): try write(text)
       case .action(let pipeline):
+        let printedNulls = execution.printedNulls
         let value = try evaluate(pipeline, dot)
+        let printsMissing = if case .missing = value { pipeline.variables.isEmpty } else { false }
+        if printsMissing || execution.printedNulls > printedNulls {
+          try locating { () throws(TemplateError) in try execution.noteMissing(pipeline) }
+        }
         if pipeline.variables.isEmpty {
-          if case .missing = value { try locating { () throws(TemplateError) in try execution.noteMissing(pipeline) } }
           try write(try locating { () throws(TemplateError) in try Printer.text(value, execution) })
         }
       case .branch(let branch):

@@ -18,6 +18,8 @@ package final class TemplateExecution {
   var current: (offset: Int, description: () -> String) = (0, { "" })
   /// The first actions that have printed `<no value>`, as the template has them, such as `.Data.user`.
   package private(set) var missingValues: [String] = []
+  /// How often functions have made a text of a missing value, as `urlquery` does.
+  private(set) var printedNulls = 0
 
   package init(_ templates: TemplateSet = TemplateSet(), _ limits: TemplateLimits = .default) {
     self.templates = templates
@@ -42,6 +44,11 @@ package final class TemplateExecution {
     let state = make()
     states[name] = state
     return state
+  }
+
+  /// For functions that make a text of any value.
+  package func notePrinting(_ values: some Sequence<TemplateValue>) {
+    if values.contains(where: \.isNull) { printedNulls += 1 }
   }
 
   func noteMissing(_ action: Pipeline) throws(TemplateError) {

@@ -59,9 +59,11 @@ enum GoFunctions {
 
   private static func defineOutput(_ table: inout FunctionTable) {
     table.define("print", rest: .any) { call throws(TemplateError) in
-      .string(ByteString(try print(call.arguments, call.execution)))
+      call.execution.notePrinting(call.arguments)
+      return .string(ByteString(try print(call.arguments, call.execution)))
     }
     table.define("println", rest: .any) { call throws(TemplateError) in
+      call.execution.notePrinting(call.arguments)
       var printer = Printer(call.execution)
       for (index, value) in call.arguments.enumerated() {
         if index > 0 { try printer.write(" ") }
@@ -71,10 +73,13 @@ enum GoFunctions {
       return .string(ByteString(printer.out))
     }
     table.define("printf", [.string], rest: .any) { call throws(TemplateError) in
-      .string(ByteString(try FormatString.text(call.string(0), Array(call.arguments.dropFirst()), call.execution)))
+      let values = Array(call.arguments.dropFirst())
+      call.execution.notePrinting(values)
+      return .string(ByteString(try FormatString.text(call.string(0), values, call.execution)))
     }
     func define(_ name: String, _ escape: @escaping @Sendable ([UInt8]) -> [UInt8]) {
       table.define(name, rest: .any) { call throws(TemplateError) in
+        call.execution.notePrinting(call.arguments)
         // Nil prints as `<no value>` here.
         let values = call.arguments.map { $0.isNull ? .string("<no value>") : $0 }
         let text = try print(values, call.execution)

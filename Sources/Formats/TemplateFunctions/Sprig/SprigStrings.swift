@@ -135,7 +135,10 @@ extension Sprig {
       for value in call.arguments where !value.isNull { texts.append(try value.printed(call.execution)) }
       return .string(try ByteSearch.join(texts, [32], call))
     }
-    table.define("toString", [.any]) { call throws(TemplateError) in .string(try call[0].string(call)) }
+    table.define("toString", [.any]) { call throws(TemplateError) in
+      call.execution.notePrinting(call.arguments)
+      return .string(try call[0].string(call))
+    }
     table.define("toStrings", [.any]) { call throws(TemplateError) in
       .list(try call[0].strings(call).map { .string($0) }, of: .string)
     }

@@ -155,7 +155,10 @@ package enum AgentStanzas {
     "contents": "The template itself.",
     "left_delimiter": "The beginning of an action in the template. Default: `{{`.",
     "right_delimiter": "The end of an action in the template. Default: `}}`.",
-    "error_on_missing_key": "Fails if a secret lacks a key of the template. Default: `false`.",
+    "error_on_missing_key": """
+    By default, the template fails if it would print a key that the secret lacks. With `true`, it also fails if it \
+    only tests such a key. With `false`, it prints `<no value>`.
+    """,
     "function_denylist": "Functions that the template must not call.",
     "function_blacklist": "An older name of `function_denylist`.",
   ]

@@ -10,7 +10,8 @@ package struct TemplateText: Sendable, Equatable {
   package var source: Source
   package var leftDelimiter = "{{"
   package var rightDelimiter = "}}"
-  package var failsOnMissingKey = false
+  /// `error_on_missing_key`. Without that setting, a template fails only if it prints a missing key.
+  package var failsOnMissingKey: Bool?
   /// Functions that the template cannot call. `*` at the end matches all that begin so.
   package var deniedFunctions: [String] = []
   /// The folder that `file` can read. Nil for no limit.

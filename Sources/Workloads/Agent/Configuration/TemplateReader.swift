@@ -61,7 +61,7 @@ enum TemplateReader {
     }
     text.leftDelimiter = try stanza.string("left_delimiter") ?? text.leftDelimiter
     text.rightDelimiter = try stanza.string("right_delimiter") ?? text.rightDelimiter
-    text.failsOnMissingKey = try stanza.bool("error_on_missing_key") ?? false
+    text.failsOnMissingKey = try stanza.bool("error_on_missing_key")
     text.deniedFunctions =
       try (stanza.strings("function_denylist") ?? []) + (stanza.strings("function_blacklist") ?? [])
     text.sandbox = try stanza.string("sandbox_path")

@@ -110,13 +110,14 @@ struct TemplateRenderer: Sendable {
     // Without all secrets, the output has no meaning, and neither has an error.
     if requests.isIncomplete { return Result(outcome: .incomplete, requests: requests) }
     let lacking = Self.insufficientCertificates(requests, outcome)
-    return Result(
-      outcome: lacking.isEmpty ? outcome : .needsCertificates(lacking), requests: requests,
-      warning: warning(missing, requests.queries.compactMap { secrets[$0] }))
+    guard lacking.isEmpty else { return Result(outcome: .needsCertificates(lacking), requests: requests) }
+    let cause = cause(missing, requests.queries.compactMap { secrets[$0] })
+    if let cause, text.failsOnMissingKey != false { return Result(outcome: .failed(cause), requests: requests) }
+    return Result(outcome: outcome, requests: requests, warning: cause)
   }
 
   /// - Parameter actions: those that have printed `<no value>`.
-  private func warning(_ actions: [String], _ secrets: [StoredSecret]) -> String? {
+  private func cause(_ actions: [String], _ secrets: [StoredSecret]) -> String? {
     guard let first = actions.first else { return nil }
     let isVersioned = secrets.contains { $0.secret.data?["metadata"]?["version"] != nil }
     let skipsData = first.contains(".Data") && !first.contains(".Data.data") && !first.contains(".Data.metadata")
@@ -145,7 +146,7 @@ struct TemplateRenderer: Sendable {
     var options = TemplateSet.Options()
     options.leftDelimiter = text.leftDelimiter
     options.rightDelimiter = text.rightDelimiter
-    options.missingKey = text.failsOnMissingKey ? .error : .zero
+    options.missingKey = text.failsOnMissingKey == true ? .error : .zero
     var templates = TemplateSet(functions: functions, options: options)
     do throws(TemplateError) { try templates.parse("", source) } catch {
       return .failed("\(text.name): parse: \(error.redacted)")

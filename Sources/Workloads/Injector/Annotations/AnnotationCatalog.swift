@@ -17,7 +17,10 @@ package enum AnnotationCatalog {
     "agent-inject-command-X": "A command that runs in the agent's container after each change of the file.",
     "agent-template-left-delim-X": "The beginning of an action in the template. Default: `{{`.",
     "agent-template-right-delim-X": "The end of an action in the template. Default: `}}`.",
-    "error-on-missing-key-X": "Fails if the secret lacks a key of the template. Default: `false`.",
+    "error-on-missing-key-X": """
+    By default, the template fails if it would print a key that the secret lacks. With `true`, it also fails if it \
+    only tests such a key. With `false`, it prints `<no value>`.
+    """,
     "secret-volume-path": "The folder of all files. Default: `/vault/secrets`.",
     "secret-volume-path-X": "The folder of one file.",
     "preserve-secret-case": "Keeps capital letters in the names of all files. Default: `false`.",

@@ -10,7 +10,7 @@ struct RequestedSecret {
   let path: String
   let name: String
   private let annotations: Annotations
-  private let failsOnMissingKey: Bool
+  private let failsOnMissingKey: Bool?
 
   /// One secret for each name that has a path, a template or a template file.
   static func all(in annotations: Annotations, folder: String) throws(InjectionError) -> [RequestedSecret] {
@@ -34,7 +34,8 @@ struct RequestedSecret {
     self.name = name
     self.annotations = annotations
     path = annotations.text("agent-inject-secret-\(name)").trimmingWhitespace()
-    failsOnMissingKey = try annotations.flag("error-on-missing-key-\(name)", default: false)
+    let strictness = "error-on-missing-key-\(name)"
+    failsOnMissingKey = annotations.text(strictness).isEmpty ? nil : try annotations.flag(strictness, default: false)
     let ownFolder = annotations.text("secret-volume-path-\(name)")
     folder = ownFolder.isEmpty ? defaultFolder : FilePath.joined(ownFolder, "")
     let file = annotations.text("agent-inject-file-\(name)")
@@ -81,7 +82,9 @@ struct RequestedSecret {
       let text = annotations.text("agent-inject-\(annotation)-\(name)")
       if !text.isEmpty { template[member] = .string(text) }
     }
-    if failsOnMissingKey { template["error_on_missing_key"] = true }
+    // This template names no key, but prints those whose value is null, such as the session token of an IAM user.
+    let printsAllKeys = !hasOwnTemplate && defaultTemplate == .map
+    template["error_on_missing_key"] = failsOnMissingKey.map(JSONValue.bool) ?? (printsAllKeys ? .bool(false) : nil)
     return .object(template)
   }
 }

@@ -59,18 +59,37 @@ import Testing
     #expect(folder.read("out") == "before")
   }
 
-  /// One missing field prints `<no value>`. A field below it is an error, and the old file stays.
-  @Test func aFieldBelowAMissingOneIsAnError() throws {
-    #expect(try run(template(#"{{ with secret \"secret/shop\" }}{{ .Data.data.nope }}{{ end }}"#)) == 0)
-    #expect(folder.read("out") == "<no value>")
-    #expect(try run(template(#"{{ with secret \"secret/shop\" }}{{ .Data.data.nope.deeper }}{{ end }}"#)) == 1)
+  @Test(arguments: [
+    ".nope", ".nope.deeper", #"index . \"nope\""#, ".nope | urlquery", #"printf \"%s:%s\" .user .nope | base64Encode"#,
+    "$url := print .user .nope }}{{ $url",
+  ])
+  func aMissingFieldLeavesTheOldFile(action: String) throws {
+    folder.write("out", "before")
+    let text = #"{{ with secret \"secret/shop\" }}{{ with .Data.data }}{{ \#(action) }}{{ end }}{{ end }}"#
+    #expect(try run(template(text)) == 1)
+    #expect(folder.read("out") == "before")
+  }
+
+  @Test(arguments: [
+    "{{ if .nope }}{{ .nope }}{{ else }}{{ .user }}{{ end }}", "{{ or .nope .user }}", "{{ $x := .nope }}{{ .user }}",
+    #"{{ if eq (print .nope) \"<nil>\" }}{{ .user }}{{ end }}"#,
+  ])
+  func aTemplateCanTestAnOptionalField(body: String) throws {
+    #expect(
+      try run(template(#"{{ with secret \"secret/shop\" }}{{ with .Data.data }}\#(body){{ end }}{{ end }}"#)) == 0)
+    #expect(folder.read("out") == "ada")
+  }
+
+  @Test func aTemplateCanAskForNoValue() throws {
+    let stanza = template(#"{{ with secret \"secret/shop\" }}{{ .Data.data.nope }}{{ end }}"#)
+    #expect(try run(stanza.replacing("template {", with: "template { error_on_missing_key = false,")) == 0)
     #expect(folder.read("out") == "<no value>")
   }
 
   @Test func aMissingValueIsNamedWithItsCure() throws {
     folder.write("problems", "")
     let variables: StringMap<String> = [ProblemFile.variable: folder["problems"]]
-    #expect(try run(template(#"{{ with secret \"secret/shop\" }}{{ .Data.user }}{{ end }}"#), variables) == 0)
+    #expect(try run(template(#"{{ with secret \"secret/shop\" }}{{ .Data.user }}{{ end }}"#), variables) == 1)
     let problem = folder.read("problems") ?? ""
     #expect(problem.contains("<no value> for .Data.user") && problem.hasSuffix("write .Data.data.user\n"))
     #expect(!problem.contains("ada"))

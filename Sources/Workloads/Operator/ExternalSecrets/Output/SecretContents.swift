@@ -15,6 +15,7 @@ package struct SecretContents: Sendable, Equatable {
   var sources: StringMap<KeySource> = [:]
   /// The values that the templates have got.
   var inputs: SecretData = [:]
+  var missing: MissingValues = MissingValues()
 
   package init(
     type: String? = nil, data: SecretData, labels: StringMap<String> = [:], annotations: StringMap<String> = [:],

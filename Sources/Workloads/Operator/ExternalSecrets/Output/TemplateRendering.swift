@@ -41,6 +41,7 @@ extension SecretTemplate {
         try contents.add([key: try renderer.value(text, key, .none)], from: renderer.source, to: target)
       }
     }
+    contents.missing = renderer.missing
     return contents
   }
 
@@ -93,6 +94,7 @@ private struct TemplateRenderer {
   private var texts: [String] = []
   /// Of the last result.
   private(set) var source: KeySource = KeySource(copying: [])
+  private(set) var missing: MissingValues = MissingValues()
 
   init(_ values: SecretData) {
     templates = SecretTemplate.emptySet(trace.functions)
@@ -115,7 +117,7 @@ private struct TemplateRenderer {
     let rendered: ByteString
     do throws(TemplateError) {
       try templates.parse(name, text)
-      rendered = try templates.render(name, .map(data), within: &budget)
+      rendered = try templates.render(name, .map(data), within: &budget) { missing.add($0, of: name) }
     } catch { throw SyncFailure(.writing, "the template \"\(name)\": \(error)") }
     source = KeySource(
       name: CompoundKey.of([name, decoding.rawValue]), text: text, others: texts, reads: data.reads,

@@ -25,6 +25,7 @@ struct PushedData {
     guard let template = push.template else { return data }
     let files = try TemplateFiles(template, namespace: push.name.namespace, attempt)
     let rendered = try files.render(data)
+    if let message = rendered.missing.message { throw .failed(.writing, message) }
     let inputs = RenderingInputs(
       values: data.mapValues(\.bytes), settings: [JSONText(sorting: .object(object.spec)).string] + files.allTexts,
       of: object)

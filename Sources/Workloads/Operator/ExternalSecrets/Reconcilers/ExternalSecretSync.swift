@@ -215,6 +215,8 @@ struct ExternalSecretSync {
     }
     let rendering = try ContentRendering(resource, object, attempt)
     let fresh = try rendering.render(sources.data)
+    try fresh.missing.check(
+      fresh.data.mapValues(\.bytes), against: writer.name, reason: SyncFailure.Step.writing.rawValue, attempt)
     let values = KeptValues(sources: sources, rendering: rendering, key: key)
     var kept: SecretContents?
     if keepsGenerated, !sources.irreplaceable.isEmpty {

@@ -1,6 +1,6 @@
 internal import JSONText
 package import KubernetesClient
-internal import Primitives
+package import Primitives
 
 extension Attempt {
   /// Creates or replaces a Secret. A write can report a failure although it took effect, so after an ambiguous error
@@ -22,5 +22,15 @@ extension Attempt {
       else { throw error }
       return live
     }
+  }
+}
+
+extension KubernetesObject {
+  /// The data of a Secret.
+  package var decodedData: StringMap<[UInt8]> {
+    let members = self["data"]?.objectValue?.members ?? []
+    return StringMap(
+      members.map { ($0.name, $0.value.stringValue.flatMap { try? Base64.decode($0) } ?? []) },
+      uniquingKeysWith: { $1 })
   }
 }

@@ -165,22 +165,17 @@ struct Transformation {
     let context = Self.context(metadata, object).mapValues(Self.map)
     let data = TemplateValue.map(context.merging(["Secrets": secrets]) { $1 }.mapValues { TemplateValue.map($0) })
     var budget = TemplateBudget()
-    var gaps: [String] = []
+    var missing = MissingValues()
     for (key, template, text) in outputs {
       trace.begin(reading: [secrets] + Array(context.values))
       do throws(TemplateError) {
-        contents[key] = try templates.render(template, data, within: &budget) { action in
-          gaps.append("template \"\(key)\" renders <no value> for \(action)")
-        }.bytes
+        contents[key] = try templates.render(template, data, within: &budget) { missing.add($0, of: key) }.bytes
       } catch { throw .failed(reason: Self.buildError, "template \"\(key)\": \(error)") }
       let reads = secrets.reads + context.flatMap { part in part.value.reads.map { CompoundKey.of([part.key, $0]) } }
       keySources[key] = KeySource(
         name: key, text: text, others: sources, reads: reads, usesClock: trace.usesClock, usesChance: trace.usesChance)
     }
-    if !gaps.isEmpty {
-      let message = gaps.prefix(5).joined(separator: ", ") + ": correct the name, or add the field to the secret"
-      try attempt.report(ObjectEvent(isWarning: true, reason: Self.buildError, message: message))
-    }
+    try missing.check(contents, against: Destination(object).name, reason: Self.buildError, attempt)
     return (contents, keySources)
   }
 
@@ -217,7 +212,7 @@ struct Transformation {
       annotation: VaultResources.renderingAnnotation, of: Destination(object).name,
       inputs(fields: fields, metadata: metadata, of: object), key: resource.settings.digestKey, attempt)
     return try rendering.stabilized(
-      rendered.contents, sources: rendered.sources, history, values: DestinationWriter.decoded)
+      rendered.contents, sources: rendered.sources, history, values: \.decodedData)
   }
 
   private func inputs(fields: JSONObject, metadata: JSONObject, of object: KubernetesObject) -> RenderingInputs {

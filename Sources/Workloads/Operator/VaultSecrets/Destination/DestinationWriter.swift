@@ -58,7 +58,7 @@ struct DestinationWriter {
   /// The data of the Secret as it is now; nil if it has none or does not exist.
   func liveData() throws(Interruption) -> StringMap<[UInt8]>? {
     guard let live = try attempt.get(.secret, destination.name) else { return nil }
-    let data = Self.decoded(live)
+    let data = live.decodedData
     return data.isEmpty ? nil : data
   }
 
@@ -70,7 +70,7 @@ struct DestinationWriter {
   ///   - digest: identifies the data of the Secret.
   func isIntact(_ known: String, digest: (StringMap<[UInt8]>) -> String) throws(Interruption) -> Bool {
     if let watched, attempt.memory.intactSecret == .init(watched, digest: known) { return true }
-    guard let live = try attempt.get(.secret, destination.name), digest(Self.decoded(live)) == known else {
+    guard let live = try attempt.get(.secret, destination.name), digest(live.decodedData) == known else {
       return false
     }
     remember(live, digest: known)
@@ -94,7 +94,7 @@ struct DestinationWriter {
     }
     try check(live)
     try checkMutable(live)
-    let data = Self.decoded(live)
+    let data = live.decodedData
     return data.isEmpty ? nil : data
   }
 
@@ -167,7 +167,7 @@ struct DestinationWriter {
     try check(live)
     var new = destination.isCreated ? secret(live, data) : filled(live, data)
     let hasSameData = (live["data"] ?? [:]) == (new["data"] ?? [:])
-    let before = StableContents.of(Self.decoded(live))
+    let before = StableContents.of(live.decodedData)
     let after = StableContents.of(data)
     // A new version with equal values keeps the note. A later state would be lost in a restore that loses no value.
     let note = try origin.next(
@@ -184,7 +184,7 @@ struct DestinationWriter {
     }
     if !hasSameData {
       try checkMutable(live)
-      try beforeChange(Self.decoded(live))
+      try beforeChange(live.decodedData)
     }
     if live["type"] != new["type"] { return (try recreate(live, as: fresh), .data) }
     return (try attempt.writeSecret(new, isNew: false), hasSameData ? .metadata : .data)
@@ -257,13 +257,6 @@ struct DestinationWriter {
     return new
   }
 
-  static func decoded(_ secret: KubernetesObject) -> StringMap<[UInt8]> {
-    let members = secret["data"]?.objectValue?.members ?? []
-    return StringMap(
-      members.map { ($0.name, $0.value.stringValue.flatMap { try? Base64.decode($0) } ?? []) },
-      uniquingKeysWith: { $1 })
-  }
-
   private static func encoded(_ data: StringMap<[UInt8]>) -> JSONValue {
     .object(JSONObject(data.sorted { $0.key < $1.key }.map { ($0.key, JSONValue.string(Base64.encode($0.value))) }))
   }
@@ -271,7 +264,7 @@ struct DestinationWriter {
   /// After an edit that needs no new data: labels and annotations.
   func applyEdit(digest: String) throws(Interruption) {
     guard resource.isEdited, let live = try attempt.get(.secret, destination.name) else { return }
-    let data = Self.decoded(live)
+    let data = live.decodedData
     if data.isEmpty { return }
     _ = try write(data, digest: digest, rendering: live.annotations[VaultResources.renderingAnnotation])
   }

@@ -20,7 +20,7 @@ extension VaultResources {
     }
     guard object.spec["version"]?.int64Value ?? 0 == 0 else { throw .init("it reads a fixed version") }
     let isVersioned = object.spec.text("type") == "kv-v2"
-    let data = DestinationWriter.decoded(secret)
+    let data = secret.decodedData
     if let bytes = data["_raw"] {
       let raw = try? JSONParser.parse(bytes)
       guard let fields = (isVersioned ? raw?["data"] : raw)?.objectValue else { throw .init("its key _raw is damaged") }

@@ -430,3 +430,18 @@ import Testing
     #expect(shop.data("web") == ["folder_one": #"{"a":"b"}"#])
   }
 }
+
+extension DeliveryTests {
+  @Test func aTemplateThatPrintsNoValueLeavesTheSecret() throws {
+    let shop = try SimulatedShop()
+    shop.vault.write("secret/data/shop/web", ["settings": #"{"password": "first"}"#])
+    try shop.createStore()
+    let template = #"{"template": {"data": {"password": "{{ index (fromJson .settings) \"password\" }}"}}}"#
+    try shop.createExternalSecret("web", reads: "shop/web", target: template)
+    shop.simulation.run(.seconds(5))
+    shop.vault.write("secret/data/shop/web", ["settings": "{}"])
+    shop.simulation.run(.seconds(12))
+    #expect(shop.data("web") == ["password": "first"])
+    #expect(shop.condition("web")?.status == .no)
+  }
+}

@@ -9,11 +9,15 @@ struct ConfigExportCommand: Command {
   let usage = "FOLDER"
   let details = """
     Writes mounts, auth methods, plugins, roles, policies, audit devices, quotas, database connections,
-    groups and namespaces as HCL files. "config plan" shows no changes for them. Files contain
-    references to environment variables in place of secrets. A warning names each mount whose contents
-    are not exported, such as the secrets of a KV engine.
+    groups and namespaces as HCL files. "config plan" shows no changes for them. A warning names each
+    mount whose contents are not exported, such as the secrets of a KV engine.
 
         $ coffer config export infrastructure
+
+    Files contain only what is known to be public. They have references to environment variables in
+    place of secrets, of addresses with a login or unknown parameters, of an audit device's uri, headers
+    and prefix, and of a plugin's own arguments, options and fields. You can replace a reference with
+    its value if that is no secret.
 
     With -format=tofu, the folder gets a module for OpenTofu or Terraform with import blocks, for the
     kinds that the Vault provider has. Let only one of the two manage an object.
@@ -48,7 +52,7 @@ struct ConfigExportCommand: Command {
     - database connections with a number or boolean that was sent as a string, such as port=6379: the
     provider crashes. Write the field again in JSON.
 
-    Secrets are sensitive variables, such as postgres_main_password. Only new objects get them, so that
+    References become sensitive variables, such as postgres_main_password. Only new objects get them, so that
     an old password never replaces one from rotate-root. If the provider requires one for an import, any
     value will do. There are two special cases:
 

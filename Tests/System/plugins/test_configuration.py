@@ -4,6 +4,7 @@ import pytest
 
 from server.configuration.administrator import Administrator
 
+from .databases import PuppetDatabase
 from .puppets import CATALOG
 
 
@@ -116,3 +117,21 @@ def test_an_export_has_each_version(files, puppet):
     files.run("export", says=["Not exported: env of plugin"])
     assert (files.admin.folder / "files/plugins.hcl").read_text().count(puppet.name) == 2
     files.run("plan -prune", says=["No changes."])
+
+
+def test_an_export_has_references_for_arguments_and_options(files, puppet):
+    files.declare(mount='options = { license = "Hush" }', args="${env.ARGUMENTS}")
+    variables = {"VARIABLES": puppet.variable, "ARGUMENTS": f'["{puppet.kind}", "-token=Hush"]'}
+    files.admin.run("config apply files", variables=variables)
+    assert puppet.root.read(puppet.catalog_path)["args"] == [puppet.kind, "-token=Hush"]
+    for format in ("hcl", "tofu"):
+        files.admin.run(f"config export -format={format} {format}")
+        assert not [file for file in (files.admin.folder / format).rglob("*.*") if "Hush" in file.read_text()]
+    files.admin.run("config plan hcl", says=["No changes."])
+
+
+def test_a_plugin_that_a_database_connection_uses_is_not_pruned(files, site, node):
+    database = PuppetDatabase(site, node).register().connect()
+    files.declare(mount=None)
+    files.run("plan -prune", says=["it is in use", f"{database.path}/config/main"])
+    remove(database)

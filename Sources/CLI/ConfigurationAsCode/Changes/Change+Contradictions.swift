@@ -9,6 +9,8 @@ extension Change {
     let isMount = ["mount", "auth_method"].contains(object.kind.name)
     // Only a plugin knows what its options mean.
     if isMount, !engines.contains(where: { $0.name == object.fields["type"]?.stringValue }) { return nil }
+    // A plan does not read references, and of an address, more counts than its presence.
+    guard object.references.allSatisfy({ object.kind.field($0.field)?.isSecret == true }) else { return nil }
     let isAuth = if case .authMethod = object.kind.owner { true } else { false }
     let folder = mountType == nil ? "sys/" : (isAuth ? "auth/" : "") + object.mount + "/"
     let engine = engines.first { $0.name == mountType ?? "system" && ($0.mountClass == .auth) == isAuth }
@@ -17,7 +19,6 @@ extension Change {
     var before: JSONObject? = action == .update ? previous?.settings : nil
     var after: JSONObject = before ?? object.settings
     for change in fields { after[change.field] = change.new }
-    // A plan does not read these values, and only their presence counts.
     for (field, _) in object.references where after[field] == .none {
       after[field] = "secret"
       if !sendsSecrets { before?[field] = "secret" }

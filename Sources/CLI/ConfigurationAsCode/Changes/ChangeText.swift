@@ -24,7 +24,9 @@ package enum ChangeText {
         lines.append("    \(field): sent from \(reference.text)")
       }
     }
-    if change.action == .update, change.object.kind.name == "plugin", change.object.references.isEmpty {
+    if change.action == .update, change.object.kind.name == "plugin",
+      !change.object.references.contains(where: { $0.field == "env" })
+    {
       lines.append("    env: none is declared, so any that the entry has is removed")
     }
     if let refusal = change.refusal { lines.append("  ! \(refusal)") }

@@ -156,9 +156,14 @@ package struct Comparison: Sendable {
     fields += plugins.runningChanges(previous, object)
     // Each registration replaces the variables of a plugin. The server never changes them, so none is outdated.
     let replacesSecrets = object.kind.name == "plugin" && !fields.isEmpty
-    let sendsSecrets = !object.references.isEmpty && (object.version > secretVersion || replacesSecrets)
+    let lacksMember = object.references.contains { name, _ in
+      guard let member = object.kind.member(name), object.kind.disclosures[name] != .unreadable else { return false }
+      return previous.fields[member.field.name]?[member.name] == .none
+    }
+    let sendsSecrets = !object.references.isEmpty && (object.version > secretVersion || replacesSecrets || lacksMember)
     if fields.isEmpty && !sendsSecrets { return nil }
-    let isFixed = fields.contains { object.kind.field($0.field)?.isFixed == true }
+    let isFixed = (fields.map(\.field) + (sendsSecrets ? object.references.map(\.field) : [])).contains(
+      where: object.kind.isFixed)
     var change = Change(
       action: isFixed ? .replace : .update, object: object, previous: previous, fields: fields,
       sendsSecrets: isFixed ? !object.references.isEmpty : sendsSecrets)
@@ -184,7 +189,11 @@ package struct Comparison: Sendable {
       if field.isSecret || field.isTransient { return nil }
       if object.references.contains(where: { $0.field == field.name }) { return nil }
       if field.isComputed || field.isOptional, object.fields[field.name] == nil { return nil }
-      let old = previous.map { $0.canonical(field) } ?? field.defaultValue
+      var old = previous.map { $0.canonical(field) } ?? field.defaultValue
+      if var members = old.objectValue {
+        for name in object.referencedMembers(of: field) { members[name] = nil }
+        old = .object(members)
+      }
       let new = object.canonical(field)
       return old == new ? nil : FieldChange(field: field.name, type: field.type, old: old, new: new)
     }

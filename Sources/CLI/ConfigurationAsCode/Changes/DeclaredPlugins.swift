@@ -94,7 +94,8 @@ struct DeclaredPlugins {
     let staying = change.object.pluginMounts.filter { mount in
       !others.contains { other in
         other.object.path == mount.path
-          && (other.action != .update || other.awaitsVersion || other.fields.contains { $0.field == "plugin_version" })
+          && (other.action != .update || other.awaitsVersion
+            || other.fields.contains { ["plugin_name", "plugin_version"].contains($0.field) })
       }
     }
     if staying.isEmpty { return nil }

@@ -81,7 +81,9 @@ struct BlockReader {
       object.references.append((item.key, reference))
       return
     }
-    let value = try located(position) { () throws(ConfigurationFileError) in try json(item) }
+    let value = try located(position) { () throws(ConfigurationFileError) in
+      if let members = try map(item, of: &object) { members } else { try json(item) }
+    }
     if item.key == object.kind.secretVersionField {
       guard let version = FieldValue.canonical(value, .number).int64Value, version > 0 else {
         throw ConfigurationFileError("\"\(item.key)\" must be a positive number", at: position)
@@ -108,6 +110,26 @@ struct BlockReader {
         at: position)
     }
     object.fields[item.key] = value
+  }
+
+  /// The members of a map that are values. The others become references of the object. Nil if the item is no map.
+  private func map(_ item: HCLItem, of object: inout ConfigurationObject) throws(ConfigurationFileError) -> JSONValue? {
+    guard object.kind.field(item.key)?.type == .map else { return nil }
+    switch item.content {
+    case .attribute(.object(let body)), .block([], let body):
+      let reader = BlockReader(variables: variables.forField(item.key))
+      var members = JSONObject()
+      for member in body.items {
+        let name = try reader.variables.expand(member.key)
+        if let reference = try reader.reference(member) {
+          object.references.append(("\(item.key).\(name)", reference))
+        } else {
+          members[name] = try reader.json(member)
+        }
+      }
+      return .object(members)
+    default: return nil
+    }
   }
 
   /// Whether a variable that is only a part of an element has brought a comma.

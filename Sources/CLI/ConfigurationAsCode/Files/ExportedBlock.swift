@@ -4,8 +4,6 @@ internal import Primitives
 
 /// The block that declares one object of a server.
 struct ExportedBlock {
-  private static let endsOfSecretNames: [String] = ["credentials", "key", "passphrase", "password", "secret", "token"]
-
   private let object: ConfigurationObject
   private let indent: String
   private var fields: [(name: String, value: String)] = []
@@ -16,20 +14,28 @@ struct ExportedBlock {
     self.object = object
     self.indent = indent
     for field in object.allFields() where isWritten(field) {
-      let canonical = object.canonical(field)
-      let value: String
-      // The server hides passwords in URLs.
-      let hasPassword = BlockReader.containsPassword(url: canonical.stringValue ?? "")
-      if field.isSecret || hasPassword || canonical.stringValue != nil && mayBeSecret(field) {
-        let reference: SecretReference = .environment(Self.prefix(home + object.namespace) + variable(for: field))
-        references.append(reference)
-        value = HCLText.reference(reference)
-      } else if field.type == .duration, let seconds = canonical.int64Value {
-        value = HCLText.quoted(HCLText.duration(seconds: seconds))
-      } else {
-        value = HCLText.value(canonical, indent: indent + "  ")
+      fields.append((HCLText.key(field.name), value(of: field, prefix: Self.prefix(home + object.namespace))))
+    }
+  }
+
+  /// - Parameter prefix: that of the names of variables.
+  private mutating func value(of field: Field, prefix: String) -> String {
+    func reference(_ name: String) -> String {
+      let reference: SecretReference = .environment(prefix + variable(for: name))
+      references.append(reference)
+      return HCLText.reference(reference)
+    }
+    let canonical = object.canonical(field)
+    switch object.hiddenPart(of: field) {
+    case .everything: return reference(field.name)
+    case .members(let names):
+      let expressions = StringMap(uniqueKeysWithValues: names.map { ($0, reference("\(field.name).\($0)")) })
+      return HCLText.value(canonical, indent: indent + "  ", expressions: expressions)
+    case .nothing:
+      guard field.type == .duration, let seconds = canonical.int64Value else {
+        return HCLText.value(canonical, indent: indent + "  ")
       }
-      fields.append((HCLText.key(field.name), value))
+      return HCLText.quoted(HCLText.duration(seconds: seconds))
     }
   }
 
@@ -56,19 +62,13 @@ struct ExportedBlock {
     return isSame ? nil : "its block would declare something else"
   }
 
-  /// A database plugin has fields of its own, and the server does not know which of them to hide.
-  private func mayBeSecret(_ field: Field) -> Bool {
-    guard object.kind.name == "database_connection", object.kind.field(field.name) == nil else { return false }
-    return Self.endsOfSecretNames.contains(where: field.name.lowercased().hasSuffix)
-  }
-
   private func isWritten(_ field: Field) -> Bool {
     if case .secret(let mark) = field.type { return object.hasSecret(markedBy: mark) }
     return field.isComputed ? object.fields[field.name] != nil : object.canonical(field) != field.defaultValue
   }
 
-  private func variable(for field: Field) -> String {
-    let words: String = [object.mount, object.name, field.name].filter { !$0.isEmpty }.joined(separator: "_")
+  private func variable(for field: String) -> String {
+    let words: String = [object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_")
     let bytes: [UInt8] = words.uppercased().utf8.map {
       $0.isASCIIDigit || (0x41...0x5A).contains($0) ? $0 : UInt8(ascii: "_")
     }

@@ -28,7 +28,8 @@ extension HCLText {
   }
 
   /// A value with its expressions escaped. Long texts become heredocs, and objects several lines.
-  static func value(_ value: JSONValue, indent: String = "  ") -> String {
+  /// - Parameter expressions: what stands in place of these members of an object.
+  static func value(_ value: JSONValue, indent: String = "  ", expressions: StringMap<String> = [:]) -> String {
     switch value {
     case .null: return "\"\""
     case .bool(let bool): return bool ? "true" : "false"
@@ -57,7 +58,8 @@ extension HCLText {
         let name = literal(member.name)
         let gap = String(repeating: " ", count: width - name.count)
         // A heredoc would add a line end, which counts in an object.
-        let exact = member.value.stringValue.flatMap { $0.hasSuffix("\n") ? nil : literal($0) }
+        let exact =
+          expressions[member.name] ?? member.value.stringValue.flatMap { $0.hasSuffix("\n") ? nil : literal($0) }
         return "\(indent)  \(name)\(gap) = \(exact ?? self.value(member.value, indent: indent + "  "))\n"
       }
       return "{\n\(members.joined())\(indent)}"

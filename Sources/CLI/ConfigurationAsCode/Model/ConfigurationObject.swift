@@ -12,7 +12,7 @@ package struct ConfigurationObject: Sendable {
   package let name: String
   /// Without secrets. A missing field has its default.
   package var fields: JSONObject
-  /// Fields whose values are somewhere else.
+  /// Fields whose values are somewhere else. A member of a map has a name such as `options.headers`.
   package var references: [(field: String, reference: SecretReference)] = []
   /// A higher number than at the last time sends the values of `references` again.
   package var version: Int64 = 1
@@ -26,7 +26,7 @@ package struct ConfigurationObject: Sendable {
   var aliasID = ""
   /// Nil unless this is the server's form of a plugin's mount.
   var running: RunningPlugin?
-  /// For the server's form of a plugin: the mounts that use this entry.
+  /// For the server's form of a plugin: the mounts and database connections that use this entry.
   var pluginMounts: [ConfigurationObject] = []
 
   package init(_ kind: ObjectKind, mount: String = "", name: String = "", fields: JSONObject) {
@@ -105,6 +105,11 @@ package struct ConfigurationObject: Sendable {
   }
 
   func canonical(_ field: String) -> JSONValue? { kind.field(field).map(canonical) }
+
+  /// The members of a map whose values are somewhere else.
+  func referencedMembers(of field: Field) -> [String] {
+    references.compactMap { kind.member($0.field) }.filter { $0.field.name == field.name }.map(\.name)
+  }
 
   /// The fields of the kind, and others that this object has.
   func allFields(with other: ConfigurationObject? = nil) -> [Field] {

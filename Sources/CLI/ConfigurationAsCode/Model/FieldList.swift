@@ -9,25 +9,37 @@ internal import Primitives
 ///
 /// `declared` fields have the type and default of the server's schema. To name them gives their order, and makes a file
 /// without them reset them. All other fields of the schema are `isOptional`, unless a line `without` names them.
+///
+/// A field that has a line with a type is public. A line that begins with a `Disclosure` says otherwise, or speaks of
+/// other fields, or of the members of a map:
+///
+///     address jwks_url
+///     private options
+///     public options.version
 enum FieldList {
   /// - Parameter path: a key of `declaredFields`, if the object has a schema.
-  static func fields(_ text: String, declaredAt path: String) -> [Field] {
+  static func read(_ text: String, declaredAt path: String) -> (fields: [Field], disclosures: StringMap<Disclosure>) {
     let declared = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
     var fields: [Field] = []
     var named: StringSet = []
+    var disclosures: StringMap<Disclosure> = [:]
     for text in text.lines {
-      if let names = text.after(prefix: "without ") {
-        named.formUnion(names.split(separator: " ").map { String($0) })
+      let words = text.split(separator: " ").map { String($0) }
+      if words.first == "without" {
+        named.formUnion(words.dropFirst())
+      } else if let disclosure = words.first.flatMap(Disclosure.init) {
+        for name in words.dropFirst() { disclosures[name] = disclosure }
       } else {
         fields += line(text, declared)
       }
     }
+    for field in fields where disclosures[field.name] == nil { disclosures[field.name] = .public }
     named.formUnion(fields.map(\.name))
     for var field in declared where !named.contains(field.name) {
       field.isOptional = true
       fields.append(field)
     }
-    return fields
+    return (fields, disclosures)
   }
 
   private static func line(_ line: String, _ declared: [Field]) -> [Field] {

@@ -21,6 +21,8 @@ package struct ObjectKind: Sendable {
   package let path: String
   package let owner: Owner
   package let fields: [Field]
+  /// By the names of fields, and by `FIELD.MEMBER` for members of maps.
+  let disclosures: StringMap<Disclosure>
 
   /// Whether the server compares names without case. Their paths are lower-case.
   package var ignoresCase = false
@@ -60,7 +62,7 @@ package struct ObjectKind: Sendable {
       case .server: ""
       case .secretsEngine(let types), .authMethod(let types): types.first ?? ""
       }
-    self.fields = FieldList.fields(fields, declaredAt: path.replacing("{mount}", with: type))
+    (self.fields, disclosures) = FieldList.read(fields, declaredAt: path.replacing("{mount}", with: type))
   }
 
   /// Whether objects are read and written as they are, and each at its own path.
@@ -84,6 +86,17 @@ package struct ObjectKind: Sendable {
   package var hasName: Bool { path.contains("{name}") }
 
   package func field(_ name: String) -> Field? { fields.first { $0.name == name } }
+
+  /// The map and the member for a name such as `options.headers`; nil for other names.
+  func member(_ name: String) -> (field: Field, name: String)? {
+    guard case (let map, let member?) = name.cut(at: "."), let field = field(String(map)), field.type == .map else {
+      return nil
+    }
+    return (field, String(member))
+  }
+
+  /// Whether a change of a field, or of a member of a map, needs a new object.
+  func isFixed(_ name: String) -> Bool { (member(name)?.field ?? field(name))?.isFixed == true }
 
   package func path(mount: String, name: String, template: String? = nil) -> String {
     var path = ""

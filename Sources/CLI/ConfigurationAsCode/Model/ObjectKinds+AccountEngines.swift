@@ -20,6 +20,8 @@ extension ObjectKinds {
     statements sts_fallback_endpoints sts_fallback_regions
     computed text username_template
     declared max_retries
+    address iam_endpoint sts_endpoint sts_fallback_endpoints
+    public rotation_policy
     """
   ).with {
     $0.existsOnlyIfWritten = true
@@ -50,6 +52,7 @@ extension ObjectKinds {
     declared kubernetes_host kubernetes_ca_cert
     secret service_account_jwt=service_account_jwt_set
     declared disable_local_ca_jwt
+    address kubernetes_host
     """
   ).with {
     $0.readPath = "{mount}/config/details"
@@ -77,6 +80,8 @@ extension ObjectKinds {
     declared dereference_aliases tls_min_version tls_max_version insecure_tls starttls skip_static_role_import_rotation
     number length
     declared max_page_size request_timeout connection_timeout
+    address url rotation_url
+    public groupattr groupdn groupfilter rotation_policy userfilter
     """
   ).with { $0.repeatedWithSecrets = [] }
 
@@ -105,6 +110,7 @@ extension ObjectKinds {
     secret password
     text password_policy username_template
     transient flag verify_connection=true
+    address connection_uri
     """
   ).with {
     $0.readPath = "{mount}/config/details"

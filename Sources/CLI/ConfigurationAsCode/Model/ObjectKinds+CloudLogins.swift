@@ -18,6 +18,8 @@ extension ObjectKinds {
     secret secret_key=access_key
     declared endpoint iam_endpoint sts_endpoint sts_region iam_server_id_header_value allowed_sts_header_values
     declared max_retries
+    address endpoint iam_endpoint sts_endpoint
+    public rotation_policy
     """
   ).with {
     $0.existsOnlyIfWritten = true
@@ -59,7 +61,7 @@ extension ObjectKinds {
 
   private static let azureConfig = ObjectKind(
     "azure_config", at: "auth/{mount}/config", of: .authMethod(["azure"]),
-    "declared tenant_id resource environment client_id")
+    "declared tenant_id resource environment client_id\npublic rotation_policy")
 
   private static let azureRole = ObjectKind(
     "azure_role", at: "auth/{mount}/role/{name}", of: .authMethod(["azure"]),
@@ -76,6 +78,8 @@ extension ObjectKinds {
     """
     secret credentials=client_email
     declared iam_alias gce_alias iam_metadata gce_metadata custom_endpoint
+    address custom_endpoint
+    public rotation_policy
     """
   ).with { $0.repeatedWithSecrets = [] }
 

@@ -26,6 +26,8 @@ package enum ObjectKinds {
     text listing_visibility
     list audit_non_hmac_request_keys audit_non_hmac_response_keys passthrough_request_headers allowed_response_headers
     optional text plugin_version
+    private options
+    public options.version options.max_versions options.cas_required options.delete_version_after
     """
 
   /// The settings that the tokens of all auth methods share.
@@ -49,6 +51,13 @@ package enum ObjectKinds {
     fixed text type description
     fixed flag local
     fixed map options
+    private options
+    public options.elide_list_responses options.exclude options.fallback options.filter options.format
+    public options.hmac_accessor options.log_raw options.skip_test options.chain options.chain_key_file
+    public options.file_path options.mode options.path options.socket_type options.write_timeout options.facility
+    public options.tag options.timeout options.tls_ca_cert options.tls_client_cert options.tls_client_key
+    public options.tls_server_name
+    address options.address
     """
   ).with { $0.holdsData = true }
 
@@ -60,6 +69,7 @@ package enum ObjectKinds {
     computed text version
     text command sha256
     statements args
+    private args
     secret env=env_set
     """
   ).with { $0.secretVersionField = "env_version" }
@@ -125,6 +135,7 @@ package enum ObjectKinds {
     flag google_disable_tls
     text azure_container_name azure_account_name azure_endpoint
     secret azure_account_key=azure_account_name
+    address aws_s3_endpoint google_endpoint azure_endpoint
     """
   ).with { $0.repeatedWithSecrets = [] }
 
@@ -158,6 +169,7 @@ package enum ObjectKinds {
     secret token_reviewer_jwt=token_reviewer_jwt_set
     statements pem_keys
     declared disable_iss_validation disable_local_ca_jwt use_annotations_as_alias_metadata local_validation
+    address kubernetes_host
     """
   ).with { $0.updateClearsSecrets = true }
 
@@ -169,6 +181,9 @@ package enum ObjectKinds {
     declared oidc_response_mode jwks_url jwks_ca_pem bound_issuer default_role
     statements jwt_validation_pubkeys
     declared oidc_response_types jwt_supported_algs provider_config namespace_in_state
+    address oidc_discovery_url jwks_url
+    private provider_config
+    public provider_config.provider unsupported_critical_cert_extensions
     """
   ).with {
     $0.updateClearsSecrets = true
@@ -186,6 +201,8 @@ package enum ObjectKinds {
     flag deny_null_bind=true
     declared anonymous_group_search case_sensitive_names discoverdn insecure_tls starttls use_token_groups
     declared username_as_alias enable_samaccountname_login request_timeout connection_timeout
+    address url rotation_url
+    public password_policy rotation_policy schema
     \(token)
     """
   ).with { $0.repeatedWithSecrets = [] }
@@ -194,6 +211,7 @@ package enum ObjectKinds {
     "github_config", at: "auth/{mount}/config", of: .authMethod(["github"]),
     """
     declared organization base_url organization_id
+    address base_url
     \(token)
     """)
 
@@ -261,6 +279,7 @@ package enum ObjectKinds {
     declared allowed_names allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans
     declared allowed_organizational_units allowed_organizations required_extensions allowed_metadata_extensions
     declared ocsp_ca_certificates ocsp_servers_override ocsp_enabled ocsp_fail_open ocsp_query_all_servers
+    address ocsp_servers_override
     \(token)
     """
   ).with { $0.ignoresCase = true }
@@ -271,6 +290,7 @@ package enum ObjectKinds {
     declared allowed_policies disallowed_policies allowed_policies_glob disallowed_policies_glob allowed_entity_aliases
     declared token_bound_cidrs orphan token_no_default_policy renewable path_suffix token_type token_period
     declared token_explicit_max_ttl token_num_uses
+    public token_policies
     """)
 
   // MARK: Secrets engines
@@ -296,11 +316,26 @@ package enum ObjectKinds {
     text rotation_schedule
     declared disable_automated_rotation
     without rotation_policy skip_static_role_import_rotation
+    connection connection_url
+    address host
+    public auth_type ca_cert connect_timeout disable_escaping insecure_tls keep_sessions password_authentication
+    public plugin_version port server_selection_timeout socket_timeout tls tls_ca tls_certificate tls_server_name
+    public tls_skip_verify username_template write_concern
     """
   ).with {
     $0.hasOtherFields = true
     $0.repeatedWithSecrets = []
   }
+
+  private static let databaseCredential = """
+    text credential_type=password
+    map credential_config
+    private credential_config
+    public credential_config.password_policy credential_config.key_bits credential_config.format
+    public credential_config.ca_cert credential_config.common_name_template credential_config.key_type
+    public credential_config.signature_bits
+    unreadable credential_config.ca_private_key
+    """
 
   private static let databaseRole = ObjectKind(
     "database_role", at: "{mount}/roles/{name}", of: .secretsEngine(["database"]),
@@ -308,8 +343,7 @@ package enum ObjectKinds {
     declared db_name
     statements creation_statements revocation_statements rollback_statements renew_statements
     declared default_ttl max_ttl
-    text credential_type=password
-    map credential_config
+    \(databaseCredential)
     """)
 
   private static let databaseStaticRole = ObjectKind(
@@ -319,8 +353,7 @@ package enum ObjectKinds {
     duration rotation_period rotation_window
     text rotation_schedule
     statements rotation_statements
-    text credential_type=password
-    map credential_config
+    \(databaseCredential)
     """)
 
   private static let pkiCluster = ObjectKind(
@@ -378,6 +411,7 @@ package enum ObjectKinds {
     computed number key_bits signature_bits
     declared key_usage cn_validations ext_key_usage ext_key_usage_oids policy_identifiers country province locality
     declared street_address postal_code organization ou
+    public serial_number_source
     """)
 
   private static let sshRole = ObjectKind(

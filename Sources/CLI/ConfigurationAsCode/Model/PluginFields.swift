@@ -18,7 +18,7 @@ enum PluginFields {
     guard PluginType(rawValue: type) != nil, !name.isEmpty, !name.utf8.contains(UInt8(ascii: "/")) else {
       throw failure("expected plugin \"TYPE/NAME\" { … }, with the type secret, auth or database")
     }
-    if let field = plugin.references.map(\.field).first(where: { $0 != "env" }) {
+    if let field = plugin.references.map(\.field).first(where: { $0 != "env" && $0 != "args" }) {
       throw failure("\"\(field)\" of a plugin cannot be a reference")
     }
     if (try? PluginVersion.canonical(plugin.entryVersion)) == nil {
@@ -34,8 +34,9 @@ enum PluginFields {
     if plugin.entryVersion.isEmpty { plugin.fields["version"] = nil }
   }
 
-  /// The variables in a referenced text: one on each line, or a list in JSON, whose values can have several lines.
-  static func variables(in text: String) -> JSONValue {
+  /// The variables or arguments in a referenced text: one on each line, or a list in JSON, whose values can have
+  /// several lines.
+  static func list(in text: String) -> JSONValue {
     if let list = (try? JSONParser.parse(text))?.arrayValue { return .array(list) }
     return .strings(text.withLineFeeds.lines.filter { !$0.trimmingWhitespace().isEmpty && !$0.hasPrefix("#") })
   }

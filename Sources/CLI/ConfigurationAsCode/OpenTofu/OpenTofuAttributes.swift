@@ -46,8 +46,12 @@ struct OpenTofuAttributes {
     for field in fields {
       if field.isOptional && !resource.optional.contains(field.name) || resource.unsupported.contains(field.name) {
         omit(field, object)
-      } else if let spelling = resource.spellings[field.name] {
+      } else if let spelling = resource.spellings[field.name], object.hiddenPart(of: field) != .everything {
         guard isWritten(field, object) else { continue }
+        guard object.hiddenPart(of: field) == .nothing else {
+          omit(field, object)
+          continue
+        }
         lines += spelling.lines(
           resource.renamed[field.name] ?? field.name, stored: object.fields[field.name] ?? .null,
           canonical: object.canonical(field))
@@ -101,6 +105,7 @@ struct OpenTofuAttributes {
     var engine = OpenTofuAttributes(OpenTofuResources.mount, label: label)
     engine.addFields(of: mount, except: ["type"])
     lines += engine.lines
+    variables += engine.variables
   }
 
   mutating func addConnection(_ connection: ConfigurationObject, _ database: OpenTofuDatabase) {
@@ -134,20 +139,35 @@ struct OpenTofuAttributes {
     guard isWritten(field, object) else { return nil }
     let name = resource.renamed[field.name] ?? field.name
     let value = Self.exactValue(field, object)
-    // The server hides passwords in URLs.
-    guard field.isSecret || BlockReader.containsPassword(url: value.stringValue ?? "") else {
-      return "\(name) = \(OpenTofuText.text(value))"
-    }
-    var declaration = ["type = string", "sensitive = true"]
-    // Only a new object gets the secret, unless updates would delete it. An old password must not replace a rotated one.
-    if !object.kind.updateClearsSecrets || resource.updateDamagesSecrets {
-      ignored.append(block + name)
+    // Only a new object gets the secret, unless updates would delete it. An old password must not replace a rotated
+    // one.
+    let isIgnored = !object.kind.updateClearsSecrets || resource.updateDamagesSecrets
+    switch object.hiddenPart(of: field) {
+    case .nothing: return "\(name) = \(OpenTofuText.text(value))"
+    case .members(let members):
+      var expressions: StringMap<String> = [:]
+      for member in members {
+        if isIgnored { ignored.append("\(block)\(name)[\(OpenTofuText.quoted(member))]") }
+        expressions[member] = variable("\(name)_\(member)", type: "string", isRequired: true)
+      }
+      return "\(name) = \(OpenTofuText.text(value, expressions: expressions))"
+    case .everything:
+      if isIgnored { ignored.append(block + name) }
       // The provider refuses null for the attributes that it requires.
-      let isRequired = !field.isSecret || resource.requiresSecret || block.hasPrefix("redis")
-      if !isRequired { declaration.append("default = null") }
+      let isRequired = !isIgnored || !field.isSecret || resource.requiresSecret || block.hasPrefix("redis")
+      let type = [.list, .statements].contains(field.type) ? "list(string)" : "string"
+      return "\(name) = \(variable(name, type: type, isRequired: isRequired))"
     }
-    variables.append(OpenTofuText.block("variable \"\(label)_\(name)\"", declaration))
-    return "\(name) = var.\(label)_\(name)"
+  }
+
+  /// Declares a sensitive variable, and returns the expression for it.
+  private mutating func variable(_ name: String, type: String, isRequired: Bool) -> String {
+    func header(_ name: String) -> String { "variable \"\(name)\"" }
+    var name = "\(label)_\(OpenTofuText.identifier(name))"
+    while variables.contains(where: { $0.first == header(name) + " {" }) { name += "_" }
+    let declaration = ["type = \(type)", "sensitive = true"] + (isRequired ? [] : ["default = null"])
+    variables.append(OpenTofuText.block(header(name), declaration))
+    return "var.\(name)"
   }
 
   private func isWritten(_ field: Field, _ object: ConfigurationObject) -> Bool {

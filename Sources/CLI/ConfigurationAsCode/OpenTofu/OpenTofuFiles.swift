@@ -89,7 +89,7 @@ package struct OpenTofuFiles {
     let label = part.label
     let address = "\(resource.type).\(label)"
     // Resources of different types can have the same label, but all variables share one namespace.
-    let hasSecrets = object.kind.fields.contains(where: \.isSecret)
+    let hasSecrets = object.allFields().contains { object.hiddenPart(of: $0) != .nothing }
     var attributes = OpenTofuAttributes(resource, label: variablePrefix + (hasSecrets ? newLabel("var", label) : label))
     attributes.addIdentity(of: object)
     switch object.kind.name {

@@ -8,12 +8,15 @@ enum OpenTofuText {
     ["\(header) {"] + body.map { "  " + $0 } + ["}"]
   }
 
-  static func text(_ value: JSONValue) -> String {
+  /// - Parameter expressions: what stands in place of these members of an object.
+  static func text(_ value: JSONValue, expressions: StringMap<String> = [:]) -> String {
     switch value {
     case .string(let text): quoted(text)
     case .array(let values): "[" + values.map { text($0) }.joined(separator: ", ") + "]"
     case .object(let object):
-      "{ " + object.sorted.members.map { "\(quoted($0.name)) = \(mapValue($0.value))" }.joined(separator: ", ") + " }"
+      "{ "
+        + object.sorted.members.map { "\(quoted($0.name)) = \(expressions[$0.name] ?? mapValue($0.value))" }
+        .joined(separator: ", ") + " }"
     default: JSONText(value).string
     }
   }

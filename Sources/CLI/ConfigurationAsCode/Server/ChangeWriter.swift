@@ -98,7 +98,11 @@ package struct ChangeWriter {
       }
       switch field.type {
       case .text: out[field.name] = value.stringValue == nil ? object.canonical(field) : value
-      case .map: out[field.name] = value
+      case .map:
+        out[field.name] = value
+        for name in object.referencedMembers(of: field) {
+          Self.set(change.previous?.fields[field.name]?[name], at: name, of: field, in: &out)
+        }
       default: out[field.name] = field.canonical(value)
       }
     }
@@ -111,14 +115,31 @@ package struct ChangeWriter {
     }
     guard change.sendsSecrets else { return out }
     do throws(ConfigurationFileError) {
-      for (field, reference) in object.references { out[field] = .string(try resolve(reference)) }
+      for (name, reference) in object.references {
+        let value = JSONValue.string(try resolve(reference))
+        if let member = object.kind.member(name) {
+          Self.set(value, at: member.name, of: member.field, in: &out)
+        } else {
+          out[name] = value
+        }
+      }
     } catch { throw .reference(error) }
     return out
   }
 
-  /// The server's value of a field that the files leave alone. An update of a PKI role would reset it otherwise.
+  private static func set(_ value: JSONValue?, at member: String, of map: Field, in fields: inout JSONObject) {
+    var members = fields[map.name]?.objectValue ?? [:]
+    members[member] = value
+    fields[map.name] = .object(members)
+  }
+
+  /// The server's value of a field that the files leave alone, or to which they only refer. An update of a PKI role or
+  /// a JWT configuration would reset it otherwise.
   private func kept(_ field: Field, in change: Change) -> JSONValue? {
-    guard change.action == .update, field.isOptional, !field.isFixed, let previous = change.previous,
+    // A database connection keeps what a write omits, and a read has masks in place of its passwords.
+    let isReferenced =
+      !change.object.kind.hasOtherFields && change.object.references.contains { $0.field == field.name }
+    guard change.action == .update, field.isOptional || isReferenced, !field.isFixed, let previous = change.previous,
       previous.canonical(field) != field.defaultValue
     else { return nil }
     return previous.fields[field.name]

@@ -12,7 +12,7 @@ struct PluginWriter {
     let plugin = change.object
     let sha256 = plugin.text("sha256")
     var body = fields
-    body["env"] = fields["env"]?.stringValue.map(PluginFields.variables)
+    for (name, _) in plugin.references { body[name] = fields[name]?.stringValue.map(PluginFields.list) }
     // A program that reports no version must stay in the entry that somebody has given it.
     body["version"] = body["version"] ?? change.previous?.fields["version"]
     try client.accepted(APIRequest("POST", plugin.kind.path(mount: "", name: plugin.name), body: body))

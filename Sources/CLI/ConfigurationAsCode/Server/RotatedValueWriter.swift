@@ -54,7 +54,7 @@ package struct RotatedValueWriter {
     _ values: JSONObject, to declared: ConfigurationObject, _ stored: ConfigurationObject
   ) throws(ChangeWriter.Failure) {
     let kind = declared.kind
-    if let name = values.names.first(where: { kind.field($0)?.isFixed == true }) {
+    if let name = values.names.first(where: kind.isFixed) {
       throw .reference(ConfigurationFileError("\(name) cannot change in an existing object. Delete the object"))
     }
     var object = declared

@@ -69,6 +69,7 @@ package struct ServerReader {
     if catalog.registered.isEmpty { return [] }
     var mounts: [ConfigurationObject] = []
     for kind in ["mount", "auth_method"].compactMap(ObjectKinds.named) { mounts += try table(kind) }
+    if catalog.registered.contains(where: { $0.name.hasPrefix("database/") }) { mounts += try connections() }
     var plugins: [ConfigurationObject] = []
     for (name, version, _) in catalog.registered {
       let query = version.isEmpty ? [] : [(name: "version", value: version)]
@@ -78,6 +79,14 @@ package struct ServerReader {
       plugins.append(plugin)
     }
     return plugins
+  }
+
+  /// None if the token may not read them. The server still refuses to delete a plugin that one of them uses.
+  private func connections() throws(APIError) -> [ConfigurationObject] {
+    do throws(APIError) { return try read(["database_connection"].compactMap(ObjectKinds.named)).objects } catch {
+      guard error.status == 403 else { throw error }
+      return []
+    }
   }
 
   private func mounts(

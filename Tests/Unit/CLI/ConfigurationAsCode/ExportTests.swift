@@ -27,13 +27,13 @@ import Testing
     return Comparison().changes(declared.objects, state(objects))
   }
 
-  @Test func aPluginsFieldThatLooksSecretBecomesAReference() throws {
+  @Test func aPluginsOwnFieldBecomesAReference() throws {
     var connection = object(try #require(ObjectKinds.all.first { $0.name == "database_connection" }), "a")
-    connection.fields["api_token"] = "hidden value"
+    connection.fields["pem_json"] = "hidden value"
     connection.fields["password_authentication"] = "scram-sha-256"
     let text = ExportedBlock(connection).text()
     #expect(!text.contains("hidden value"))
-    #expect(text.contains("_API_TOKEN}"))
+    #expect(text.contains("_PEM_JSON}"))
     #expect(text.contains("scram-sha-256"))
   }
 
@@ -107,7 +107,7 @@ import Testing
     let connection = try #require(ObjectKinds.named("database_connection"))
     let group = try #require(ObjectKinds.named("group"))
     let export = ExportedFiles([
-      ConfigurationObject(connection, mount: "db", name: "main", fields: ["version": "two\nlines"]),
+      ConfigurationObject(connection, mount: "db", name: "main", fields: ["version": "true"]),
       ConfigurationObject(group, name: "../x", fields: [:]), ConfigurationObject(group, name: "x", fields: [:]),
     ])
     #expect(try DeclaredConfiguration(export.files).objects.map(\.title) == ["group \"x\""])

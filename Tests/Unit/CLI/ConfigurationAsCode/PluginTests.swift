@@ -82,7 +82,7 @@ import Testing
   @Test(arguments: [
     #"plugin "echo" { sha256 = "OLD" }"#, #"plugin "kms/echo" { sha256 = "OLD" }"#, #"plugin "auth/echo" {}"#,
     #"plugin "auth/a" { sha256 = "OLD" version = "x" }"#, #"plugin "auth/a" { sha256 = "OLD" command = "a b" }"#,
-    #"plugin "auth/a" { sha256 = "OLD" env = ["A=b"] }"#, #"plugin "auth/a" { sha256 = "OLD" args = "${env.A}" }"#,
+    #"plugin "auth/a" { sha256 = "OLD" env = ["A=b"] }"#, #"plugin "auth/a" { sha256 = "OLD" command = "${env.A}" }"#,
     #"namespace "n" { plugin "auth/a" { sha256 = "OLD" } }"#,
     #"plugin "auth/a" { sha256 = "OLD" version = "1" } plugin "auth/a" { sha256 = "NEW" version = "v1.0.0" }"#,
   ])
@@ -91,8 +91,8 @@ import Testing
   }
 
   @Test func readsVariablesFromLinesOrAList() {
-    #expect(PluginFields.variables(in: "A=b,c\r\n\n# note\nD=e") == ["A=b,c", "D=e"])
-    #expect(PluginFields.variables(in: #"["A=b\nc"]"#) == ["A=b\nc"])
+    #expect(PluginFields.list(in: "A=b,c\r\n\n# note\nD=e") == ["A=b,c", "D=e"])
+    #expect(PluginFields.list(in: #"["A=b\nc"]"#) == ["A=b\nc"])
   }
 
   @Test(arguments: ["", "v1.0.0"])

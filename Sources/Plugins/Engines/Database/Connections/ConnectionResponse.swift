@@ -19,9 +19,20 @@ extension ConnectionRecord {
   }
 }
 
+extension ConnectionURLFormat {
+  /// Whether one of the URL's passwords is the mask, as in the response to a read.
+  func hasMaskedPassword(_ url: String) -> Bool {
+    func passwords(withMaskAs text: String) -> Int {
+      masked(url.replacing(MaskedURL.mask, with: text)).utf8.ranges(of: MaskedURL.mask.utf8).count
+    }
+    // A placeholder is no password.
+    return passwords(withMaskAs: "other") > passwords(withMaskAs: "{{password}}")
+  }
+}
+
 /// Masks the password in a connection URL.
 enum MaskedURL {
-  private static let mask = "xxxxx"
+  static let mask = "xxxxx"
 
   static func text(_ url: String) -> String {
     guard let scheme = url.firstRange(of: "://") else { return pairs(url) }

@@ -78,6 +78,14 @@ extension DatabaseMount {
       record.pluginVersion = ""
     }
     selectVersion(of: &record)
+    if let url = record.details["connection_url"], url != existing?.record.details["connection_url"],
+      urlFormat(record).hasMaskedPassword(url.stringValue ?? "")
+    {
+      throw EngineError.invalid(
+        "connection_url has \(MaskedURL.mask) as its password, which is what a read shows in place of the real one: "
+          + "write the real password or {{password}}, or omit connection_url to keep it"
+      ).concerning("connection_url")
+    }
     if record.builtInType?.usesOneStatement == true, existing?.record.builtInType?.usesOneStatement != true {
       // Roles can be written before their connection.
       for role in try roles.names().compactMap({ try roles[$0].get() }) where role.connection == name {

@@ -95,6 +95,6 @@ struct MySQLAddress: Equatable {
     guard let at = text[..<end].lastIndex(of: "@"), let colon = text[..<at].firstIndex(of: ":") else { return text }
     let password = text[text.utf8.index(after: colon)..<at]
     if password.isEmpty || password == "{{password}}" { return text }
-    return String(text[...colon]) + "xxxxx" + String(text[at...])
+    return String(text[...colon]) + MaskedURL.mask + String(text[at...])
   }
 }

@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 package struct OutboundResponse: Sendable {
   package var status: Int
@@ -16,4 +16,7 @@ package struct OutboundResponse: Sendable {
     let wanted = name.lowercased()
     return headers.first { $0.name.lowercased() == wanted }?.value
   }
+
+  /// What `Retry-After` asks for, if it has seconds.
+  package var retryAfter: TimeSpan? { self[header: "Retry-After"].flatMap { UInt32($0) }.map { .seconds(Int64($0)) } }
 }

@@ -88,10 +88,8 @@ package struct Retries: Sendable {
     }
   }
 
-  /// What `Retry-After` asks for, if it has seconds.
   private static func requestedPause(_ response: OutboundResponse?) -> TimeSpan {
-    let seconds = response?[header: "Retry-After"].flatMap { UInt32($0) } ?? 0
-    return min(.seconds(Int64(seconds)), longestPause)
+    min(response?.retryAfter ?? .zero, longestPause)
   }
 
   /// The same for a download. `receive` gets each byte once, also if a connection breaks in the middle.

@@ -43,8 +43,7 @@ struct Webhook: Sendable {
     switch response.status {
     case 200..<300: return .delivered
     case 408, 429, 500...:
-      let seconds = response[header: "retry-after"].flatMap { UInt16($0) }
-      return .failed(reason, retryAfter: seconds.map { .seconds(Int64($0)) })
+      return .failed(reason, retryAfter: response.retryAfter)
     default: return .refused(reason)
     }
   }

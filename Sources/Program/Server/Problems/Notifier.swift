@@ -18,14 +18,21 @@ final class Notifier: Sendable {
 
     var isDue: Bool { next?.hasPassed ?? true }
 
-    mutating func note(error: String?, pause: TimeSpan) {
-      failures = error == nil ? 0 : failures + 1
-      self.error = error
-      next = Deadline(after: error == nil ? pause : Notifier.backoff.pause(afterFailures: failures))
+    mutating func note(_ failure: Failure?, pause: TimeSpan) {
+      failures = failure == nil ? 0 : failures + 1
+      error = failure?.reason
+      next = Deadline(after: failure.map { max($0.pause, Notifier.backoff.pause(afterFailures: failures)) } ?? pause)
     }
   }
 
+  private struct Failure {
+    let reason: String
+    /// What the receiver has asked for.
+    var pause: TimeSpan = .zero
+  }
+
   private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .minutes(1))
+  private static let longestRequestedPause: TimeSpan = .minutes(15)
   /// Healthchecks ignores such a ping, but responds with the status 200.
   private static let ignoredHeartbeats: [String] = ["OK (not found)", "OK (rate limited)"]
 
@@ -45,8 +52,8 @@ final class Notifier: Sendable {
   func work(for node: Node) {
     if let url = settings.url, messages.withLock({ $0.isDue }) { sendMessage(to: url, from: node) }
     if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }), isWell(node) {
-      let error = send(nil, to: url)
-      heartbeats.withLock { $0.note(error: error, pause: settings.heartbeatInterval) }
+      let failure = send(nil, to: url)
+      heartbeats.withLock { $0.note(failure, pause: settings.heartbeatInterval) }
     }
     if node.state == nil { heartbeats.withLock { $0 = Channel() } }
     node.problemList.run(.notifications) { .complete(problems) }
@@ -65,9 +72,9 @@ final class Notifier: Sendable {
     let content = message.map {
       settings.format.message($0, node: name, installation, now: node.composition.clock.now())
     }
-    let error = send(content ?? settings.format.test(node: name), to: url)
-    if error == nil { message?.changes.forEach(node.problemList.noteDelivery) }
-    messages.withLock { $0.note(error: error, pause: .zero) }
+    let failure = send(content ?? settings.format.test(node: name), to: url)
+    if failure == nil { message?.changes.forEach(node.problemList.noteDelivery) }
+    messages.withLock { $0.note(failure, pause: .zero) }
   }
 
   /// Whether the server has no problem, with three exceptions: a failed heartbeat, which must not prevent the next one,
@@ -84,15 +91,14 @@ final class Notifier: Sendable {
     if settings.url == nil, settings.heartbeatURL == nil { throw .invalid("the stanza \"notifications\" has no URL") }
     var failures: [String] = []
     if let url = settings.url {
-      let error = send(settings.format.test(node: node.settings.nodeName), to: url)
-      if let error {
-        failures.append("the notification did not arrive: \(error)")
+      if let failure = send(settings.format.test(node: node.settings.nodeName), to: url) {
+        failures.append("the notification did not arrive: \(failure.reason)")
       } else {
         messages.withLock { $0 = Channel() }
       }
     }
-    if let url = settings.heartbeatURL, let error = send(nil, to: url) {
-      failures.append("the heartbeat did not arrive: \(error)")
+    if let url = settings.heartbeatURL, let failure = send(nil, to: url) {
+      failures.append("the heartbeat did not arrive: \(failure.reason)")
     }
     if !failures.isEmpty { throw EngineError(status: 502, messages: failures) }
   }
@@ -113,8 +119,8 @@ final class Notifier: Sendable {
 
   /// Sends a notification or a heartbeat to a URL.
   /// - Parameter message: the notification, or nil for a heartbeat.
-  /// - Returns: the text of the error, or nil if the receiver accepted the request.
-  private func send(_ message: NotificationFormat.Message?, to url: SecretBytes) -> String? {
+  /// - Returns: nil if the receiver accepted the request.
+  private func send(_ message: NotificationFormat.Message?, to url: SecretBytes) -> Failure? {
     var request = OutboundRequest(
       message == nil ? "GET" : "POST", url.withBytes { String(decoding: $0, as: UTF8.self) },
       headers: message?.headers ?? [], body: message?.body)
@@ -122,10 +128,13 @@ final class Notifier: Sendable {
     request.limits.responseBytes = 1 << 20
     do throws(HTTPClientError) {
       let response = try http.send(request)
-      guard (200..<300).contains(response.status) else { return "status \(response.status)" }
-      return Self.ignoredHeartbeats.first { response.body.starts(with: $0.utf8) }.map {
-        "the receiver ignores it: " + $0
+      guard (200..<300).contains(response.status) else {
+        let pause = min(response.retryAfter ?? .zero, Self.longestRequestedPause)
+        return Failure(reason: "status \(response.status)", pause: pause)
       }
-    } catch { return error.kind == .invalidRequest ? "the URL is not valid" : error.description }
+      return Self.ignoredHeartbeats.first { response.body.starts(with: $0.utf8) }.map {
+        Failure(reason: "the receiver ignores it: " + $0)
+      }
+    } catch { return Failure(reason: error.kind == .invalidRequest ? "the URL is not valid" : error.description) }
   }
 }

@@ -30,14 +30,15 @@ class Receiver(MockServer):
         def do_POST(self):
             if self.server.status == 200:
                 self.server.messages.append((self.headers, self.read_body().decode()))
-            self.reply(self.server.status)
+            self.server.attempts.append(time.monotonic())
+            self.reply(self.server.status, headers=self.server.reply_headers)
 
         def do_GET(self):
             self.server.heartbeats += 1
             self.reply(200)
 
     def __init__(self):
-        super().__init__(self.Handler, messages=[], heartbeats=0, status=200)
+        super().__init__(self.Handler, messages=[], heartbeats=0, status=200, attempts=[], reply_headers={})
 
     def stanza(self, format="json"):
         return f"""notifications {{

@@ -88,3 +88,11 @@ def test_the_test_covers_the_heartbeat(servers, receiver):
     stanza = receiver.stanza().replace(f"{receiver.url}/alive", f"http://127.0.0.1:{free_port()}/alive")
     server = servers.start(extra=stanza)
     assert "heartbeat" in run(server, server.root, "write", "-f", "sys/problems/test").stderr
+
+
+def test_a_receiver_gets_the_pause_that_it_asks_for(servers, receiver):
+    receiver.status, receiver.reply_headers = 429, {"Retry-After": "6"}
+    server = servers.start(extra=receiver.stanza())
+    Client(server, server.root).write(SCHEDULE, **BROKEN)
+    eventually(lambda: len(receiver.attempts) > 1, "the message is sent again")
+    assert receiver.attempts[1] - receiver.attempts[0] >= 6

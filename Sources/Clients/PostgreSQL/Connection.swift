@@ -44,12 +44,17 @@ package final class Connection: @unchecked Sendable {
 
   /// Begins a transaction in which the server keeps the time limit, too, so that it also holds if this process dies.
   /// - Parameter lockTimeout: how long a statement may wait for a lock.
-  package func begin(timeout: TimeSpan, lockTimeout: TimeSpan? = nil) throws(PostgreSQLError) {
+  /// - Parameter reuseTimeout: how long a connection that has been used before may take to respond. Its server may be
+  ///   gone without having closed it.
+  package func begin(
+    timeout: TimeSpan, lockTimeout: TimeSpan? = nil, reuseTimeout: TimeSpan? = nil
+  ) throws(PostgreSQLError) {
+    let wait = transactionLimits == nil ? timeout : reuseTimeout ?? timeout
     let limits =
       if let transactionLimits { transactionLimits } else { try TransactionLimits(of: self, timeout: timeout) }
     transactionLimits = limits
     try execute(
-      "BEGIN" + limits.statements(timeout: timeout, lockTimeout: lockTimeout) + parameterStatements, timeout: timeout)
+      "BEGIN" + limits.statements(timeout: timeout, lockTimeout: lockTimeout) + parameterStatements, timeout: wait)
   }
 
   /// Runs one or several statements without parameters.

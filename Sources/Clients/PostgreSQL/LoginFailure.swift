@@ -7,7 +7,7 @@ package struct LoginFailure: Sendable, Equatable {
     case wrongPassword
     /// Another system, such as a directory, has not confirmed the password.
     case unconfirmedPassword
-    /// A pooler has one code for a wrong password and for its own troubles.
+    /// A pooler has not accepted the password, and may have asked a directory about it.
     case refusedByPooler
     /// Because of `pg_hba.conf`, or because the role lacks the LOGIN attribute.
     case notAdmitted
@@ -44,7 +44,9 @@ package struct LoginFailure: Sendable, Equatable {
     } else if codes.contains("28000") {
       reason = hasSentPassword && isOfAuthentication ? .unconfirmedPassword : .notAdmitted
     } else {
-      reason = hasSentPassword && codes.contains("08P01") ? .refusedByPooler : nil
+      // PgBouncer has this one code for all its errors, also for a database that is starting. It has no translations.
+      let isRefused = hasSentPassword && codes.contains("08P01") && message.contains("authentication failed")
+      reason = isRefused ? .refusedByPooler : nil
     }
   }
 

@@ -38,7 +38,7 @@ struct PostgreSQLPlugin: BuiltInDatabasePlugin {
   func verify() throws(DatabaseError) {
     do throws(PostgreSQLError) {
       try pool.withConnection(begin: { (connection) throws(PostgreSQLError) in
-        try connection.begin(timeout: Self.statementTimeout)
+        try connection.begin(timeout: Self.statementTimeout, reuseTimeout: details.settings.connectTimeout)
       }) { (connection) throws(PostgreSQLError) in
         _ = try connection.execute("ROLLBACK", timeout: Self.statementTimeout)
       }
@@ -270,7 +270,8 @@ struct PostgreSQLPlugin: BuiltInDatabasePlugin {
     while true {
       do throws(PostgreSQLError) {
         try pool.withConnection(begin: { (connection) throws(PostgreSQLError) in
-          try connection.begin(timeout: Self.statementTimeout, lockTimeout: lockTimeout)
+          try connection.begin(
+            timeout: Self.statementTimeout, lockTimeout: lockTimeout, reuseTimeout: details.settings.connectTimeout)
         }) { (connection) throws(PostgreSQLError) in
           try transactions.run(alone: alone || attempt > 1) { () throws(PostgreSQLError) in
             hasBegun = true

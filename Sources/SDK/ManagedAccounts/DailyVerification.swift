@@ -3,7 +3,7 @@ package import Primitives
 internal import Rotations
 internal import StorageAPI
 
-/// Tries each stored credential of a mount once a day.
+/// Tries each stored credential of a mount once a day, and soon after its rotation if the engine asks for that.
 ///
 /// It only reports, because an administrator may have changed the credential on purpose. A refused password is
 /// tried again only if a person asks, because failed logins can lock its account.
@@ -29,14 +29,25 @@ package final class DailyVerification: Sendable {
   private static let interval: TimeSpan = .hours(24)
   private static let pauseAfterFailure: TimeSpan = .minutes(15)
   private static let pauseBeforeSecondTry: TimeSpan = .seconds(15)
+  private static let pauseAfterRotation: TimeSpan = .minutes(2)
 
   private let context: MountContext
   private let schedule: StoredRecord<Schedule>
   private let state: Locked<State> = Locked(State())
+  private let rotated: Locked<ExpiryQueue> = Locked(ExpiryQueue())
 
   package init(_ context: MountContext) {
     self.context = context
     schedule = StoredRecord(context.storage, "daily-verification")
+  }
+
+  /// Tries a new credential again soon. Another manager of the account, such as a database's operator, takes a rotation
+  /// for drift and undoes it.
+  package func noteRotation(of name: String) {
+    guard context.verifiesCredentials else { return }
+    let due = context.clock.now() + Self.pauseAfterRotation
+    rotated.withLock { $0.schedule(name, at: due) }
+    context.probes.requestCredentialCheck(at: due)
   }
 
   /// Tries the credentials that are due. Returns when to call it again.
@@ -50,6 +61,11 @@ package final class DailyVerification: Sendable {
       state.nextAttempt = now
     }
     state.last = last
+    let due = rotated.withLock { $0.takeDue(now, limit: .max) }
+    if !due.isEmpty {
+      state.pending = (state.pending + due).withoutDuplicates()
+      state.nextAttempt = now
+    }
     if let next = state.nextAttempt, next <= now {
       var failures: StringSet = []
       var inconclusive = state.inconclusive
@@ -65,7 +81,7 @@ package final class DailyVerification: Sendable {
         ? nil : context.clock.now() + (needsSecondTry ? Self.pauseBeforeSecondTry : Self.pauseAfterFailure)
     }
     self.state.withLock { [state] in $0 = state }
-    return min(state.nextAttempt ?? last + Self.interval, last + Self.interval)
+    return [state.nextAttempt, last + Self.interval, rotated.withLock { $0.next() }].compactMap(\.self).min()
   }
 
   /// Stores the time, so that restarts neither postpone nor repeat a round.

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+package import Primitives
 internal import Synchronization
 
 /// Takes the results of a mount's real requests, and its requests for probes of its systems. See `ProbedEngine`.
@@ -43,6 +43,9 @@ package final class ProbeRequests: Sendable {
     guard isServed.load(ordering: .relaxed) else { return }
     reschedule { $0.request(system, isUrgent: isUrgent, now: $1) }
   }
+
+  /// Asks for a call of `ProbedEngine.checkCredentials`.
+  package func requestCredentialCheck(at time: Timestamp) { requestCheck(time) }
 
   // MARK: Calls by HTTP
 

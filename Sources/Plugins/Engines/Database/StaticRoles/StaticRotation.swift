@@ -161,6 +161,7 @@ private struct StaticPassword: RotationTarget {
       return role.due
     }
     mount.restored.settle(name)
+    mount.daily.noteRotation(of: name)
     mount.enqueue(name, at: due)
   }
 

@@ -46,6 +46,18 @@ import Testing
     #expect(try mounted.call(.read, "static-creds/app")?["ttl"] == 3600)
   }
 
+  @Test func aRotationThatAnotherManagerUndoesIsReportedSoon() throws {
+    let mounted = try StaticRoleMount(verifiesCredentials: true)
+    mounted.database.add("app_static", password: "first")
+    try mounted.make("app", ["rotation_period": "100h"])
+    mounted.database.add("app_static", password: "first")
+    let now = mounted.now.withLock { $0 }
+    #expect(try mounted.mount.checkCredentials(now: now) == now + .minutes(2))
+    mounted.step(.minutes(2))
+    _ = try mounted.mount.checkCredentials(now: now + .minutes(2))
+    #expect(try mounted.mount.report(ofCredential: "app")?.reason(.refused) != nil)
+  }
+
   @Test func theDailyCheckReturnsToABusyAccount() throws {
     let mounted = try StaticRoleMount(verifiesCredentials: true)
     mounted.database.add("app_static", password: "first")

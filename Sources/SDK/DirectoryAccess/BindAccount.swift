@@ -53,7 +53,8 @@ package final class BindAccount: Sendable {
   /// Finishes an interrupted rotation first, because its password may be the only one that works.
   /// - Throws: `LDAPError` if the directory cannot be reached, or refuses the current password.
   package func rotate(_ setup: () throws -> Setup, to password: () throws -> SecretBytes) throws -> Rotation.Outcome {
-    try rotation.withLock { (_) throws in
+    try context.refuseWhilePaused()
+    return try rotation.withLock { (_) throws in
       defer { context.requestWork(context.clock.now() + .seconds(1)) }
       var isRotated = false
       defer { if isRotated { context.probes.noteSuccess() } else { context.probes.noteFailure() } }

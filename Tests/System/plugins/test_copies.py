@@ -88,6 +88,10 @@ class TestPausedServer:
     def test_it_starts_the_plugin_for_a_client(self, puppet):
         assert puppet.answer("GET", "process").status == 200
 
+    @pytest.mark.parametrize("path", ["rotate-root", "config/rotate-root", "rotate-role/app"])
+    def test_it_lets_the_plugin_change_no_password(self, puppet, path):
+        assert puppet.answer("POST", path, {}).status == 409
+
     def test_it_stops_the_idle_plugin(self, puppet):
         pid = puppet.pid()
         # The lease expires and a rollback is due, while the process could take both.

@@ -23,6 +23,7 @@ struct EngineDependencies: Sendable {
   let hasOtherNodes: @Sendable () -> Bool
   var lastRestore: @Sendable () -> LastRestore? = { nil }
   var withholdsWork: @Sendable () -> Bool = { false }
+  var isPaused: @Sendable () -> Bool = { false }
   var delaysTimedWork: @Sendable () -> Bool = { false }
   var verifiesCredentials: Bool = false
   /// Called after a mount was added, changed, moved or removed.

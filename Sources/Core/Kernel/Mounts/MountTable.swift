@@ -242,6 +242,7 @@ package final class MountTable: Sendable {
     context.isLeaving = { [weak self, accessor = entry.accessor] in self?.mount(accessor: accessor)?.isLeaving == true }
     context.lastRestore = dependencies.lastRestore
     context.withholdsWork = dependencies.withholdsWork
+    context.isPaused = dependencies.isPaused
     context.delaysTimedWork = dependencies.delaysTimedWork
     context.verifiesCredentials = dependencies.verifiesCredentials
     if type(entry.type, entry.mountClass)?.type.databasePlugins.isEmpty == false {

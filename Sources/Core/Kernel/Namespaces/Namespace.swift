@@ -62,7 +62,8 @@ package final class Namespace: Sendable {
         http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
         hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false },
         lastRestore: { claims.lastRestore },
-        withholdsWork: { claims.withholdsWork }, delaysTimedWork: { claims.delaysTimedWork },
+        withholdsWork: { claims.withholdsWork }, isPaused: { claims.isPaused },
+        delaysTimedWork: { claims.delaysTimedWork },
         verifiesCredentials: context.settings.verifiesCredentials, mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()
     policies = PolicyStore(

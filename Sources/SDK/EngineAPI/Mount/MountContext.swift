@@ -70,6 +70,8 @@ package struct MountContext: Sendable {
   /// True while another server of this cluster may be the one that manages other systems. A check must change nothing
   /// there then.
   package var withholdsWork: @Sendable () -> Bool = { false }
+  /// True once another server of this cluster is known to be that one.
+  package var isPaused: @Sendable () -> Bool = { false }
   /// While this is true, `work` begins no clean-up and no scheduled rotation. It still finishes interrupted rotations.
   package var delaysTimedWork: @Sendable () -> Bool = { false }
   /// Whether the engine tries its stored credentials once a day, and its systems once an hour.

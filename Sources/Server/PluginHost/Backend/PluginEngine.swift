@@ -36,7 +36,15 @@ struct PluginEngine: Engine, ExternalEngine {
     PluginRoute(mount.paths.access(to: path), in: mount.mountClass)
   }
 
+  /// The protocol does not tell which requests change a password, but plugins name those paths as Vault's engines do.
+  private static let rotatingSegments: StringSet = ["rotate", "rotate-role", "rotate-root", "check-in"]
+
   func handle(_ call: Call, on route: PluginRoute) throws -> Reply {
+    if context.isPaused(), call.operation.isWrite,
+      call.path.split(separator: "/").contains(where: { Self.rotatingSegments.contains(String($0)) })
+    {
+      try context.refuseWhilePaused()
+    }
     let result = try translatingErrors(for: call) {
       try BackendResult(send("/pb.Backend/HandleRequest", call, on: route, subject: call.path))
     }

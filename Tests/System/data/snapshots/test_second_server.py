@@ -1,5 +1,6 @@
 """Two servers of one cluster: claims in the bucket, and the pause of the server that has lost."""
 
+import contextlib
 import itertools
 import json
 import re
@@ -13,7 +14,9 @@ import pytest
 from engines.rotation.owner import Owner
 from engines.rotation.test_declared import prepare
 from engines.rotation.vendor import Vendor
+from harness.aws import AWS
 from harness.client import Client
+from harness.directory import ROOT, Directory
 from harness.waiting import HANG_LIMIT, eventually
 
 from ..command_line import CommandLine
@@ -293,6 +296,63 @@ def test_the_watch_rotates_nothing_for_a_paused_server(servers, bucket, backup, 
             assert vendor.requests == []
             owner.write(RESUME, force=True)
             eventually(lambda: owner.value("shop/openai")["key"] != "sk-first", "it rotates", every=0.5)
+
+
+def test_a_paused_server_changes_no_password(servers, bucket, backup, database):
+    root, directory = backup.root, Directory()
+    servers.callback(directory.remove)
+    account = servers.enter_context(contextlib.closing(AWS()))
+    manage(backup.node, database)
+    root.request("DELETE", "db/static-roles/fixed")
+    bind = {
+        "url": directory.url,
+        "binddn": f"cn=vault,{ROOT}",
+        "bindpass": "vault-pw",
+        "userattr": "uid",
+        "userdn": ROOT,
+    }
+    for path, type in (("mounts/ldap", "ldap"), ("auth/ldap", "ldap"), ("mounts/aws", "aws"), ("mounts/v2", "kv-v2")):
+        root.write(f"sys/{path}", type=type)
+    root.write("auth/ldap/config", **bind)
+    root.write("ldap/config", **bind)
+    root.write("ldap/static-role/deploy", username="deploy", rotation_period="24h")
+    root.write("ldap/library/ops", service_account_names="report")
+    root.write("ldap/library/ops/check-out")
+    root.write(
+        "aws/config/root", access_key="AKIA0", secret_key="first", iam_endpoint=account.url, sts_endpoint=account.url
+    )
+    root.write("aws/static-roles/backup", username="backup", rotation_period="24h")
+    root.write("v2/data/a", data={"key": "first"})
+    copy = backup.successor(servers)
+    copy.start(flags=["-restore=" + root.write(SAVE)["url"]])
+    eventually(lambda: claims(bucket, "claim"), "the copy claims")
+    backup.configure()
+    await_pause(copy)
+
+    before = accounts(database)
+    changes = {
+        "db/rotate-role/unhurried": {},
+        "db/rotate-root/main": {},
+        "db/static-roles/new": {"db_name": "main", "username": "fixed", "rotation_period": "24h"},
+        "ldap/rotate-role/deploy": {},
+        "ldap/rotate-root": {},
+        "ldap/static-role/new": {"username": "backup", "rotation_period": "24h"},
+        "ldap/library/new": {"service_account_names": "backup"},
+        "ldap/library/manage/ops/check-in": {},
+        "auth/ldap/config/rotate-root": {},
+        "aws/config/rotate-root": {},
+        "aws/static-roles/new": {"username": "other", "rotation_period": "24h"},
+    }
+    assert {path: ask(copy, "POST", path, body).status for path, body in changes.items()} == dict.fromkeys(changes, 409)
+    assert ask(copy, "DELETE", "aws/static-roles/backup").status == 409
+    for path in ("db/static-roles/new", "ldap/library/new"):
+        assert ask(copy, "GET", path).status == 404
+    rotation = CommandLine(copy).run("kv", "rotate", "-field=key", "v2/a", "--", "echo", "second")
+    assert rotation.returncode == 2 and "This server is paused" in rotation.stderr
+    assert accounts(database) == before
+
+    Client(copy, copy.root).write(RESUME, force=True)
+    assert ask(copy, "POST", "db/rotate-role/unhurried").status < 300
 
 
 def test_a_bucket_that_hangs_delays_background_work_after_a_failover_only_at_first(servers, bucket):

@@ -19,6 +19,8 @@ final class JournalLock {
   private let runner: String
   private let isOver: ConditionLocked<Bool> = ConditionLocked(false)
   private var heartbeat: BackgroundThread?
+  /// Whether another server of the cluster has taken over.
+  private(set) var isServerPaused: Bool = false
 
   /// Takes the lock. If another run has it, waits for that run's end or for the lock's expiry, in case it was killed.
   /// Returns nil if the server keeps no journals (Vault does not), or if the token may not use the journal.
@@ -40,6 +42,7 @@ final class JournalLock {
           release()
           break
         }
+        isServerPaused = response["paused"] == true
         keepAlive()
         return
       }

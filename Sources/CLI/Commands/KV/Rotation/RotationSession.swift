@@ -58,6 +58,8 @@ package struct RotationSession {
       try refuseAPISpelling()
       lock = try JournalLock(call, client, target, force: mode.isUrgent)
       if lock == nil { try goOnWithoutJournal() }
+      // In an emergency, the old value must end, whichever server serves it.
+      if lock?.isServerPaused == true, mode != .emergency { throw .failed(Self.pausedServer) }
       rotation = try SecretRotation(vendor, ServerRotationStore(self, lock), mode, environment)
     } catch { throw Failure(error: error) }
     defer {
@@ -81,6 +83,10 @@ package struct RotationSession {
     }
     if let problem { throw .failed(problem) }
   }
+
+  private static let pausedServer: String =
+    "This server is paused, and the one that has taken over would go on serving the old value. Rotate there, or stop "
+    + "that one and resume this one. See: coffer doctor"
 
   private func goOnWithoutJournal() throws(RotationError) {
     let cause = JournalLock.absence(target)

@@ -31,7 +31,7 @@ package final class LeaderClaims: NodePart {
   private static let maxDownloads: Int = 16
   static let warning: String =
     "This server is paused, because another server of its cluster has taken over. It saves this change in no bucket, "
-    + "and delays the revocations and rotations that nobody asks for. See `coffer doctor`."
+    + "rotates nothing, and delays the revocations that nobody asks for. See `coffer doctor`."
 
   let context: NodeContext
   private let barrier: Barrier

@@ -11,7 +11,8 @@ extension AWSMount {
   static let rootName: String = ".root"
 
   func rotateRoot() throws -> Reply {
-    try exclusively(Self.rootName) {
+    try context.refuseWhilePaused()
+    return try exclusively(Self.rootName) {
       _ = try resume(Self.rootName, isBackground: false)
       let users: QueryService = try service(.users)
       guard let old = try rootConfiguration.get(), old.secretKey != nil else {

@@ -90,7 +90,8 @@ extension AWSMount {
   }
 
   private func deleteStaticRole(_ name: String) throws -> Reply {
-    try exclusively(name) {
+    try context.refuseWhilePaused()
+    return try exclusively(name) {
       try discardRotation(name)
       guard let role = try staticRoles[name].get() else { return .none }
       // The role stays until its keys are gone. Otherwise, nothing would know of a key that still works.
@@ -123,6 +124,7 @@ extension AWSMount {
         role.due = existing.due + role.period - existing.period
         try staticRoles[name].put(role)
       } else {
+        try context.refuseWhilePaused()
         try discardRotation(name)
         let journal: KeyJournal = try rotations.claiming {
           try checkIsFree(role.username)

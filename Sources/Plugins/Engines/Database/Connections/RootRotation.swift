@@ -49,6 +49,7 @@ extension DatabaseMount {
   }
 
   private func rotateRoot(_ call: Call) throws -> Reply {
+    try context.refuseWhilePaused()
     let name = call.capture("name")
     guard rotating.withLock({ $0.insert(name).inserted }) else {
       throw EngineError.list(status: 503, ["this connection is being rotated by another request"])

@@ -92,6 +92,7 @@ extension DatabaseMount {
 
   /// Rotates the password for a request, and converts errors to responses.
   func rotateForRequest(_ name: String, creating newRole: StaticRoleRecord? = nil) throws -> [String] {
+    try context.refuseWhilePaused()
     do { return try rotate(name, creating: newRole) } catch let failure as RotationFailure {
       if let connection = try newRole?.connection ?? system(ofRole: name) { context.probes.noteFailure(connection) }
       let message = "error setting credentials: \(failure.message)"

@@ -126,6 +126,7 @@ extension VersionedSecrets {
     return .data([
       "has_lock": .bool(state.runner == runner), "was_released": .bool(wasReleased),
       "held_until": .string(state.lockedUntil?.rfc3339 ?? ""), "current_version": .int(version),
+      "paused": .bool(context.isPaused()),
     ])
   }
 }

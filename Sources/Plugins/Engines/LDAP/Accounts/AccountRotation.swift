@@ -29,6 +29,7 @@ extension LDAPMount {
   /// - Throws: `AccountError` if the directory failed. An unfinished rotation is retried later.
   @discardableResult
   func rotate(_ id: String, isBackground: Bool = false, endsCheckOut: Bool = false) throws -> [String] {
+    try context.refuseWhilePaused()
     guard var account = try account(id) else { return [] }
     guard let configuration = try configuration() else { throw Self.notConfigured }
     let isResumed = account.newPassword != nil

@@ -16,6 +16,7 @@ extension LDAPMount {
     let released = StringSet((existing?.usernames ?? []).filter { !set.usernames.contains($0) })
     // An unknown name must not leave half of a set.
     if !added.isEmpty {
+      try context.refuseWhilePaused()
       do {
         try withSession { session, configuration in
           try identifyEngine(session, configuration)

@@ -47,7 +47,7 @@ struct RecoverCommand: Command {
 
     -salvage keeps readable values, and log entries up to the first gap. It cannot rebuild a lost state
     from the log. If the log was lost after a crash, partly written secrets can return 500. A symlinked
-    log becomes a folder.
+    log becomes a folder. If damaged values are left in the data, the command exits with status 2.
     """
   let arity = Arity.atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]

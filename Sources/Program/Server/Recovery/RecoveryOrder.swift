@@ -32,12 +32,8 @@ struct RecoveryOrder {
   /// - Returns: the lines to show to the operator.
   func perform(in folder: String) throws(CommandFailure) -> [String] {
     let node = try checkedNode(folder)
+    if change == .salvage { return try salvage(folder) }
     do throws(StoppedNode.Failure) {
-      if change == .salvage {
-        let lines = try StoppedNode.salvage(folder)
-        _ = try StoppedNode(folder: folder)
-        return lines
-      }
       guard let node, change != .rejoin else {
         let aside = try StoppedNode.setDataAside(folder)
         return ["The old data is in \(aside) now. Start the node, and it joins its cluster again."]
@@ -45,6 +41,17 @@ struct RecoveryOrder {
       try node.replaceMembers(by: members(node))
       return ["Start the node to complete the change."]
     } catch { throw .local("Error changing the data folder: \(error)") }
+  }
+
+  /// - Throws: also after the change, with its report and status 2, if damaged values are left.
+  private func salvage(_ folder: String) throws(CommandFailure) -> [String] {
+    let report: (lines: [String], keepsDamagedValues: Bool)
+    do throws(StoppedNode.Failure) {
+      report = try StoppedNode.salvage(folder)
+      _ = try StoppedNode(folder: folder)
+    } catch { throw .local("Error changing the data folder: \(error)") }
+    if report.keepsDamagedValues { throw .remote(report.lines.joined(separator: "\n")) }
+    return report.lines
   }
 
   /// Reads the node's data folder, and checks that the change ordered by `coffer operator recover` applies to it.

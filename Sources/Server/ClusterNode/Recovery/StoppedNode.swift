@@ -98,8 +98,8 @@ package struct StoppedNode: Sendable {
   }
 
   /// Replaces a damaged state database and log by their readable parts.
-  /// - Returns: the lines of a report.
-  package static func salvage(_ folder: String) throws(Failure) -> [String] {
+  /// - Returns: the lines of a report, and whether damaged values are among those that were kept.
+  package static func salvage(_ folder: String) throws(Failure) -> (lines: [String], keepsDamagedValues: Bool) {
     // If the damage has hit the list of members, the node would serve alone, beside its cluster.
     if let noted = SelfRepair.notedMembers(in: folder), noted.members.count > 1 {
       throw Failure("\(folder): \(StateSalvage.memberRefusal)")
@@ -107,8 +107,9 @@ package struct StoppedNode: Sendable {
     let aside = newAside(in: folder)
     try makeFolder(aside, in: folder)
     do {
-      let (damage, kept) = try StateSalvage.run(folder: folder, aside: aside)
-      return damage + ["Kept \(kept) values. The old files are in \(aside) now."]
+      let report = try StateSalvage.run(folder: folder, aside: aside)
+      let summary = "Kept \(report.kept) values. The old files are in \(aside) now."
+      return (report.damage + [summary], report.keepsDamagedValues)
     } catch {
       rmdir(aside)
       throw Failure("\(folder): \(error)")

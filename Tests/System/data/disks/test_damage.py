@@ -121,7 +121,7 @@ def test_the_runbook_removes_the_damaged_values_that_salvage_cannot_name(single)
     for name in (b"key0040", b"key0041"):
         overwrite(single, name, 40, lambda byte: byte ^ 1, only_leaves=True)
     status, text = operator(single, "recover", "-salvage", single.store)
-    assert status == 0 and "Damaged values are still in the data" in text, text
+    assert status == 2 and "Damaged values are still in the data" in text, text
     single.configure("raw_storage_endpoint = true")
     single.start()
     root = Client(single, single.root)

@@ -5,6 +5,14 @@ package import StorageAPI
 
 /// Builds a new state database from the readable records of a damaged one, for a single node without a snapshot.
 package enum StateSalvage {
+  package struct Report: Sendable {
+    package var damage: [String]
+    /// The number of values.
+    package let kept: Int
+    package let keepsDamagedValues: Bool
+    fileprivate let position: LogPosition
+  }
+
   package static let memberRefusal: String = "the other nodes of its cluster have the data: use -rejoin"
 
   /// The checksum of the state can point to one record, but not to several.
@@ -14,8 +22,7 @@ package enum StateSalvage {
     """
 
   /// A damaged log is replaced, too. The old files stay in the folder `aside`.
-  /// - Returns: the damage, and the number of values that were kept.
-  package static func run(folder: String, aside: String) throws(StoreError) -> (damage: [String], kept: Int) {
+  package static func run(folder: String, aside: String) throws(StoreError) -> Report {
     let lock = try FolderLock(folder: folder)
     defer { withExtendedLifetime(lock) {} }
     // A damaged term has another remedy.
@@ -47,19 +54,19 @@ package enum StateSalvage {
       throw FileError(operation: "replacing \(path)", code: errno).storeError
     }
     DamageMark.clear(in: folder)
-    return (result.damage, result.kept)
+    return result
   }
 
-  private static func copy(
-    _ file: StateFile, to incoming: IncomingState
-  ) throws(StoreError) -> (damage: [String], kept: Int, position: LogPosition) {
+  private static func copy(_ file: StateFile, to incoming: IncomingState) throws(StoreError) -> Report {
     var damage: [String] = []
     file.skipDamage = { if damage.count < 100, !damage.contains($0.text) { damage.append($0.text) } }
     let contents = try file.sum()
     guard let header = contents.header else { throw .unavailable("the state database is empty") }
     var changed: [UInt8]?
+    var keepsDamagedValues = false
     if let stored = header.checksum, stored != contents.checksum {
       changed = try file.damagedRecord(contents.checksum, insteadOf: stored)
+      keepsDamagedValues = changed == nil
       damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? unnamedDamage)
     }
     if let partial = header.extent.partialIndex {
@@ -95,6 +102,6 @@ package enum StateSalvage {
     }
     try incoming.add(changes)
     _ = try incoming.finish(at: header.extent.position)
-    return (damage, kept, header.extent.position)
+    return Report(damage: damage, kept: kept, keepsDamagedValues: keepsDamagedValues, position: header.extent.position)
   }
 }

@@ -268,6 +268,9 @@ struct ConfiguredServer {
     switch configuration.storage {
     case .memory: return OpenedStorage(store: MemoryStore())
     case .raft(let raft):
+      if let refusal = NetworkVolume.refusal(of: raft.path) {
+        throw CommandFailure.local("Error opening the storage: \(refusal)")
+      }
       var settings = RaftStoreSettings(folder: raft.path, nodeID: raft.nodeID ?? HostName.current)
       settings.snapshotThreshold = Int(clamping: raft.snapshotThreshold)
       settings.trailingLogs = Int(clamping: raft.trailingLogs)

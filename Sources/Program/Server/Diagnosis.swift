@@ -232,7 +232,8 @@ struct Diagnosis {
   private static func data(in folder: String) -> [Finding] {
     var findings: [Finding] = []
     if let warning = FolderInspection.remoteFileSystemWarning(folder) {
-      findings.append(Finding(name: "storage", status: .warning, message: warning))
+      let status: Status = NetworkVolume.refusal(of: folder) == nil ? .warning : .failure
+      findings.append(Finding(name: "storage", status: status, message: warning))
     }
     do {
       if let checked = try FolderInspection.check(folder) {

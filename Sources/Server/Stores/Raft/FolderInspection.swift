@@ -50,10 +50,17 @@ package enum FolderInspection {
     return flock(descriptor, LOCK_SH | LOCK_NB) != 0
   }
 
-  /// A warning if the folder is on NFS or SMB.
+  /// Whether no server has opened the folder yet. The lock file also stays when the data is set aside.
+  package static func isNew(_ folder: String) -> Bool {
+    ["/lock", "/state"].allSatisfy { access(folder + $0, F_OK) != 0 }
+  }
+
+  /// A warning if the folder is on NFS or SMB, or would be created there.
   package static func remoteFileSystemWarning(_ folder: String) -> String? {
+    let path = folder.withoutTrailingSlash
+    let parent = path.utf8.lastIndex(of: UInt8(ascii: "/")).map { String(decoding: path.utf8[...$0], as: UTF8.self) }
     var system = statfs()
-    guard statfs(folder, &system) == 0 else { return nil }
+    guard statfs(folder, &system) == 0 || statfs(parent ?? ".", &system) == 0 else { return nil }
     return warning(forFileSystem: UInt32(truncatingIfNeeded: system.f_type), folder)
   }
 

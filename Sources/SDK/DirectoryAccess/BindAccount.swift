@@ -176,6 +176,14 @@ package final class BindAccount: Sendable {
 
   // MARK: Storage
 
+  /// Empty if the password has never been rotated.
+  package func lastRotations() throws -> [LastRotation] {
+    guard let stored = try context.storage.get(configurationKey),
+      let time = try JSONParser.parse(stored.bytes)[Self.lastRotationMember]?.stringValue
+    else { return [] }
+    return [LastRotation("config", at: Timestamp(rfc3339: time), isOwnLogin: true)]
+  }
+
   private func currentAccount() -> DirectoryAccount? {
     try? StoredRecord<LDAPConfiguration>(context.storage, configurationKey).get()?.account
   }

@@ -9,14 +9,24 @@ private enum Fields {
   static let paths: Field<[String]> = .strings(
     "paths", "What the resource reads with the caller's login, as the root namespace names it.")
   static let values: Field<[String]> = .strings("values", "The names of the values, each as PATH#FIELD.")
+  static let since: Field<String> = .string("since", "The time of the snapshot, in RFC 3339. Without it, all count.")
 }
 
-/// The routes with which clients tell the server what they have found after a restore.
+/// The routes with which clients learn what a restore would break, and tell the server what they have found after one.
 extension SystemEngine {
   private static let maxNames: Int = 500
   private static let maxNameBytes: Int = 512
 
   static let restoreRoutes: [Route<SystemEngine>] = [
+    Route(
+      "storage/raft/snapshot-rotations", traits: .preflight, fields: [Fields.since.description],
+      summary: "The passwords and keys that were rotated since a snapshot",
+      help: """
+        A restore brings back their old values, which the other systems no longer accept. It returns the paths in all \
+        namespaces: own_logins for those with which a database, LDAP or AWS mount logs in, accounts for static roles \
+        and libraries, and unknown where no time is recorded. `snapshot restore` and the web UI show them.
+        """,
+      [.read: { try rotatedCredentials($1) }]),
     Route(
       "held-secrets/{resource}",
       traits: [.noPolicy, .everyNamespace, .followsCaller, .preflight, .unaudited, .nonBlocking, .keepsConfiguration],
@@ -41,6 +51,17 @@ extension SystemEngine {
         "`config apply` calls it. They are listed as a problem until a day after the restore, or until that is accepted.",
       [.update: { try reportGeneratedValues($1) }]),
   ]
+
+  private static func rotatedCredentials(_ call: Call) throws -> Reply {
+    let text = try call[Fields.since] ?? ""
+    let since = Timestamp(rfc3339: text)
+    guard since != nil || text.isEmpty else { throw EngineError.invalid("since is not a valid time in RFC 3339") }
+    let rotated = RotatedCredentials(in: try call.active.state, since: since)
+    return .data([
+      "own_logins": .strings(rotated.ownLogins.sorted()), "accounts": .strings(rotated.accounts.sorted()),
+      "unknown": .strings(rotated.unknown.sorted()),
+    ])
+  }
 
   private static func names(_ field: Field<[String]>, _ call: Call) throws -> [String] {
     let names = try call[field] ?? []

@@ -92,6 +92,10 @@ package final class MountedEngine: Sendable {
     return try probes?.problems(with: own) ?? own
   }
 
+  package func lastRotations() throws -> [LastRotation] {
+    try (handlers.erased as? any RotatingEngine)?.lastRotations() ?? []
+  }
+
   package func close() { handlers.erased.close() }
 
   /// Returns the engine's warning, if it has one.

@@ -186,5 +186,7 @@ def test_a_wrong_secret_key_is_reported(mount):
 def test_the_engine_works_after_it_rotated_its_own_key(mount, account):
     new = mount.ask("POST", "aws/config/rotate-root").json["data"]["access_key"]
     assert account.keys("engine") == [new]
+    rotated = mount.ask("GET", "sys/storage/raft/snapshot-rotations").json["data"]
+    assert rotated["own_logins"] == ["aws/config/root"]
     assert account.identity(mount.root) is None
     mount.revoke(mount.issue({"credential_type": "iam_user"})["lease_id"])

@@ -10,11 +10,14 @@ struct MethodConfiguration: Record {
 
   var directory = LDAPConfiguration()
   var token = TokenParameters()
+  /// `BindAccount` writes it.
+  var lastRotation: String = ""
 
   subscript<Value>(dynamicMember path: KeyPath<LDAPConfiguration, Value>) -> Value { directory[keyPath: path] }
 
   static let schema: RecordSchema<MethodConfiguration> = RecordSchema("the configuration") { config in
     config.include(\.directory)
+    config.state(\.lastRotation, BindAccount.lastRotationMember).stored(.unlessDefault)
     LDAPConfiguration.refuseSchedule(in: config, rotationPath: "config/rotate-root")
     config.rule { config, call in
       config.directory.userAttribute = config.userAttribute.lowercased()

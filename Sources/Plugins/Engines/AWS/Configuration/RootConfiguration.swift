@@ -28,6 +28,8 @@ struct RootConfiguration: Record {
   var details = OwnCredentialSettings()
   /// Empty for `defaultTemplate`.
   var usernameTemplate = ""
+  /// When a rotation last replaced the key. Nil if none is recorded.
+  var lastRotation: Timestamp?
 
   static let schema: RecordSchema<Self> = RecordSchema("config/root") { config in
     let accessKey: Field<String> = .string(
@@ -56,6 +58,7 @@ struct RootConfiguration: Record {
       "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}. A write that omits it resets it."
     ).freeText().resetIfMissing().shown { .string($0.isEmpty ? defaultTemplate : $0) }
     config.include(\.details)
+    config.state(\.lastRotation, "last_rotation").stored(.unlessDefault)
     config.refuse("role_arn", .string, because: OwnCredentialSettings.noFederation, shown: "")
     config.rule { config, call in try config.check(now: call.now) }
   }

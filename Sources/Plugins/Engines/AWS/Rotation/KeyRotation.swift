@@ -144,6 +144,7 @@ struct KeyRotation: RotationTarget {
     }
     current.accessKeyID = journal.keyID
     current.secretKey = journal.secret
+    current.lastRotation = mount.context.clock.now()
     mount.rootConfiguration.put(current, in: &transaction)
     mount.journals[name].put(journal, in: &transaction)
   }

@@ -21,6 +21,8 @@ struct ConnectionRecord: Sendable, Equatable {
   var skipsStaticRoleImportRotation = false
   /// Whether a rotation has set the password, so that no person knows it. Nil if that is not recorded.
   var isPasswordRotated: Bool?
+  /// When a rotation last set the password. Nil if none is recorded.
+  var lastRotation: Timestamp?
 
   /// Fields that are stored separately and never returned.
   static let secretNames: StringSet = ["password", "private_key", "service_account_json", "tls_certificate_key"]

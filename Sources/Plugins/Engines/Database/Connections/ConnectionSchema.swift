@@ -39,6 +39,7 @@ extension ConnectionRecord: Record {
     connection.state(\.details, "details")
     connection.state(\.secrets, "secrets")
     connection.state(\.isPasswordRotated, "password_rotated").stored(.unlessDefault)
+    connection.state(\.lastRotation, "last_rotation").stored(.unlessDefault)
     connection.rule { try $0.takePluginFields(from: $1) }
     declareContradictions(connection)
   }

@@ -203,6 +203,7 @@ private struct RootPassword: RotationTarget {
         else { continue }
         record.setLogin(password: password, mount.urlFormat(record))
         record.isPasswordRotated = true
+        record.lastRotation = mount.context.clock.now()
         stored.put(record, in: &transaction)
       }
       try mount.forgetRootRotation(name, in: &transaction)

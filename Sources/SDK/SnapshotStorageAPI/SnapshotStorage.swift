@@ -23,6 +23,10 @@ package protocol SnapshotStorage: Sendable {
 
   func delete(_ name: String) throws
 
+  /// Deletes a file so that a bucket with versioning does not keep it. If that is refused, it deletes as usual.
+  /// - Returns: the refusal, if a version may be left.
+  func purge(_ name: String) throws -> SnapshotStorageError?
+
   /// Whether the storage is an object store, from which a server on another machine could restore.
   var isBucket: Bool { get }
 
@@ -44,6 +48,11 @@ extension SnapshotStorage {
   package var isBucket: Bool { false }
   package var freeBytes: Int? { nil }
   package func objectLock() throws -> ObjectLock { .disabled }
+
+  package func purge(_ name: String) throws -> SnapshotStorageError? {
+    try delete(name)
+    return nil
+  }
 
   /// Returns the content of a small file. Nil if there is no such file, or if it is larger than `limit`.
   package func content(of name: String, upTo limit: Int) throws -> [UInt8]? {
@@ -75,11 +84,21 @@ package struct SnapshotStorageError: Error, Sendable, Equatable, CustomStringCon
     isRefusal = false
   }
 
-  /// - Parameter status: of the storage's HTTP response.
-  package init(_ description: String, status: Int) {
+  /// - Parameters:
+  ///   - status: of the storage's HTTP response.
+  ///   - refusal: a further status with which this storage refuses.
+  package init(_ description: String, status: Int, refusal: Int? = nil) {
     self.description = description
     isMissing = status == 404
-    isRefusal = [400, 401, 403, 405, 507].contains(status)
+    isRefusal = [400, 401, 403, 405, 507].contains(status) || status == refusal
+  }
+
+  /// Any error of one file's download, such as a broken transfer.
+  package init(reading name: String, _ error: any Error) {
+    let known = error as? SnapshotStorageError
+    description = "cannot read \(name): \(error)"
+    isMissing = known?.isMissing ?? false
+    isRefusal = known?.isRefusal ?? false
   }
 }
 

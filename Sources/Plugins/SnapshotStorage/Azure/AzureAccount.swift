@@ -91,8 +91,9 @@ package struct AzureAccount: Sendable {
 
   private static func check(_ response: OutboundResponse) throws {
     if (200..<300).contains(response.status) { return }
+    // Status 409 is for a blob that is archived, immutable or leased.
     throw SnapshotStorageError(
       "the storage account refused: status \(response.status) \(response[header: "x-ms-error-code"] ?? "")"
-        .trimmingWhitespace(), status: response.status)
+        .trimmingWhitespace(), status: response.status, refusal: 409)
   }
 }

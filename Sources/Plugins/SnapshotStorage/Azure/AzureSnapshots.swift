@@ -64,6 +64,18 @@ package struct AzureSnapshots: SnapshotStorage {
     _ = try account.send(account.request("DELETE", path(name)), alsoAccepting: 404)
   }
 
+  /// Azure deletes a version only when it is no longer the current one.
+  package func purge(_ name: String) throws -> SnapshotStorageError? {
+    let head = Result { try account.send(account.request("HEAD", path(name)), alsoAccepting: 404) }
+    if case .failure(let error) = head, !(error is SnapshotStorageError) { throw error }
+    try delete(name)
+    do {
+      guard let version = try head.get()[header: "x-ms-version-id"] else { return nil }
+      _ = try account.send(account.request("DELETE", path(name), query: [("versionid", version)]), alsoAccepting: 404)
+      return nil
+    } catch { return error as? SnapshotStorageError ?? SnapshotStorageError("\(error)") }
+  }
+
   package func objectLock() throws -> ObjectLock {
     let request = account.request("GET", container, query: [("restype", "container")])
     let response = try account.send(request, alsoAccepting: 403)

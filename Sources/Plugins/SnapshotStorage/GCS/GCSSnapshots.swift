@@ -96,6 +96,17 @@ package struct GCSSnapshots: SnapshotStorage {
     try send(try request("DELETE", endpoint + object(name)), alsoAccepting: 404)
   }
 
+  /// Deleting a generation by its number needs no further permission.
+  package func purge(_ name: String) throws -> SnapshotStorageError? {
+    let url = endpoint + object(name)
+    let found = try send(try request("GET", url + "?fields=generation"), alsoAccepting: 404)
+    if found.status == 404 { return nil }
+    let generation = (try? JSONParser.parse(found.body))?["generation"]?.stringValue
+    let query = generation.map { "?generation=" + PercentEncoding.encode($0) } ?? ""
+    try send(try request("DELETE", url + query), alsoAccepting: 404)
+    return nil
+  }
+
   package func objectLock() throws -> ObjectLock {
     let url = "\(endpoint)/storage/v1/b/\(PercentEncoding.encode(bucket))?fields=retentionPolicy"
     let response = try send(try request("GET", url), alsoAccepting: 403)

@@ -11,13 +11,18 @@ package struct Bucket: Sendable {
   private let service: AWSService
   /// Whether the bucket's name is a part of the path, and not of the host. Nil until the service has shown it.
   private let isInPath: Locked<Bool?>
+  private let remember: @Sendable (Bool) -> Void
   /// Fields of uploads that choose how S3 encrypts.
   let encryption: [(name: String, value: String)]
 
-  /// - Parameter isInPath: false if the endpoint of `service` already names the bucket, and nil if it may do so.
+  /// - Parameters:
+  ///   - isInPath: false if the endpoint of `service` already names the bucket, and nil if it may do so.
+  ///   - remember: gets `isInPath` once the service has shown it, because finding that out costs a listing.
   package init(
-    name: String, service: AWSService, isInPath: Bool?, encryption: [(name: String, value: String)] = []
+    name: String, service: AWSService, isInPath: Bool?, encryption: [(name: String, value: String)] = [],
+    remember: @escaping @Sendable (Bool) -> Void = { _ in }
   ) {
+    self.remember = remember
     self.name = name
     self.service = service
     self.isInPath = Locked(isInPath)
@@ -31,6 +36,7 @@ package struct Bucket: Sendable {
     let response = try service.send(request("GET", "", query: query, isInPath: true))
     let result = XMLDocument(response.body).text("Code") != "NoSuchKey"
     isInPath.withLock { $0 = result }
+    if !result || response.status == 200 { remember(result) }
     return result
   }
 

@@ -7,6 +7,7 @@ internal import XMLText
 package struct S3Snapshots: SnapshotStorage {
   /// Objects are uploaded in parts of this size. S3 needs at least 5 MiB, and allows 10,000 parts.
   static let partBytes = 16 << 20
+  private static let maxVersions: Int = 20
 
   private let bucket: Bucket
   private let folder: String
@@ -64,6 +65,26 @@ package struct S3Snapshots: SnapshotStorage {
   }
 
   package func delete(_ name: String) throws { _ = try bucket.send("DELETE", folder + name) }
+
+  package func purge(_ name: String) throws -> SnapshotStorageError? {
+    let key = folder + name
+    var refusal: SnapshotStorageError?
+    do {
+      var deleted: [String] = []
+      // A repeated upload has left an earlier version, which becomes the current one.
+      while deleted.count < Self.maxVersions {
+        let head = try bucket.send("HEAD", key, alsoAccepting: [404, 405, 501])
+        if head.status == 404 { return nil }
+        guard let version = head[header: "x-amz-version-id"], !deleted.contains(version) else { break }
+        // Some services name versions, although they keep none.
+        let query = "versionId=" + PercentEncoding.encode(version)
+        if try bucket.send("DELETE", key, query: query, alsoAccepting: [404, 501]).status == 501 { break }
+        deleted.append(version)
+      }
+    } catch let error as SnapshotStorageError { refusal = error }
+    try delete(name)
+    return refusal
+  }
 
   package func objectLock() throws -> ObjectLock {
     // Services without Object Lock do not agree on the status.

@@ -121,7 +121,7 @@ struct SnapshotSource: Sendable {
       try survey.requireNothingNewerUnavailable(than: candidate)
       let name = candidate.name
       do {
-        let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
+        let file = try copy(name, of: storage, to: spool)
         let snapshot = try VerifiedSnapshot(file, keys: keys, needsKey: needsKey)
         guard candidate.describes(snapshot) else {
           throw SnapshotStorageError("\(name) was replaced while it was read")
@@ -147,7 +147,7 @@ struct SnapshotSource: Sendable {
     for name in rivals.map(\.name) {
       var hasOtherKey = false
       do {
-        let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
+        let file = try copy(name, of: storage, to: spool)
         _ = try VerifiedSnapshot(file, keys: keys, needsKey: needsKey)
       } catch is DamagedSnapshot { continue } catch is WrongSnapshotKey { hasOtherKey = true }
       throw AmbiguousChoice(
@@ -160,6 +160,19 @@ struct SnapshotSource: Sendable {
   func copy(to spool: SpoolFolder?) throws -> ByteSource { try copy(shown, to: spool, read) }
 
   func download(to spool: SpoolFolder) throws -> SpoolFile { try Self.download(to: spool, read) }
+
+  /// The storage's errors name the file, because the person has named only the folder.
+  private func copy(_ name: String, of storage: any SnapshotStorage, to spool: SpoolFolder?) throws -> ByteSource {
+    try copy(name, to: spool) { receive in
+      try streaming(to: receive) { take in
+        do { try storage.read(name) { if !take($0) { throw Abandoned() } } } catch is Abandoned {} catch {
+          throw SnapshotStorageError(reading: name, error)
+        }
+      }
+    }
+  }
+
+  private struct Abandoned: Error {}
 
   /// Downloads a snapshot into a private copy, because it is read several times and must be the same each time.
   /// - Parameter spool: the folder for the copy. Nil keeps the copy in memory, for a server that has all its data in

@@ -17,6 +17,8 @@ internal import SnapshotStorageAPI
 struct SnapshotStorages {
   let environment: StringMap<String>
   let http: any HTTPClient
+  /// Whether the bucket's name belongs into the path, for endpoints that may name it. The keys are URLs of buckets.
+  private let namesInPath: Locked<StringMap<Bool>> = Locked([:])
 
   var all: [SnapshotStorageType] { [LocalSnapshots.type, s3, gcs, azure] }
 
@@ -112,7 +114,10 @@ struct SnapshotStorages {
     service.retries = .persistent
     // Some providers show an endpoint whose host begins with the bucket.
     let mayBeInHost = custom.split(separator: "/").dropFirst().first?.hasPrefix(name + ".") == true
-    return Bucket(name: name, service: service, isInPath: mayBeInHost ? nil : isInPath, encryption: encryption)
+    let key = "\(address)/\(name)"
+    return Bucket(
+      name: name, service: service, isInPath: mayBeInHost ? namesInPath.withLock { $0[key] } : isInPath,
+      encryption: encryption, remember: { [namesInPath] found in namesInPath.withLock { $0[key] = found } })
   }
 
   /// Some providers show an endpoint that ends with the bucket. Objects would get its name as a folder.

@@ -31,6 +31,7 @@ def test_thinned_files_that_come_back_are_deleted_again(servers, bucket):
         replica.update(bucket.objects)
     eventually(lambda: len(replica.keys() - bucket.objects.keys()) >= 2, "the status has forgotten a thinned file")
     bucket.objects.update(replica)
+    backup.root.write("sys/problems/check")
     write_and_save(backup.node, "last")
     eventually(lambda: sum("/recent/" in key for key in list(bucket.objects)) == 3, "three files are left")
     assert "passed_over" not in backup.status() and not problems(backup.node)

@@ -22,9 +22,13 @@ struct ClaimFolder {
   func url(of object: ClaimObject) -> String { storage.url(of: object.name(ofCluster: tag)) }
 
   func isAuthentic(_ object: ClaimObject) throws -> Bool {
-    guard mac != nil, let found = try storage.content(of: object.name(ofCluster: tag), upTo: Self.maxBytes) else {
-      return false
+    guard mac != nil else { return false }
+    let name = object.name(ofCluster: tag)
+    let bytes: [UInt8]?
+    do { bytes = try storage.content(of: name, upTo: Self.maxBytes) } catch {
+      throw SnapshotStorageError(reading: name, error)
     }
+    guard let found = bytes else { return false }
     return constantTimeEqual(String(decoding: found, as: UTF8.self), try content(of: object))
   }
 

@@ -174,20 +174,26 @@ struct ClaimProtocol: Sendable {
 
   /// Takes the snapshots of a folder that the server's data lacks. Call it after the first look for claims, because a
   /// replaced server must stay paused.
+  /// - Parameter isComplete: false if the newest file could not be read. It may be the only evidence, so the first look
+  ///   after a start goes on.
   /// - Returns: the newest of those which show that the server has started with a disk from its past. The caller stores
   ///   a restore, and calls `noteRollback`. A running server only notes them in `standing`, because it may be the one
   ///   that clients use.
-  mutating func examine(_ lacking: [LackingSnapshot], in id: FolderID, now: Timestamp) -> LackingSnapshot? {
+  mutating func examine(
+    _ lacking: [LackingSnapshot], in id: FolderID, isComplete: Bool = true, now: Timestamp
+  ) -> LackingSnapshot? {
     var folder = folders[id] ?? Folder()
     let isAtStart = exchange(&folder.isAtStart, with: false) && now < firstLookDeadline
-    folder.isExamined = true
-    folder.awaitsSnapshots = false
-    folders[id] = folder
     let evidence = lacking.filter {
       $0.state.server == standing.id && !standing.reportedEpochs.contains($0.state.data.epoch)
     }.sorted { $0.state.data.index < $1.state.data.index }
+    let isRolledBack = isAtStart && evidence.contains { !$0.isPassedOver }
+    if isAtStart, !isComplete, !isRolledBack { return nil }
+    folder.isExamined = true
+    folder.awaitsSnapshots = false
+    folders[id] = folder
     guard standing.role != .paused, let newest = evidence.last else { return nil }
-    if isAtStart, evidence.contains(where: { !$0.isPassedOver }) { return newest }
+    if isRolledBack { return newest }
     let epochs = standing.reportedEpochs + StringSet(evidence.map(\.state.data.epoch)).sorted()
     standing.reportedEpochs = Array(epochs.suffix(Self.maxReportedEpochs))
     standing.divergentSnapshot = newest.url

@@ -146,7 +146,8 @@ package final class LeaderClaims: NodePart {
   func isExamined(_ id: FolderID) -> Bool { view.withLock { $0.machine.isExamined(id) } }
 
   /// Acts on the snapshots of a folder that the data lacks. After an error, nothing has changed.
-  func examine(_ lacking: [LackingSnapshot], in id: FolderID) throws {
+  /// - Parameter isComplete: see `ClaimProtocol.examine`.
+  func examine(_ lacking: [LackingSnapshot], in id: FolderID, isComplete: Bool) throws {
     // A deposed leader lacks the changes of its successor.
     if !lacking.isEmpty { try composition.cluster?.confirmReads() }
     try state.withLock { (state) throws in
@@ -155,7 +156,7 @@ package final class LeaderClaims: NodePart {
         view.ofSuccessor = (lacking + [view.ofSuccessor].compactMap(\.self)).newest(after: id)
         return view.ofSuccessor
       }
-      if let evidence = next.machine.examine(lacking, in: id, now: WallClock.monotonicTime()) {
+      if let evidence = next.machine.examine(lacking, in: id, isComplete: isComplete, now: WallClock.monotonicTime()) {
         let restore = RestoreRecord(
           id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), lacking: evidence,
           ofSuccessor: ofSuccessor)
@@ -278,7 +279,11 @@ package final class LeaderClaims: NodePart {
       let url = folder.url(of: object)
       if !known.contains(url) {
         downloads += 1
-        guard downloads <= Self.maxDownloads, try folder.isAuthentic(object) else { continue }
+        // An owner writes its own record again if that is missing, so it does the same if that cannot be read.
+        let isOwnRecord = object == ClaimObject(.record, machine.standing.id)
+        guard downloads <= Self.maxDownloads,
+          try isOwnRecord ? (try? folder.isAuthentic(object)) == true : folder.isAuthentic(object)
+        else { continue }
         state.withLock { _ = $0.authentic.insert(url) }
       }
       listing.objects.insert(object)

@@ -30,12 +30,10 @@ package struct SnapshotFolder {
     }
   }
 
-  /// A file that the storage does not give out, such as one in an archive class.
-  fileprivate struct Unavailable: Error, CustomStringConvertible {
+  /// A file that cannot be downloaded, such as one in an archive class, or one with a lost block.
+  fileprivate struct Unavailable {
     let name: String
     let reason: SnapshotStorageError
-
-    var description: String { "cannot read \(name): \(reason)" }
 
     /// Whether its name shows that a restore of the candidate loses nothing by leaving it out.
     func isOlder(than candidate: Candidate) -> Bool {
@@ -51,7 +49,10 @@ package struct SnapshotFolder {
 
     /// A restore must not fall back to older data because a storage fails.
     package func requireNothingNewerUnavailable(than chosen: Candidate) throws {
-      if let newer = unavailable.first(where: { !$0.isOlder(than: chosen) }) { throw newer }
+      guard let newer = unavailable.first(where: { !$0.isOlder(than: chosen) }) else { return }
+      throw SnapshotStorageError(
+        "\(newer.reason). It may have the newest data. To restore without it, name \(chosen.name) instead of the folder"
+      )
     }
 
     /// The files that may have later data than `chosen`, newest first. Those of refused copies are left out.
@@ -63,7 +64,7 @@ package struct SnapshotFolder {
     package func notes(on chosen: Candidate) -> [String] {
       let outranked = candidates.filter { $0.rank < chosen.rank && $0.order > chosen.order }
       return outranked.map { "\($0.name) is newer, but its server was replaced, or was a copy" }
-        + unavailable.map { "\($0.name) is older, and cannot be read: \($0.reason)" }
+        + unavailable.map { "an older file is left out: \($0.reason)" }
         + [noteOnPredecessor(of: chosen)].compactMap(\.self)
     }
 
@@ -137,7 +138,7 @@ package struct SnapshotFolder {
     }
     survey.candidates.sort { $0.order > $1.order }
     try requireOneCluster(survey.candidates)
-    if survey.candidates.isEmpty { throw survey.unavailable.first ?? noSnapshot(oldest: later.min()) }
+    if survey.candidates.isEmpty { throw survey.unavailable.first?.reason ?? noSnapshot(oldest: later.min()) }
     try rank(&survey.candidates, keys)
     return survey
   }
@@ -166,7 +167,7 @@ package struct SnapshotFolder {
       // A later snapshot of Coffer 0.4 can be of a replaced server, or of the right one after a downgrade.
       for index in 0..<first where candidates[index].author == nil {
         let name = candidates[index].name
-        let head = try? SnapshotHead(upTo: .standing) { try storage.read(name, receive: $0) }
+        let head = try? SnapshotHead(of: name, in: storage, upTo: .standing)
         candidates[index].author = try head?.formerAuthor(keys)
       }
       let claims = try ClaimFolder(storage: storage, tag: tag).list()
@@ -186,7 +187,7 @@ package struct SnapshotFolder {
   }
 
   private func candidate(_ name: String, _ keys: SnapshotKeys) throws -> Candidate {
-    let head = try SnapshotHead(upTo: .origin) { try storage.read(name, receive: $0) }
+    let head = try SnapshotHead(of: name, in: storage, upTo: .origin)
     let cluster = try head.clusterID(keys).map(SnapshotName.tag)
     if let named = SnapshotName(name)?.cluster, let cluster, named != cluster {
       throw DamagedSnapshot("it is of another cluster than its name says")

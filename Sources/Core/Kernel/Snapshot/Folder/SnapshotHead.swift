@@ -1,8 +1,9 @@
 internal import Barrier
 internal import EngineAPI
 internal import JSONText
-internal import Primitives
+package import Primitives
 internal import SecretMemory
+internal import SnapshotStorageAPI
 
 /// The beginning of a snapshot file, which tells which cluster wrote it and which keys open it. The snapshot's
 /// checksums are not verified.
@@ -55,7 +56,14 @@ package struct SnapshotHead: Sendable {
     storedServer = server
   }
 
-  var time: Timestamp? { meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
+  /// - Throws: `DamagedSnapshot`, or a `SnapshotStorageError` that names the file.
+  init(of name: String, in storage: any SnapshotStorage, upTo extent: Extent) throws {
+    do { self = try SnapshotHead(upTo: extent) { try storage.read(name, receive: $0) } } catch {
+      throw error is DamagedSnapshot ? error : SnapshotStorageError(reading: name, error)
+    }
+  }
+
+  package var time: Timestamp? { meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
 
   var sealConfiguration: SealConfiguration? {
     records[StoragePaths.sealConfiguration].flatMap { try? SealConfiguration(bytes: $0) }

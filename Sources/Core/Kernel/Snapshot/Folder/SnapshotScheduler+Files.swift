@@ -26,9 +26,7 @@ extension SnapshotScheduler {
       let storage = try schedule(name).map(storage)
     else { return nil }
     // Whoever can write to the folder can give any file such a name.
-    do { _ = try SnapshotHead(upTo: .origin) { try storage.read(file, receive: $0) } } catch let damage
-      as DamagedSnapshot
-    {
+    do { _ = try SnapshotHead(of: file, in: storage, upTo: .origin) } catch let damage as DamagedSnapshot {
       throw EngineError.invalid(damage.description)
     } catch let error as SnapshotStorageError { throw EngineError(status: 502, messages: [error.description]) }
     return { send in try storage.read(file) { try send(Array($0)) } }

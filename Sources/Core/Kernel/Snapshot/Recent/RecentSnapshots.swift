@@ -9,12 +9,32 @@ final class RecentSnapshots: NodePart {
     /// Nil until the bucket was asked.
     var objectLock: ObjectLock?
     var error: String = ""
-    /// Why old files could not be deleted.
-    var deletionError: String = ""
+    var thinning: Thinning = Thinning()
     fileprivate var failures: Int = 0
     fileprivate var retry: Timestamp?
     /// The file of a failed attempt that has reached the storage. The next one replaces it, because it may exist.
     fileprivate var file: String?
+  }
+
+  /// What the leader remembers from deleting old files. It knows its own files, so it lists a bucket only once an hour.
+  struct Thinning: Sendable {
+    /// Why a bucket with versioning keeps the files that were deleted last.
+    fileprivate(set) var versionError: String?
+    fileprivate var listingError: String?
+    /// Nil if the status may name files that do not exist.
+    fileprivate var lastListing: Timestamp?
+    /// The files that could not be deleted, and when they are tried again.
+    fileprivate var stuck: StringMap<(failure: FileAttempts.Failure, retry: Timestamp)> = [:]
+
+    var deletionError: String? {
+      listingError ?? FileAttempts.summary(of: stuck.values.map { $0.failure }.sorted { $0.name < $1.name })
+    }
+
+    fileprivate mutating func note(_ failure: FileAttempts.Failure, now: Timestamp) {
+      // A file that hangs must not delay each snapshot.
+      let pause = min(TimeSpan.minutes(max(1, failure.duration.seconds)), SnapshotScheduler.pauseBetweenLooks)
+      stuck[failure.name] = (failure, now + pause)
+    }
   }
 
   /// Limits the status while nothing can be deleted.
@@ -31,6 +51,8 @@ final class RecentSnapshots: NodePart {
   private let upload: SnapshotUpload
   private let unsaved: UnsavedChanges
   private let progress: Locked<StringMap<Progress>> = Locked([:])
+  /// Apart from `progress`, which a snapshot replaces when it ends.
+  private let askedToLook: Locked<StringSet> = Locked([])
 
   init(context: NodeContext, upload: SnapshotUpload, unsaved: UnsavedChanges) {
     self.context = context
@@ -45,6 +67,9 @@ final class RecentSnapshots: NodePart {
     progress.withLock { $0[name] = nil }
     unsaved.forget(name)
   }
+
+  /// Lets the next snapshot list the folder, and try all deletions again.
+  func lookAgain(_ name: String) { askedToLook.withLock { _ = $0.insert(name) } }
 
   /// Begins or ends to follow changes, as the settings say. It calls no other system.
   func follow(_ name: String, _ schedule: SnapshotSchedule) {
@@ -94,10 +119,11 @@ final class RecentSnapshots: NodePart {
       status.pace.last = success
       status.recentBytes[new] = success.bytes
       log.debug("stored and verified a snapshot of changes", [("schedule", name), ("url", success.url)])
-      let deletionError = deleteExpired(name, schedule, in: storage, &status)
+      let thinning = deleteExpired(name, schedule, in: storage, &status)
       save(status)
-      progress.withLock { $0[name] = Progress(objectLock: $0[name]?.objectLock, deletionError: deletionError) }
+      progress.withLock { $0[name] = Progress(objectLock: $0[name]?.objectLock, thinning: thinning) }
     } catch {
+      progress.withLock { $0[name]?.thinning.lastListing = nil }
       if error is SnapshotUpload.Cancelled || upload.isStopping() { return }
       let isSent = cost.sentBytes > 0
       if isSent { status.pace.spend(cost, at: start, isUrgent: isUrgent, schedule.limits) }
@@ -168,23 +194,48 @@ final class RecentSnapshots: NodePart {
     status.recentBytes = status.recentBytes.filter { present.contains($0.key) }
   }
 
-  /// - Returns: why files could not be deleted, or an empty text.
   private func deleteExpired(
     _ name: String, _ schedule: SnapshotSchedule, in storage: any SnapshotStorage,
     _ status: inout SnapshotScheduleStatus
-  ) -> String {
-    do {
-      try sortFiles(name, schedule, in: storage, &status)
-      guard upload.permitsDeleting(in: storage) else { return "" }
-      // An earlier release has not noted sizes, and no snapshot can contain its own.
-      let own = status.recentFiles.compactMap { SnapshotName($0) }.map {
-        RecentRetention.File(
-          name: $0.text, time: $0.time, bytes: status.recentBytes[$0.text] ?? status.pace.last?.bytes ?? 0)
+  ) -> Thinning {
+    var thinning = progress(of: name).thinning
+    let now = composition.clock.now()
+    let isAsked = askedToLook.withLock { $0.remove(name) != nil }
+    let age = isAsked ? nil : thinning.lastListing.map { now - $0 }
+    if !storage.isBucket || age.map({ $0 < .zero || $0 >= SnapshotScheduler.pauseBetweenLooks }) ?? true {
+      do { try sortFiles(name, schedule, in: storage, &status) } catch {
+        thinning.listingError = ProblemList.text(error)
+        return thinning
       }
-      let expired = schedule.recentRetention.expired(own, freeBytes: storage.freeBytes, now: composition.clock.now())
-      for file in expired.prefix(Self.maxDeletions) { try storage.delete(file) }
-      return ""
-    } catch { return "old snapshots of changes could not be deleted: \(ProblemList.text(error))" }
+      thinning.listingError = nil
+      thinning.lastListing = now
+    }
+    guard upload.permitsDeleting(in: storage) else { return thinning }
+    // An earlier release has not noted sizes, and no snapshot can contain its own.
+    let own = status.recentFiles.compactMap { SnapshotName($0) }.map {
+      RecentRetention.File(
+        name: $0.text, time: $0.time, bytes: status.recentBytes[$0.text] ?? status.pace.last?.bytes ?? 0)
+    }
+    let expired = schedule.recentRetention.expired(own, freeBytes: storage.freeBytes, now: now)
+    let due = expired.filter { file in isAsked || thinning.stuck[file].map { $0.retry <= now } ?? true }
+    var attempts = FileAttempts()
+    var deleted: StringSet = []
+    var versionError: String?
+    // Files whose deletion keeps failing are the oldest, so they come last.
+    for file in due.reversed().prefix(Self.maxDeletions) {
+      _ = attempts.attempt(file) {
+        if let refusal = try storage.purge(file) { versionError = refusal.description }
+        deleted.insert(file)
+        upload.lineage.noteDeleted(file, of: name)
+      }
+    }
+    if !deleted.isEmpty { thinning.versionError = versionError }
+    status.recentFiles.removeAll { deleted.contains($0) }
+    status.recentBytes = status.recentBytes.filter { !deleted.contains($0.key) }
+    let left = StringSet(expired).subtracting(deleted)
+    thinning.stuck = thinning.stuck.filter { left.contains($0.key) }
+    for failure in attempts.failures { thinning.note(failure, now: now) }
+    return thinning
   }
 
   func problem(

@@ -76,7 +76,17 @@ extension SnapshotScheduler {
     func add(_ topic: String, _ text: String) { troubles.append((topic, text)) }
     // If the schedule's status has an error but no failed attempt, the error is about deleting old snapshots.
     if status.consecutiveErrors == 0, !status.error.isEmpty { add("deletion", status.error) }
-    if case let error = recent.progress(of: name).deletionError, !error.isEmpty { add("deletion", error) }
+    let thinning = recent.progress(of: name).thinning
+    if let error = thinning.deletionError { add("deletion", "old snapshots of changes could not be deleted: \(error)") }
+    if let error = thinning.versionError {
+      add(
+        "versions",
+        "a bucket with versioning keeps the snapshots that are deleted from recent/: \(error). Allow deleting versions "
+          + "there (s3:DeleteObjectVersion), or let a lifecycle rule expire them and accept this warning")
+    }
+    if let files = FileAttempts.summary(of: upload.lineage.unreadableFiles(of: name)) {
+      add("unreadable", "it goes on without files that cannot be read: \(files)")
+    }
     if !status.otherClusters.isEmpty {
       add(
         "other-clusters",
@@ -88,7 +98,7 @@ extension SnapshotScheduler {
         "newer-changes",
         "\(status.recentPassedOver.count) snapshots have changes that the server lacks, the last of them \(newest). "
           + "`passed_over` in the schedule's status lists them. Open the last to save its changes, and move all away; "
-          + "the next snapshot of a change looks again")
+          + "the next snapshot of a change after `coffer doctor` looks again")
     }
     if let newest = status.passedOver.last {
       add(
@@ -118,6 +128,7 @@ extension SnapshotScheduler {
     let known = looks.withLock { $0[name] }.flatMap { $0.url == last.url ? $0 : nil }
     let isFromEarlierLeader = known == nil && last.end < started
     guard known?.trouble != nil || isFromEarlierLeader || now - (known?.time ?? last.end) >= pause else { return }
+    if now - (known?.time ?? started) >= pause { upload.lineage.retryUnreadableFiles(of: name) }
     var look = Look(url: last.url, time: now)
     do {
       let storage = try storage(schedule)
@@ -133,6 +144,7 @@ extension SnapshotScheduler {
   func lookForLastSnapshots() {
     for name in (try? names()) ?? [] {
       guard let schedule = try? schedule(name), let status = try? status(name) else { continue }
+      recent.lookAgain(name)
       lookForLastSnapshot(name, schedule, status, unlessWithin: .zero)
     }
     workers.wake()

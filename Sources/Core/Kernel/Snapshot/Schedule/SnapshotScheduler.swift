@@ -332,34 +332,35 @@ package final class SnapshotScheduler: NodePart {
   ) {
     let schedule = folder.schedule
     let storage = folder.storage
-    var failures: [String] = []
+    var downloads = FileAttempts()
+    var deletions = FileAttempts()
+    var listingError: String?
     do {
       let names = try storage.names(beginningWith: schedule.filePrefix)
       var previous = folder.status
       previous.passedOver += try upload.lineage.compare(names, beginningWith: schedule.filePrefix, in: folder).lacking
       let retention = SnapshotRetention(
         names, newest: newest, retain: schedule.retain, previous: previous, restoredFrom: restore?.snapshotTime
-      ) { name in
-        // One file that cannot be read must not keep the others.
-        do { return failures.count < 3 ? try isOwn(name, in: storage) : nil } catch {
-          failures.append(ProblemList.text(error))
-          return nil
-        }
-      }
+      ) { name in downloads.attempt(name) { try isOwn(name, in: storage) } ?? nil }
       status.otherClusters = retention.otherClusters
       status.passedOver = retention.passedOver
       status.uncheckedPause = nil
-      // Nor must a locked one, but a storage that is away must not be asked for each of them.
-      for name in retention.expired where failures.count < 3 {
-        do { try storage.delete(name) } catch { failures.append(ProblemList.text(error)) }
+      // Files whose deletion keeps failing are the oldest, so they come last.
+      for name in retention.expired.reversed() {
+        _ = deletions.attempt(name) {
+          try storage.delete(name)
+          upload.lineage.noteDeleted(name, of: folder.name)
+        }
       }
-    } catch { failures.append(ProblemList.text(error)) }
+    } catch { listingError = ProblemList.text(error) }
     if !status.otherClusters.isEmpty {
       log.warn(
         "the folder has snapshots of other clusters, so a restore must name its file",
         [("url", storage.url(of: "")), ("clusters", status.otherClusters.joined(separator: ","))])
     }
-    guard let failure = failures.first else { return }
+    guard let failure = listingError ?? FileAttempts.summary(of: deletions.failures + downloads.failures) else {
+      return
+    }
     log.error("old snapshots could not be deleted", [("error", failure)])
     status.error = "old snapshots could not be deleted: \(failure)"
   }

@@ -17,6 +17,11 @@ struct SnapshotUpload: NodePart {
     let prefix: String
     /// Whether the attempt before this one has failed.
     let isRetry: Bool
+
+    /// Only scheduled snapshots keep the protection of a bucket's versioning.
+    fileprivate func delete(_ name: String) throws {
+      if prefix.hasPrefix(SnapshotName.recentFolder) { _ = try storage.purge(name) } else { try storage.delete(name) }
+    }
   }
 
   let context: NodeContext
@@ -58,7 +63,7 @@ struct SnapshotUpload: NodePart {
     let start = composition.clock.now()
     let seal = try sealDigest()
     let digest = try send(file, to: target, cost: &cost)
-    try readBack(file, from: target.storage, digest: digest, cost: &cost)
+    try readBack(file, from: target, digest: digest, cost: &cost)
     lineage.noteOwn(file, of: target.schedule)
     return SnapshotScheduleStatus.Success(
       start: start, end: composition.clock.now(), url: target.storage.url(of: file), bytes: cost.sentBytes,
@@ -70,7 +75,7 @@ struct SnapshotUpload: NodePart {
     let name = "\(target.prefix)-\(tag).probe"
     let bytes = composition.random.bytes(16)
     try target.storage.store(name) { try $0(bytes) }
-    defer { try? target.storage.delete(name) }
+    defer { try? target.delete(name) }
     let found: [UInt8]?
     do { found = try target.storage.content(of: name, upTo: bytes.count) } catch {
       throw Self.untested("a small file", error)
@@ -104,13 +109,11 @@ struct SnapshotUpload: NodePart {
     return digest.finish()
   }
 
-  private func readBack(
-    _ file: String, from storage: any SnapshotStorage, digest: [UInt8], cost: inout SnapshotCost
-  ) throws {
+  private func readBack(_ file: String, from target: Target, digest: [UInt8], cost: inout SnapshotCost) throws {
     do {
       let received = IncrementalDigest(.sha256)
       var reader = SnapshotReader(fileBytes: cost.sentBytes) { _, _ in false }
-      try storage.read(file) { piece in
+      try target.storage.read(file) { piece in
         if isStopping() { throw Cancelled() }
         try Self.measuring(&cost.work) {
           received.update(piece)
@@ -121,7 +124,7 @@ struct SnapshotUpload: NodePart {
       guard received.finish() == digest else { throw DamagedSnapshot() }
     } catch let damage as DamagedSnapshot {
       // Nobody should find a file there that does not restore.
-      let fate = (try? storage.delete(file)) == nil ? "could not be deleted" : "was deleted"
+      let fate = (try? target.delete(file)) == nil ? "could not be deleted" : "was deleted"
       throw SnapshotStorageError("the stored snapshot failed its test and \(fate): \(damage)")
     } catch { throw Self.untested("the snapshot", error) }
   }

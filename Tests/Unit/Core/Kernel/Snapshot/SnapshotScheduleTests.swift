@@ -198,7 +198,8 @@ private final class Shelf: SnapshotStorage {
       try take(server)
       if shelf.names.count < 3 { server.clock.advance(.hours(1)) }
     }
-    #expect(status(server)["last_snapshot_error"] == "old snapshots could not be deleted: the shelf is locked")
+    let error = "old snapshots could not be deleted: the shelf is locked (\(shelf.names[0]))"
+    #expect(status(server)["last_snapshot_error"]?.stringValue == error)
     #expect(status(server)["consecutive_errors"] == 0)
   }
 

@@ -69,6 +69,24 @@ private func xml(_ text: String) -> OutboundResponse { OutboundResponse(status: 
     #expect(try responses.map { _ in try storage(http).objectLock() } == [.enabled, .disabled])
   }
 
+  @Test(arguments: [202, 403]) func purgesTheVersionAfterTheBlob(status: Int) throws {
+    let blob = "http://blob.test/backups/team/a"
+    let http = ScriptedHTTPClient([
+      .init("HEAD", blob, OutboundResponse(status: 200, headers: [("x-ms-version-id", "v1")])),
+      .init("DELETE", blob, OutboundResponse(status: 202)),
+      .init("DELETE", blob + "?versionid=v1", OutboundResponse(status: status)),
+    ])
+    #expect((try storage(http).purge("a") == nil) == (status == 202))
+    #expect(http.remaining == 0 && http.unexpected.isEmpty)
+  }
+
+  @Test func anArchivedBlobIsARefusal() throws {
+    let http = ScriptedHTTPClient([.init("GET", "http://blob.test/backups/team/a", OutboundResponse(status: 409))])
+    #expect {
+      try storage(http).read("a") { _ in }
+    } throws: { ($0 as? SnapshotStorageError)?.isRefusal == true }
+  }
+
   @Test func listsReadsAndDeletes() throws {
     let list = "http://blob.test/backups?restype=container&comp=list&prefix=team%2Fa"
     let http = ScriptedHTTPClient([

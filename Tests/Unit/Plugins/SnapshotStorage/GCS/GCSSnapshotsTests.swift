@@ -59,6 +59,15 @@ private let token = ScriptedHTTPClient.Exchange(
     #expect(try responses.map { _ in try storage.objectLock() } == [.enabled, .disabled, .unknown])
   }
 
+  @Test func purgesByGeneration() throws {
+    let http = ScriptedHTTPClient([
+      token, .init("GET", base + "/team%2Fa?fields=generation", .json(#"{"generation":"17"}"#)),
+      .init("DELETE", base + "/team%2Fa?generation=17", OutboundResponse(status: 204)),
+    ])
+    #expect(try storage(http).purge("a") == nil)
+    #expect(http.remaining == 0 && http.unexpected.isEmpty)
+  }
+
   @Test func listsReadsAndDeletes() throws {
     let list = base + "?fields=items/name,nextPageToken&prefix=team%2Fa"
     let http = ScriptedHTTPClient([

@@ -160,20 +160,17 @@ struct ServerProcess {
   }
 
   private func gateway(_ node: Node, _ listeners: [ServerPlan.Listener]) -> HTTPGateway {
-    HTTPGateway(node: node, listeners: listeners.map(\.behaviour))
+    HTTPGateway(node: node, listeners: listeners.map(\.behaviour), spool: plan.spool)
   }
 
   private func listen(_ node: Node, _ cluster: ClusterNode?, log: Logger) throws -> HTTPServer {
     func server(_ listeners: [ServerPlan.Listener]) throws -> HTTPServer {
       let gateway = gateway(node, listeners)
       let handler: any HTTPHandler = cluster.map { StandbyGateway(gateway, node: node, forwarder: $0) } ?? gateway
-      var settings = listeners.map(\.http)
-      let spool = plan.spool.map { HTTPGateway.spoolForSnapshots(to: node, in: $0) }
-      for place in settings.indices { settings[place].spool = spool }
       var limits = plan.limits
       limits.maxWorkers = node.shares.workers
       return try HTTPServer(
-        listeners: settings, limits: limits, handler: handler,
+        listeners: listeners.map(\.http), limits: limits, handler: handler,
         log: { level, message in log.log(LogLevel(api: level) ?? .info, message) })
     }
     guard let nodeSocket = plan.nodeSocket else { return try server(plan.listeners) }

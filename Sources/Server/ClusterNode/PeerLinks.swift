@@ -102,6 +102,7 @@ extension ClusterNode {
     case ("GET", "/leader"): return describeLeader()
     case ("POST", StateHashes.path): return respondToStateHash(request.body, from: member)
     case ("POST", ForwardedUploads.path): return uploads.receive(request)
+    case ("POST", Self.restorePermissionPath): return respondToRestorePermission(request.body)
     case ("POST", "/leave"):
       // The old leader asks as soon as it knows the new one, which must first commit an entry of its own term.
       _ = waitForStatus(atMost: .seconds(1)) { $0.isLeading }

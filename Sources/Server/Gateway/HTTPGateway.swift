@@ -11,15 +11,19 @@ internal import WebInterface
 /// permissions.
 package struct HTTPGateway: HTTPHandler {
   let node: Node
+  let spool: SpoolFolder?
   private let pipeline: RequestPipeline
   private let standbyPipeline: StandbyPipeline
   private let listeners: [ListenerBehaviour]
   private let statuses: StatusCounters
   private let hasLoggedNamespace = Locked(false)
 
-  /// - Parameter listeners: in the same order as the HTTP server's listeners.
-  package init(node: Node, listeners: [ListenerBehaviour]) {
+  /// - Parameters:
+  ///   - listeners: in the same order as the HTTP server's listeners.
+  ///   - spool: for the snapshots that clients send. Nil keeps them in memory.
+  package init(node: Node, listeners: [ListenerBehaviour], spool: SpoolFolder? = nil) {
     self.node = node
+    self.spool = spool
     pipeline = RequestPipeline(node: node)
     standbyPipeline = StandbyPipeline(node: node)
     self.listeners = listeners

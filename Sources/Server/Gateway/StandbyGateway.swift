@@ -13,6 +13,9 @@ package protocol RequestForwarder: Sendable {
 
   /// Waits for a short time if a leader is known, but has not yet responded to this node's report.
   func awaitLeaderContact()
+
+  /// False also if the leader does not respond.
+  func leaderPermits(_ restore: RestoreRequest) -> Bool
 }
 
 /// Serves the clients of a node that may be a standby. A standby responds to requests about itself, serves reads, and
@@ -98,6 +101,11 @@ package struct StandbyGateway: HTTPHandler {
   package func reserveBody(
     of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void
   ) -> (any HTTPBodyReservation)? { gateway.reserveBody(of: head, length: length, wake: wake) }
+
+  /// A standby may serve no reads, or may not have the token or its policy yet.
+  package func spoolFolder(for head: HTTPRequest) -> SpoolFolder? {
+    gateway.spoolFolder(for: head) { gateway.permits($0) || node.standby != nil && forwarder.leaderPermits($0) }
+  }
 }
 
 extension HTTPResponse {

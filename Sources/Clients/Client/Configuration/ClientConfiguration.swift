@@ -23,6 +23,8 @@ package struct ClientConfiguration: Sendable {
   package var responseBytes = 256 << 20
   /// Ends a response of which nothing has arrived for this time.
   package var longestSilence: TimeSpan?
+  /// False for a large upload, which may take any time. `longestSilence` must limit it then.
+  package var limitsTotalTime: Bool = true
 
   package init(address: ServerAddress) { self.address = address }
 
@@ -80,7 +82,7 @@ package struct ClientConfiguration: Sendable {
     // Whoever allows retries accepts that a write may act twice.
     request.isIdempotent = request.isRead || retries.limit > 0
     request.limits.connect = timeout
-    request.limits.total = timeout
+    request.limits.total = limitsTotalTime ? timeout : nil
     request.limits.idle = longestSilence
     request.limits.responseBytes = responseBytes
     if case .unix(let path) = address.endpoint { request.unixSocket = path }

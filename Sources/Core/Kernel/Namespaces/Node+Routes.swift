@@ -1,5 +1,7 @@
+internal import AccessPolicy
 package import EngineAPI
 internal import Primitives
+internal import Tokens
 
 /// What the gateway may know about a request before the pipeline has it.
 extension Node {
@@ -12,6 +14,15 @@ extension Node {
 
   /// True until the first namespace is created. Nil if this node cannot tell now.
   package var ignoresNamespaceHeader: Bool? { (state ?? followers.reads?.state).map { !$0.namespaces.isInUse } }
+
+  /// Whether the token's policies allow an update of a path of the root namespace. This counts no use of the token.
+  package func grantsUpdate(of path: String, to token: String, from address: String) -> Bool {
+    guard let known = knownState, known.isValid(token: token, from: address),
+      let entry = try? known.tokens.identify(token, now: known.clock.now(), remoteAddress: address)
+    else { return false }
+    return entry.isRoot
+      || (try? known.acl(for: entry, in: known.rootNamespace))?.grants(AccessRequest(.update, path: path)) == true
+  }
 
   /// For a request that a standby serves or forwards. Nil if its share is used up.
   package func admitting<R>(_ path: String, header: NamespaceHeader, bodyBytes: Int, _ body: () -> R) -> R? {

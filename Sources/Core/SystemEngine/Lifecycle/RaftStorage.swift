@@ -78,8 +78,12 @@ extension SystemEngine {
         those files, and each failure, in a header `X-Coffer-Warning`.
 
         Each node needs at most 30 MB of extra memory, whatever the snapshot's size. A 1 GB snapshot needs 3 GB of \
-        free space, or 5 GB on each node of a cluster, which only the leader checks. The upload must finish within \
-        `http_read_timeout`. Requests wait while nodes write the new state.
+        free space, or 5 GB on each node of a cluster, which only the leader checks. Requests wait while nodes \
+        write the new state.
+
+        If the token may restore, `max_request_size` does not apply, and the upload may take any time, provided that \
+        each 64 KiB arrive within `http_read_timeout`. After the upload, the restore has `max_request_duration`, a \
+        minute, and four seconds for each MiB.
         """,
       [.read: { try snapshot($1) }, .update: { try restore($1, force: false) }]),
     Route(

@@ -43,7 +43,9 @@ extension Connection {
     guard case .body = parser.phase else { return nil }
     let (received, length) = parser.bodyProgress
     let wasAdmitted = intake.isAdmitted
-    let step = intake.step(received: received, of: length, isDrained: isDrained, now: reactor.now) {
+    let step = intake.step(
+      received: received, of: length, isSpooled: parser.spoolFolder != nil, isDrained: isDrained, now: reactor.now
+    ) {
       reactor.reserveBody(of: request(parser.current, body: []), length: length, token: token)
     }
     if intake.isAdmitted, !wasAdmitted { parser.allocateBody() }
@@ -64,7 +66,7 @@ extension Connection {
       spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
       protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
-      arrived: requestStart, client: client)
+      arrived: file == nil ? requestStart : reactor.now, client: client)
   }
 
   /// Responds to the requests that these bytes complete. Nil if all bytes are processed and all responses are sent.

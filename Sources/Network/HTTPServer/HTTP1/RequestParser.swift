@@ -48,6 +48,8 @@ struct RequestParser {
   /// The head of the request whose body is being read.
   private(set) var current = RequestHead()
   private var body: [UInt8] = []
+  /// Nil if the body stays in memory, and has the limit `maxBody`.
+  private(set) var spoolFolder: SpoolFolder?
   /// What comes before `body`, if that is too much for memory. The caller takes it with the request.
   var spooledBody: SpoolFile?
   /// Bytes of chunk extensions and trailers in this request. They are ignored, so their limit is low.
@@ -208,10 +210,13 @@ struct RequestParser {
     switch current.framing {
     case .none: return finish()
     case .length(let length):
-      guard length <= maxBody else { throw .bodyTooLarge }
+      spoolFolder = SpoolFolder.mayBeNeeded(length: length, limit: maxBody) ? spool?(current) : nil
+      guard length <= maxBody || spoolFolder != nil else { throw .bodyTooLarge }
       body.reserveCapacity(min(length, BodyIntake.smallBytes))
       state = .body(remaining: length)
-    case .chunked: state = .chunkSize(value: 0, digits: 0)
+    case .chunked:
+      spoolFolder = spool?(current)
+      state = .chunkSize(value: 0, digits: 0)
     }
     return current.expectsContinue ? .continueExpected : nil
   }
@@ -228,10 +233,10 @@ struct RequestParser {
 
   private mutating func append(_ input: UnsafeBufferPointer<UInt8>, _ count: Int) {
     body.append(contentsOf: UnsafeBufferPointer(rebasing: input[..<count]))
-    guard body.count > SpoolFolder.pieceBytes else { return }
-    if spooledBody == nil { spooledBody = spool?(current).map { SpoolFile(in: $0) } }
-    let file = spooledBody
-    file?.drain(&body)
+    guard body.count > SpoolFolder.pieceBytes, let spoolFolder else { return }
+    let file = spooledBody ?? SpoolFile(in: spoolFolder)
+    spooledBody = file
+    file.drain(&body)
   }
 
   /// Parses everything except the data of chunks (RFC 9112, section 7.1), byte by byte.
@@ -244,7 +249,7 @@ struct RequestParser {
         return
       }
       guard digits > 0 else { throw .badRequest("malformed chunk length") }
-      guard value <= maxBody &- body.count &- (spooledBody?.count ?? 0) else { throw .bodyTooLarge }
+      guard value <= maxBody &- body.count || spoolFolder != nil else { throw .bodyTooLarge }
       switch byte {
       case 13: state = .chunkSizeEnd(size: value)
       case UInt8(ascii: ";"): state = .chunkExtension(size: value)

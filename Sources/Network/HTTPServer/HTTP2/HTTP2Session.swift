@@ -376,9 +376,11 @@ final class HTTP2Session: @unchecked Sendable {
 
   fileprivate func headersEnd(_ id: Int32, endsStream: Bool) {
     guard let stream = streams[id], !stream.isRefused else { return }
-    if let failure = stream.failure ?? stream.check() {
-      fail(stream, failure)
-    } else if let length = stream.contentLength, settings.maxRequestBytes > 0, length > settings.maxRequestBytes {
+    if let failure = stream.failure ?? stream.check() { return fail(stream, failure) }
+    if !endsStream, SpoolFolder.mayBeNeeded(length: stream.contentLength, limit: maxBytes(of: stream)) {
+      stream.spoolFolder = reactor.handler.spoolFolder(for: request(of: stream, stream.headers, body: []))
+    }
+    if let length = stream.contentLength, length > maxBytes(of: stream) {
       fail(stream, .bodyTooLarge)
     } else if endsStream {
       finish(stream)
@@ -386,6 +388,10 @@ final class HTTP2Session: @unchecked Sendable {
       mayReceiveBodies = true
       if stream.expectsContinue { submitContinue(stream) }
     }
+  }
+
+  private func maxBytes(of stream: HTTP2Stream) -> Int {
+    stream.spoolFolder == nil && settings.maxRequestBytes > 0 ? settings.maxRequestBytes : .max
   }
 
   private func submitContinue(_ stream: HTTP2Stream) {
@@ -404,14 +410,13 @@ final class HTTP2Session: @unchecked Sendable {
     guard let stream = streams[id], !stream.isRefused else { return }
     if stream.intake.isAdmitted { nghttp2_session_consume_stream(session, id, bytes.count) }
     let before = stream.body.count
-    if settings.maxRequestBytes > 0, bytes.count > settings.maxRequestBytes - stream.receivedBytes {
+    if bytes.count > maxBytes(of: stream) - stream.receivedBytes {
       fail(stream, .bodyTooLarge)
       return
     }
     stream.body.append(contentsOf: bytes)
-    if stream.body.count > SpoolFolder.pieceBytes {
-      stream.spooledBody =
-        stream.spooledBody ?? settings.spool?(stream.path, stream.headers, peer.host).map { SpoolFile(in: $0) }
+    if stream.body.count > SpoolFolder.pieceBytes, let folder = stream.spoolFolder {
+      stream.spooledBody = stream.spooledBody ?? SpoolFile(in: folder)
       stream.spooledBody?.drain(&stream.body)
     }
     bufferedBytes += stream.body.count - before
@@ -426,8 +431,8 @@ final class HTTP2Session: @unchecked Sendable {
       mayReceiveBodies = true
       let wasAdmitted = stream.intake.isAdmitted
       let step = stream.intake.step(
-        received: stream.receivedBytes, of: stream.contentLength, isDrained: isDrained,
-        now: reactor.now
+        received: stream.receivedBytes, of: stream.contentLength, isSpooled: stream.spoolFolder != nil,
+        isDrained: isDrained, now: reactor.now
       ) {
         reactor.reserveBody(
           of: request(of: stream, stream.headers, body: []), length: stream.contentLength, token: token)
@@ -449,7 +454,7 @@ final class HTTP2Session: @unchecked Sendable {
       method: stream.method, path: stream.path, query: stream.query, headers: headers, body: file == nil ? body : [],
       spooledBody: file, bodyReservation: reservation, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS, protocolName: "HTTP/2.0",
-      clientCertificates: certificates, arrived: stream.started, client: stream.client)
+      clientCertificates: certificates, arrived: file == nil ? stream.started : reactor.now, client: stream.client)
   }
 
   fileprivate func streamEnds(_ id: Int32) {

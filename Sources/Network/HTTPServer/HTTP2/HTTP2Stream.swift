@@ -18,6 +18,8 @@ final class HTTP2Stream {
   let client: ClientPresence = .init()
 
   var body: [UInt8] = []
+  /// Nil if the body stays in memory, and has the listener's limit.
+  var spoolFolder: SpoolFolder?
   /// What comes before `body`, if that is too much for memory.
   var spooledBody: SpoolFile?
   var intake: BodyIntake = BodyIntake()
@@ -47,7 +49,9 @@ final class HTTP2Stream {
 
   var hasUnsentBytes: Bool { sentBytes < responseBody.count || channel?.hasBytes == true }
 
-  func deadline(_ timeouts: ClientTimeouts) -> UInt64 { intake.timeout(Connection.deadline(started, timeouts.request)) }
+  func deadline(_ timeouts: ClientTimeouts) -> UInt64 {
+    intake.timeout(Connection.deadline(intake.progress?.time ?? started, timeouts.request))
+  }
 
   func add(name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>, limits: ServerLimits) {
     // The calculation of SETTINGS_MAX_HEADER_LIST_SIZE (RFC 9113, section 6.5.2).

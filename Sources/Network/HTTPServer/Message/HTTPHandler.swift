@@ -16,9 +16,15 @@ package protocol HTTPHandler: Sendable {
   ///   - wake: tells the server, from any thread, that a reservation no longer waits.
   func reserveBody(of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void)
     -> (any HTTPBodyReservation)?
+
+  /// The folder for a large body, before it is read. Nil keeps the body in memory. With a folder, only free space
+  /// limits the size, and the upload may take as long as it keeps arriving. So the request must be authorised.
+  func spoolFolder(for head: HTTPRequest) -> SpoolFolder?
 }
 
 extension HTTPHandler {
+  package func spoolFolder(for head: HTTPRequest) -> SpoolFolder? { nil }
+
   package func reserveBody(
     of head: HTTPRequest, length: Int?, wake: @escaping @Sendable () -> Void
   ) -> (any HTTPBodyReservation)? { nil }

@@ -11,7 +11,7 @@ package final class HTTPRequest: Sendable {
   package let headers: HTTPHeaders
   /// Without transfer coding.
   package let body: [UInt8]
-  /// A large body that `ListenerSettings.spool` has chosen. `body` is empty then.
+  /// A large body that `HTTPHandler.spoolFolder` has chosen. `body` is empty then.
   package let spooledBody: SpoolFile?
   /// Keeps the memory of a large body reserved while the request exists.
   let bodyReservation: (any HTTPBodyReservation)?
@@ -27,7 +27,7 @@ package final class HTTPRequest: Sendable {
   /// The TLS client's certificate and the rest of its chain, in DER. They are verified only if the listener requires
   /// certificates.
   package let clientCertificates: [[UInt8]]
-  /// When the first byte arrived, in monotonic nanoseconds.
+  /// When the first byte arrived, or the last one of a `spooledBody`, in monotonic nanoseconds.
   package let arrived: UInt64
   /// Nil if the request has not come over a connection.
   package let client: ClientPresence?

@@ -1,6 +1,6 @@
 internal import Files
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// A folder for bodies that are too large for memory.
 package final class SpoolFolder: Sendable {
@@ -11,10 +11,16 @@ package final class SpoolFolder: Sendable {
   fileprivate let usedBytes = Locked(0)
 
   package init(_ path: String) { self.path = path }
-}
 
-/// The folder for a large body, by the head of its request. Nil keeps the body in memory.
-package typealias SpoolChoice = @Sendable (_ path: String, HTTPHeaders, _ remoteAddress: String) -> SpoolFolder?
+  /// Whether a body could need a file, or a size beyond the listener's limit.
+  /// - Parameter length: nil if the client has not declared it.
+  static func mayBeNeeded(length: Int?, limit: Int) -> Bool { length.map { $0 > min(pieceBytes, limit) } ?? true }
+
+  /// Extends a usual time limit for a request with such a body. It allows for a slow disk and a slow cluster.
+  package static func timeLimit(_ usual: TimeSpan, forBytes count: Int) -> TimeSpan {
+    .seconds(min(usual.seconds + 60 + Int64(count >> 18), 1 << 32))
+  }
+}
 
 /// Why a `SpoolFile` does not have its content.
 package struct SpoolError: Error, CustomStringConvertible {

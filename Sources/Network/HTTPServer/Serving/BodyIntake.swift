@@ -4,6 +4,7 @@ internal import Primitives
 ///
 /// Small bodies need no reservation, so large ones never delay them. A large body asks for one only after its beginning
 /// has arrived, so a header alone reserves nothing. While others wait for its memory, a body must keep arriving.
+/// A body for a file needs no reservation, and each piece of it starts the read timeout again.
 struct BodyIntake {
   enum Step { case read, wait, refuse }
 
@@ -14,6 +15,7 @@ struct BodyIntake {
   private static let slowBytes: Int = 256 << 10
   private static let slowTime: UInt64 = 2_000_000_000
   private static let pollInterval: UInt64 = 1_000_000_000
+  private static let progressBytes: Int = 64 << 10
 
   private(set) var reservation: (any HTTPBodyReservation)?
   /// Whether the whole body may be read.
@@ -22,15 +24,24 @@ struct BodyIntake {
   private var waitedTime: UInt64 = 0
   /// When the server last began to wait for the sender, and how many bytes it had then.
   private var pace: (start: UInt64, received: Int)?
+  /// For a body that goes to a file: when its last piece was complete, and how many bytes it had then.
+  private(set) var progress: (time: UInt64, received: Int)?
 
   /// Returns what to do with an unfinished body. Times are monotonic nanoseconds.
   /// - Parameters:
   ///   - length: the declared length, if there is one.
+  ///   - isSpooled: whether the handler has chosen a folder for the body.
   ///   - isDrained: whether the server has read everything that has arrived.
   ///   - reserve: asks the handler, at most once. Nil means that the handler has no budget.
   mutating func step(
-    received: Int, of length: Int?, isDrained: Bool, now: UInt64, reserve: () -> (any HTTPBodyReservation)?
+    received: Int, of length: Int?, isSpooled: Bool = false, isDrained: Bool, now: UInt64,
+    reserve: () -> (any HTTPBodyReservation)?
   ) -> Step {
+    if isSpooled {
+      isAdmitted = true
+      if progress.map({ received - $0.received >= Self.progressBytes }) ?? true { progress = (now, received) }
+      return .read
+    }
     if !isAdmitted {
       if received < Self.askingBytes { return .read }
       if waitStart == nil, (length ?? .max) > Self.smallBytes { reservation = reserve() }

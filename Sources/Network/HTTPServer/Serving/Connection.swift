@@ -98,7 +98,13 @@ final class Connection: @unchecked Sendable {
     isTLS = transport.isTLS
     parser = RequestParser(
       headerBytes: reactor.limits.headerBytes, headerCount: reactor.limits.headerCount,
-      maxBody: settings.maxRequestBytes, spool: { settings.spool?($0.path, $0.headers, peer.host) })
+      maxBody: settings.maxRequestBytes,
+      spool: { [handler = reactor.handler] head in
+        handler.spoolFolder(
+          for: HTTPRequest(
+            method: head.method, path: head.path, headers: head.headers, listener: listener,
+            remoteAddress: peer.host, remotePort: peer.port))
+      })
   }
 
   var descriptor: Int32 { transport.descriptor }
@@ -320,7 +326,9 @@ final class Connection: @unchecked Sendable {
     return parking
   }
 
-  private var bodyDeadline: UInt64 { intake.timeout(Self.deadline(requestStart, timeouts.request)) }
+  private var bodyDeadline: UInt64 {
+    intake.timeout(Self.deadline(intake.progress?.time ?? requestStart, timeouts.request))
+  }
 
   static func deadline(_ start: UInt64, _ limit: TimeSpan) -> UInt64 {
     limit.nanoseconds > 0 ? start &+ UInt64(limit.nanoseconds) : .max

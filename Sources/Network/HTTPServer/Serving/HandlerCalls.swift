@@ -40,7 +40,8 @@ final class HandlerCalls: Sendable {
 extension Reactor {
   /// Calls the handler. Nil if it took too long, and the supervisor has responded.
   func respond(to request: HTTPRequest, for client: HandlerCalls.Client, _ worker: Worker) -> HTTPResponse? {
-    let limit = listeners[request.listener].settings.handlerTimeout
+    var limit = listeners[request.listener].settings.handlerTimeout
+    if let file = request.spooledBody, limit > .zero { limit = SpoolFolder.timeLimit(limit, forBytes: file.count) }
     worker.call.begin(for: client, until: Connection.deadline(request.arrived, limit))
     let response = respond(to: request)
     return worker.call.end() ? response : nil

@@ -12,10 +12,8 @@ package struct ListenerSettings: Sendable {
 
   package var address: Address
   package var tls: TLSSettings?
-  /// The maximum size of a body in bytes. Zero or less means no limit.
+  /// The maximum size in bytes of a body in memory. Zero or less means no limit.
   package var maxRequestBytes: Int
-  /// Nil keeps all bodies in memory.
-  package var spool: SpoolChoice?
   /// Nil means `ServerLimits.timeouts`.
   package var timeouts: ClientTimeouts?
   /// From the first byte of a request until the handler returns. Zero means no limit.

@@ -27,7 +27,8 @@ struct SnapshotRestoreCommand: Command {
     If FILE is a folder of snapshots, the command takes the newest, or the last one until -at.
 
     Each snapshot schedule first saves the present data, and the command names those files. To undo
-    the restore, restore one of them.
+    the restore, restore one of them. The command also names the passwords that the server has rotated
+    since the snapshot, because the restore brings back the old ones.
 
         $ coffer operator raft snapshot restore backup.snap
         $ coffer operator raft snapshot restore -s3-region=eu-central-1 s3://backups/backup.snap
@@ -41,20 +42,44 @@ struct SnapshotRestoreCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     var request = APIRequest("POST", "sys/storage/raft/snapshot\(call[Self.force] ? "-force" : "")")
     let path = try file(call)
-    let upload = path.hasPrefix("s3://") ? try download(path, call) : Self.largeFile(path)
+    let downloaded = path.hasPrefix("s3://") ? try download(path, call) : nil
+    let upload = downloaded.map { UploadedFile(descriptor: $0.descriptor) } ?? Self.largeFile(path)
     do throws(FileError) { request.body = upload == nil ? try call.environment.files.read(path).get() : [] } catch {
       throw .remote("Error opening source file: \(error)")
     }
-    if (upload?.count ?? request.body?.count) == 0 { throw .local("Snapshot file is empty: \(call.argument(0))") }
+    let body = request.body ?? []
+    let size = upload?.count ?? body.count
+    if size == 0 { throw .local("Snapshot file is empty: \(call.argument(0))") }
     var client = try call.client()
-    if let upload, client.showsInstead == nil {
-      var environment = call.environment
-      environment.http = CurlHTTPClient(variables: environment.variables, upload: upload)
-      client = environment.client(client.configuration)
+    if client.showsInstead == nil {
+      let head = try? SnapshotHead(upTo: .origin) { receive in
+        if let downloaded { return try downloaded.read(receive) }
+        guard upload == nil else { return try SnapshotSource(path, call, http: call.environment.http).read(receive) }
+        for start in stride(from: 0, to: size, by: 4096) { try receive(body[start..<min(start + 4096, size)]) }
+      }
+      for line in head.map({ RotationWarning.lines(since: $0.time, client) }) ?? [] { call.advise(line) }
+      if let upload {
+        var environment = call.environment
+        environment.http = CurlHTTPClient(variables: environment.variables, upload: upload)
+        client = environment.client(client.configuration)
+      }
     }
-    call.environment.showProgress("Installing the snapshot (\((upload?.count ?? request.body?.count ?? 0) >> 10) KiB)")
+    if size > SpoolFolder.pieceBytes {
+      // The upload may take any time, and the server is silent while it restores.
+      client.configuration.limitsTotalTime = false
+      client.configuration.longestSilence = SpoolFolder.timeLimit(client.configuration.timeout, forBytes: size)
+    }
+    call.environment.showProgress("Installing the snapshot (\(size >> 10) KiB)")
     // Scripts expect nothing on standard output.
-    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.accepted(request) }
+    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in
+      do throws(APIError) { return try client.accepted(request) } catch {
+        if error.status == 413 {
+          call.warn("A file of this size needs an unsealed server, and a token that may update \(request.path).")
+          call.warn("A proxy before the server can have a size limit, too.")
+        }
+        throw error
+      }
+    }
   }
 
   /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.
@@ -92,11 +117,10 @@ struct SnapshotRestoreCommand: Command {
     return UploadedFile(descriptor: descriptor)
   }
 
-  private func download(_ url: String, _ call: Invocation) throws(CommandFailure) -> UploadedFile? {
+  private func download(_ url: String, _ call: Invocation) throws(CommandFailure) -> SpoolFile {
     call.environment.showProgress("Downloading the snapshot")
     do {
-      let file = try SnapshotSource(url, call, http: call.environment.http).download(to: Self.spool(call))
-      return withExtendedLifetime(file) { UploadedFile(descriptor: file.descriptor) }
+      return try SnapshotSource(url, call, http: call.environment.http).download(to: Self.spool(call))
     } catch { throw .remote("Error reading \(url): \(error)") }
   }
 }

@@ -79,7 +79,7 @@ extension ClusterNode {
       }
       outbound.headers += fields()
       // The restore takes time in proportion to the size.
-      outbound.limits.total = .hours(1)
+      outbound.limits.total = SpoolFolder.timeLimit(.hours(1), forBytes: file.count)
       return nil
     } catch let refused as Refused {
       guard refused.response?[header: ForwardedRequest.refusal] != nil else { return .repeatable }

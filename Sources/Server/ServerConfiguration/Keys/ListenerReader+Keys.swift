@@ -19,7 +19,8 @@ extension ListenerReader {
     "http_read_timeout": "The time until the whole request has arrived. Default: 30s.",
     "http_write_timeout": "The time until the client has received 64 KiB of the response. Default: 30s.",
     "http_idle_timeout": "The time between two requests of a connection. Default: 5m.",
-    "max_request_size": "The size of a request's body in bytes. -1 means no limit. Default: 32 MiB.",
+    "max_request_size":
+      "The size of a request's body in bytes, except for a snapshot to restore. -1 means no limit. Default: 32 MiB.",
     "max_request_duration": """
     The time from the first byte of a request to its response. After it, the client gets status 503, and the message \
     says whether the request may still take effect. Default: `default_max_request_duration`.

@@ -10,14 +10,13 @@ from .nodes import SNAPSHOT, ask, command, fill, growth, private_memory, value
 # A sanitizer keeps freed memory.
 pytestmark = pytest.mark.limits_memory
 
-LISTENER = "max_request_size = -1"
 SIZES = [14, pytest.param(300, marks=pytest.mark.long)]
 
 
 @pytest.mark.parametrize("megabytes", SIZES)
 def test_a_single_node(servers, tmp_path, megabytes):
     # With TLS, the command uses HTTP/2.
-    server = servers.start(listener=LISTENER, tls=ServerCertificate(tmp_path, ["127.0.0.1"]))
+    server = servers.start(tls=ServerCertificate(tmp_path, ["127.0.0.1"]))
     file = tmp_path / "a.snap"
     file.write_bytes(fill(server, megabytes))
     server.stop()
@@ -41,13 +40,13 @@ def test_a_single_node(servers, tmp_path, megabytes):
 
 @pytest.mark.parametrize("megabytes", SIZES)
 def test_three_nodes_through_a_standby(servers, megabytes):
-    leader = servers.start(listener=LISTENER)
+    leader = servers.start()
     snapshot = fill(leader, megabytes)
     # The memory of the writes would hide that of the restore.
     assert ask(leader, "DELETE", "sys/mounts/kv").status == 204
     leader.stop()
     leader.start()
-    nodes = [leader, *(servers.start(node=name, joins=leader, listener=LISTENER) for name in ("two", "three"))]
+    nodes = [leader, *(servers.start(node=name, joins=leader) for name in ("two", "three"))]
     with growth(nodes) as grown:
         assert ask(nodes[1], "POST", SNAPSHOT, snapshot).status == 204
         for node in nodes:

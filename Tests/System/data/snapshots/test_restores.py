@@ -111,11 +111,8 @@ def test_a_snapshot_of_vault_is_not_called_damaged(servers, origin):
     assert value(origin) == "newer"
 
 
-def test_a_file_on_disk_has_the_limits_of_other_bodies(origin):
+def test_a_file_on_disk_needs_a_token(origin):
     assert ask(origin, "POST", SNAPSHOT, origin.snapshot, token=None).status == 403
-    head = f"POST {SNAPSHOT} HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {origin.root}\r\nTransfer-Encoding: chunked\r\n\r\n"
-    with contextlib.closing(origin.connection()) as connection:
-        assert connection.raw(head.encode() + (b"100000\r\n" + bytes(1 << 20) + b"\r\n") * 4).status == 413
 
 
 def test_only_the_first_pod_restores_and_only_without_other_data(servers, origin, bucket):
@@ -146,9 +143,11 @@ def test_the_command_restores_from_a_bucket(origin, bucket):
     assert value(origin) == "saved"
 
 
-@pytest.mark.parametrize("token", [None, "hvs.unknown"])
-def test_a_stranger_gets_no_file_on_the_data_volume(servers, token):
+@pytest.mark.parametrize("token", [None, "hvs.unknown", "default"])
+def test_only_who_may_restore_gets_a_file_on_the_data_volume(servers, token):
     server = servers.start()
+    if token == "default":
+        token = ask(server, "POST", "auth/token/create", {"policies": ["default"]}).json["auth"]["client_token"]
 
     def has_file():
         folder = server.private("fd")

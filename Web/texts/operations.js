@@ -286,6 +286,18 @@ export const operations = {
         : id
           ? `It is a snapshot of another cluster: ${id}`
           : 'It does not name its cluster.',
+    rotated: {
+      own_logins:
+        'The server has rotated these logins of its own since the snapshot, so the restore locks it out. Afterwards, ' +
+        'set a new password in each system, and write it to:',
+      accounts:
+        'These accounts were rotated since the snapshot, so their restored passwords are dead:',
+      unknown: 'It is unknown whether these were rotated since the snapshot:',
+    },
+    /** @param {number} count */
+    moreRotated: (count) => `and ${count} more`,
+    rotationsUnknown:
+      'It is unknown whether passwords were rotated since the snapshot. If so, the restore brings back dead ones.',
     force: 'Force: accept a snapshot with other keys',
     forceHint: 'The server is sealed afterwards, and only the keys of that snapshot open it.',
     restoreWord: 'restore',

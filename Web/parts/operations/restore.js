@@ -2,7 +2,7 @@
 
 import { read, request } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { forgetRights } from '../../lib/rights.js';
+import { forgetRights, may } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { checkServer } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -19,6 +19,8 @@ const t = operations.snapshots;
 const TAR_BLOCK = 512;
 /** `meta.json` comes first in the archive, and is small. */
 const HEAD_BYTES = 16_384;
+const ROTATIONS = 'sys/storage/raft/snapshot-rotations';
+const MAX_ROTATIONS = 20;
 
 /** @param {File} file @param {boolean} isForced */
 async function restore(file, isForced) {
@@ -35,11 +37,26 @@ async function describe(file) {
   if (!origin) return message('error', t.noSnapshot);
   const { Time: taken, ClusterID: cluster } = origin;
   const isOwn = cluster === body.cluster_id;
-  return message(
+  const summary = message(
     isOwn ? 'info' : 'warning',
     h('b', null, taken ? t.goesBack(exactTime(taken), ago(Date.parse(taken) - Date.now())) : t.noTime),
     h('div', null, t.origin(isOwn, cluster)),
   );
+  return h('div', { class: 'stack tight' }, summary, await rotationsSince(taken));
+}
+
+/** Names the passwords that a restore replaces by dead ones. @param {string} [since] */
+async function rotationsSince(since) {
+  if (!(await may(ROTATIONS, false, 'read'))) return [message('warning', t.rotationsUnknown)];
+  const answer = await read(ROTATIONS, { query: { since }, quiet: true }).catch(() => null);
+  if (!answer) return [message('warning', t.rotationsUnknown)];
+  return Object.entries(t.rotated).flatMap(([field, text]) => {
+    /** @type {string[]} */
+    const paths = answer.data[field];
+    const items = paths.slice(0, MAX_ROTATIONS).map((path) => h('li', null, h('code', null, path)));
+    const more = paths.length > items.length && h('div', null, t.moreRotated(paths.length - items.length));
+    return paths.length ? [message('warning', text, h('ul', null, items), more)] : [];
+  });
 }
 
 /** @param {boolean} canForce @param {File} [stored] a listed snapshot, in place of one that the person chooses */

@@ -6,7 +6,10 @@ import time
 
 import pytest
 
+from data.snapshots.nodes import fill
+from data.snapshots.test_rotations import connect
 from harness.client import Client
+from harness.postgresql import Cluster
 from harness.programs import find
 
 from .site import UNSEAL_KEYS
@@ -112,6 +115,28 @@ def test_restores_an_uploaded_snapshot(root, person, tmp_path):
     person.confirm("Restore")
     person.await_text("Restored whole.snap")
     assert root.read("kv/a") == {"value": "old"}
+
+
+def test_names_rotated_passwords_and_restores_a_large_file(site, person, request, tmp_path):
+    database = Cluster()
+    request.addfinalizer(database.remove)
+    server = site.servers.start(listener="max_request_size = 600000")
+    root, file = Client(server, server.root), tmp_path / "large.snap"
+    connect(root, database, "db", "rotated_since", "left_alone")
+    file.write_bytes(fill(server, megabytes=2))
+    root.write("db/rotate-root/rotated_since")
+    root.write("db/rotate-role/rotated_since")
+    person.address = site.address_of(server)
+    person.log_in(server.root, to="/ui/operations/snapshots")
+    person.press("Restore a snapshot")
+    upload(person, "Snapshot file", file)
+    person.await_text("the restore locks it out")
+    named = person.run("return [...document.querySelectorAll('dialog li')].map((item) => item.textContent)")
+    assert named == ["db/config/rotated_since", "db/static-roles/rotated_since"]
+    person.fill("Type restore to confirm", "restore")
+    person.confirm("Restore")
+    person.await_text("Restored large.snap")
+    assert root.read("kv/a") == {"v": "saved"}
 
 
 def test_downloads_and_restores_a_listed_snapshot(root, person, tmp_path):

@@ -1,7 +1,13 @@
 """What a schedule that follows changes stores and asks for in a bucket."""
 
+import hashlib
+import subprocess
+from types import SimpleNamespace
+
 import pytest
 
+from harness.minio import KEY_ID, SECRET_KEY
+from harness.programs import find
 from harness.waiting import eventually
 
 from .test_recent import files
@@ -78,3 +84,20 @@ def test_a_day_fits_2500_listings(servers, bucket, host):
     for_each_change, for_each_hour = listings(changes) / 3, listings(an_hour)
     assert for_each_hour > 0 and len(files(bucket, "recent/")) == 3
     assert LOOKS_FOR_CLAIMS + MAX_CHANGES * for_each_change + 24 * (for_each_hour + 1) <= 2500
+
+
+@pytest.mark.long
+def test_a_real_bucket_with_versioning_keeps_three_files(servers, minio):
+    def send(query, *flags, body=""):
+        signing = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{KEY_ID}:{SECRET_KEY}"]
+        digest = f"-Hx-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}"
+        words = [find("curl"), "-sf", *signing, digest, *flags, f"{minio}/backups?{query}"]
+        return subprocess.run(words, capture_output=True, text=True, check=True).stdout
+
+    enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
+    send("versioning=", "-XPUT", "--data-binary", enabled, body=enabled)
+    line = following(servers, SimpleNamespace(address=minio))
+    for number in range(5):
+        line.change(str(number))
+    eventually(lambda: send("versions=").count("<Key>prod/recent/") == 3, lambda: send("versions="))
+    assert "<VersionId>null" not in send("versions=") and not line.troubles()

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from harness.client import Client
+from harness.faults import Clock
 from harness.programs import find
 from harness.server_certificate import ServerCertificate
 from harness.slow_clock import SlowClock
@@ -68,6 +69,18 @@ def test_other_requests_keep_the_limit(nodes, tmp_path):
             assert connection.raw(head.encode() + b"Transfer-Encoding: chunked\r\n\r\n100000\r\n").status == 413
         done = command(node, *RESTORE, file, VAULT_TOKEN=token_for(leader, "kv/a"))
         assert done.returncode == 2 and "a token that may update sys/storage/raft/snapshot" in done.stderr, done
+
+
+def test_a_standby_that_cannot_tell_asks_the_leader(servers):
+    leader = servers.start(listener=LIMIT)
+    snapshot, standby = fill(leader, megabytes=1), servers.prepare(node="two", joins=leader, listener=LIMIT)
+    clock = Clock(standby)
+    standby.start()
+    token = token_for(leader, SNAPSHOT, ttl="1h")
+    # By the standby's clock, the token has expired.
+    clock.shift(7200)
+    assert ask(standby, "POST", SNAPSHOT, snapshot, token=token).status == 204
+    eventually(lambda: value(leader) == "saved", "it serves the snapshot")
 
 
 def test_a_token_is_bound_to_the_client_behind_a_proxy(servers):

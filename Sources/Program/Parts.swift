@@ -70,9 +70,11 @@ enum Parts {
   static let enginesForDrills =
     engines.filter { ![Database.type.name, LDAP.type.name].contains($0.name) } + [LDAP.offlineType]
 
-  static func auditDevices(http: any HTTPClient, files: AuditFileSettings) -> [AuditDeviceType] {
+  static func auditDevices(
+    http: any HTTPClient, files: AuditFileSettings, ofDevices: StringMap<AuditFileSettings> = [:]
+  ) -> [AuditDeviceType] {
     [
-      FileAuditDevice.type(files: files),
+      FileAuditDevice.type(files: files, ofDevices: ofDevices),
       HTTPAuditDevice.type(http: http),
       SocketAuditDevice.type,
       SyslogAuditDevice.type,

@@ -82,6 +82,9 @@ struct ConfiguredServer {
       maxAge: configuration.log.rotateDuration, maxBytes: configuration.log.rotateBytes,
       maxOldFiles: Int(clamping: configuration.log.rotateMaxFiles))
     plan.auditFiles = Self.auditFiles(configuration.auditFiles)
+    for device in configuration.auditDevices {
+      plan.auditFilesOfDevices[device.path + "/"] = device.files.map(Self.auditFiles)
+    }
     plan.notifications = configuration.notifications
     plan.plugins = PluginPlan(configuration, environment: environment)
     plan.pidFile = configuration.pidFile
@@ -186,7 +189,7 @@ struct ConfiguredServer {
     configuration.auditDevices.map { device in
       AuditTableEntry(
         path: device.path + "/", type: device.type, description: device.description, local: device.isLocal,
-        options: device.options, isDeclared: true)
+        options: device.options, isDeclared: true, isOnlyForNewServers: device.isOnlyForNewServers)
     }
   }
 
@@ -197,6 +200,7 @@ struct ConfiguredServer {
     settings.rotationAge = configured.rotateDuration
     settings.compresses = configured.compress
     settings.deletionAge = configured.deleteAfter
+    settings.maxSpacePercent = configured.maxSpacePercent
     settings.reserveBytes = configured.reserveBytes
     return settings
   }

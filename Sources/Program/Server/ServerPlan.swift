@@ -92,6 +92,8 @@ struct ServerPlan {
   var notifications: NotificationConfiguration?
   var installation: Installation = Installation(variables: [:], initializesItself: false)
   var auditFiles = AuditFileSettings()
+  /// For the declared devices that have their own, by their paths.
+  var auditFilesOfDevices: StringMap<AuditFileSettings> = [:]
   var locksMemory = MemoryLocking.disabled
   /// How long the server may take to hand over to another node and to finish its requests.
   var shutdownTimeout = TimeSpan.seconds(30)

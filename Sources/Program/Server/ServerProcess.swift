@@ -55,7 +55,9 @@ struct ServerProcess {
     var composition = Composition(
       engineTypes: plan.settings.isDrill ? Parts.enginesForDrills : Parts.engines,
       auditDeviceTypes: plan.settings.isDrill
-        ? DiscardingAuditDevice.types : Parts.auditDevices(http: http, files: plan.auditFiles), seals: plan.seals,
+        ? DiscardingAuditDevice.types
+        : Parts.auditDevices(http: http, files: plan.auditFiles, ofDevices: plan.auditFilesOfDevices),
+      seals: plan.seals,
       store: opened.store, storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
       log: log, metrics: metrics, http: http, reload: { try control.reload($0) })
     // Every request reads the uptime, and a generic conversion would be slow in this unoptimised module.

@@ -9,6 +9,8 @@ package struct AuditFilesConfiguration: Sendable, Equatable {
   package var compress = true
   /// Nil keeps all files.
   package var deleteAfter: TimeSpan?
+  /// Zero for no limit.
+  package var maxSpacePercent: Int64 = 0
   /// Zero for no reserve.
   package var reserveBytes: Int64 = 64 << 20
 

@@ -35,6 +35,11 @@ struct AuditReader {
     device.description = try stanza.string("description") ?? ""
     device.isLocal = try stanza.bool("local") ?? false
     device.options = try stanza.stringMap("options")
+    device.isOnlyForNewServers = try stanza.bool("only_new_servers") ?? false
+    device.files = try files(stanza.stanzas("audit_files", labels: 0))
+    if device.files != nil, type != "file" {
+      throw stanza.error("\"audit_files\" needs a device of the type \"file\"", at: "audit_files")
+    }
     return device
   }
 
@@ -48,6 +53,7 @@ struct AuditReader {
       files.rotateDuration = try stanza.duration("rotate_duration") ?? files.rotateDuration
       files.compress = try stanza.bool("compress") ?? files.compress
       files.reserveBytes = try stanza.size("reserve_bytes", in: 0 ... .max) ?? files.reserveBytes
+      files.maxSpacePercent = try stanza.int("max_space_percent", in: 0...90) ?? files.maxSpacePercent
       guard let age = try stanza.duration("delete_after") else { continue }
       // A number without a unit means seconds, which is easily confused with days.
       if age < .hours(24) { throw stanza.error("\"delete_after\" must be at least 24h", at: "delete_after") }
@@ -61,6 +67,8 @@ struct AuditReader {
       "description": "A text for the list of audit devices.",
       "local": "The value of `local` in the list of audit devices. Default: `false`.",
       "options": "The options of the device, such as `file_path`, as for `coffer audit enable`.",
+      "only_new_servers": "A server that was initialized without this stanza ignores it. Default: `false`.",
+      "audit_files": "A stanza that replaces the server's `audit_files` for this device. It is read at the start.",
     ])
   static let fileKeys = keySupport(
     used: [
@@ -68,6 +76,10 @@ struct AuditReader {
       "rotate_duration": "The age at which a new file begins. 0 means no limit. Default: 24h.",
       "compress": "Compresses rotated files with gzip, except for the newest one. Default: `true`.",
       "delete_after": "Deletes a file when all its entries are older. At least 24h. Default: never.",
+      "max_space_percent": """
+      The share of the space that a log may use, of its own and the free space together. Beyond it, the oldest files \
+      are deleted, even before `delete_after`. At most 90. Default: 0, which means no limit.
+      """,
       "reserve_bytes": "Disk space that is held back for a full volume. 0 is none. Default: 64 MiB.",
     ])
 }

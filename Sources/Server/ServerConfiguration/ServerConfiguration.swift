@@ -201,6 +201,10 @@ package struct AuditDeviceConfiguration: Sendable, Equatable {
   package var description = ""
   package var isLocal = false
   package var options: StringMap<String> = [:]
+  /// A server that was initialised without this stanza does not get the device.
+  package var isOnlyForNewServers: Bool = false
+  /// Nil for those of the server.
+  package var files: AuditFilesConfiguration?
 
   package init(type: String, path: String) {
     self.type = type

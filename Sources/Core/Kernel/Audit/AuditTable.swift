@@ -116,8 +116,10 @@ package final class AuditTable: Sendable {
   /// Enables, changes and disables devices to match the configuration. A device that cannot be changed stays as it is.
   /// - Parameter isReload: a failed change is an error only then, because it must not keep a server sealed.
   /// - Throws: if a device cannot be enabled. The others are processed nevertheless.
-  package func apply(_ declared: [AuditTableEntry], isReload: Bool = false) throws {
+  package func apply(_ stanzas: [AuditTableEntry], isReload: Bool = false) throws {
     try changing.withLock { (_) throws in
+      let isNewServer = try store.get(StoragePaths.firstAuditDevices) != nil
+      let declared = stanzas.compactMap { device(of: $0, isNewServer: isNewServer) }
       try disableUndeclared(declared)
       var failure: (any Error)?
       var problems: [ServerProblem] = []
@@ -135,7 +137,20 @@ package final class AuditTable: Sendable {
       }
       refusedStanzas.withLock { [problems] in $0 = problems }
       if let failure { throw failure }
+      guard isNewServer else { return }
+      var batch = WriteBatch()
+      batch.delete(StoragePaths.firstAuditDevices)
+      _ = try store.commit(batch)
     }
+  }
+
+  /// Nil if the stanza is not for this server.
+  private func device(of stanza: AuditTableEntry, isNewServer: Bool) -> AuditTableEntry? {
+    let isEnabled = all.contains { $0.path == stanza.path && $0.isDeclared }
+    guard !stanza.isOnlyForNewServers || isNewServer || isEnabled else { return nil }
+    var device = stanza
+    device.isOnlyForNewServers = false
+    return device
   }
 
   private func disableUndeclared(_ declared: [AuditTableEntry]) throws {

@@ -13,9 +13,12 @@ package struct AuditTableEntry: Sendable, Equatable {
   package let options: StringMap<String>
   /// True if the server's configuration declares the device.
   package let isDeclared: Bool
+  /// The stanza counts only for a server that was initialised with it. This is not stored.
+  var isOnlyForNewServers: Bool
 
   package init(
-    path: String, type: String, description: String, local: Bool, options: StringMap<String>, isDeclared: Bool = false
+    path: String, type: String, description: String, local: Bool, options: StringMap<String>, isDeclared: Bool = false,
+    isOnlyForNewServers: Bool = false
   ) {
     self.path = path
     self.type = type
@@ -23,6 +26,7 @@ package struct AuditTableEntry: Sendable, Equatable {
     self.local = local
     self.options = options
     self.isDeclared = isDeclared
+    self.isOnlyForNewServers = isOnlyForNewServers
   }
 
   var storageKey: String { StoragePaths.auditDevices + Hex.encode(path.utf8) }

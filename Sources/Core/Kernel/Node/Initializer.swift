@@ -68,6 +68,9 @@ package final class Initializer: NodePart {
         rootToken = try state.tokens.issueRoot(id: request.rootTokenID, now: composition.clock.now())
         if let rootTokenKey { rootToken = try rootTokenKey.encrypt(token: rootToken) }
       }
+      if lifecycle.declaredAuditDevices.withLock({ $0.contains(where: \.isOnlyForNewServers) }) {
+        batch.put(StoragePaths.firstAuditDevices, Array("due".utf8))
+      }
       if let recoveryKey = keys.recoveryKey {
         batch.put(StoragePaths.recoveryKey, recoveryKey.withBytes { Array($0) })
       }

@@ -19,7 +19,7 @@ package final class Lifecycle: NodePart {
   let mutex: FiberMutex<Void> = FiberMutex(())
   private let watcher: Locked<(any LifecycleWatcher)?> = Locked(nil)
   /// The audit devices in the current configuration.
-  private let declaredAuditDevices: Locked<[AuditTableEntry]>
+  let declaredAuditDevices: Locked<[AuditTableEntry]>
 
   init(context: NodeContext, followers: StandbyFollowers, pending: PendingUnsealing, ceremonies: Locked<Ceremonies>) {
     self.context = context

@@ -41,6 +41,8 @@ enum StoragePaths {
   static let mounts = "core/mounts/"
   static let plugins: String = "core/plugins"
   static let auditDevices = "core/audit/"
+  /// Exists from the initialisation until the audit devices that only new servers get are enabled.
+  static let firstAuditDevices: String = "core/first-audit-devices"
   static let auditMemory = "core/audit-memory/"
   static let auditedHeaders = "core/audited-headers"
   static let cors = "core/cors"

@@ -75,9 +75,12 @@ final class AppendedFile: Sendable {
   }
 
   /// The space on the file's volume that this process can use.
-  var freeBytes: Int64 {
+  var freeBytes: Int64 { knownFreeBytes ?? 0 }
+
+  /// Nil if the file system does not tell.
+  var knownFreeBytes: Int64? {
     var volume = statvfs()
-    guard fstatvfs(descriptor, &volume) == 0 else { return 0 }
+    guard fstatvfs(descriptor, &volume) == 0, volume.f_blocks > 0 else { return nil }
     return Int64(clamping: UInt64(volume.f_bavail) &* UInt64(volume.f_frsize))
   }
 

@@ -10,10 +10,14 @@ package final class FileAuditDevice: AuditDevice {
   /// for the chain's hashes).
   package static let type = type(files: AuditFileSettings())
 
-  package static func type(files settings: AuditFileSettings, clock: WallClock = .system) -> AuditDeviceType {
+  /// - Parameter ofDevices: the settings of the declared devices that have their own, by their paths.
+  package static func type(
+    files settings: AuditFileSettings, ofDevices: StringMap<AuditFileSettings> = [:], clock: WallClock = .system
+  ) -> AuditDeviceType {
     AuditDeviceType(name: "file", target: fileName) { context throws(AuditDeviceError) in
-      try FileAuditDevice(
-        options: context.options, memory: context.memory, files: settings, clock: clock, warn: context.warn)
+      let own = context.isDeclared ? ofDevices[context.path] : nil
+      return try FileAuditDevice(
+        options: context.options, memory: context.memory, files: own ?? settings, clock: clock, warn: context.warn)
     }
   }
 
@@ -73,11 +77,13 @@ package final class FileAuditDevice: AuditDevice {
     self.settings = settings
     self.clock = clock
     self.warn = warn
-    if case .path = target, opened?.isRegular == true {
+    if case .path = target, let opened, opened.isRegular {
       let retention = LogRetention(series: RotationSeries(log: name), settings: settings, isChained: chainKey != nil)
-      maintenance = LogMaintenance(retention: retention, clock: clock)
-      reserve =
-        settings.reserveBytes > 0 && isPrompt ? LogReserve(log: name, bytes: settings.reserveBytes, clock: clock) : nil
+      let maintenance = LogMaintenance(of: opened, retention: retention, clock: clock)
+      // Without room for its reserve, the device would take no entry.
+      let reserveBytes = min(settings.reserveBytes, maintenance.budget?.fileBytes ?? .max)
+      self.maintenance = maintenance
+      reserve = reserveBytes > 0 && isPrompt ? LogReserve(log: name, bytes: reserveBytes, clock: clock) : nil
     } else {
       maintenance = nil
       reserve = nil
@@ -137,10 +143,11 @@ package final class FileAuditDevice: AuditDevice {
   package func removeReserve() { reserve?.remove() }
 
   private func isRotationDue(_ file: AppendedFile, _ bytes: Int64) -> Bool {
-    if settings.rotationBytes == 0 && settings.rotationAge == .zero { return false }
+    let isFull = settings.maxSpacePercent > 0 && bytes >= maintenance?.budget?.fileBytes ?? .max
+    if !isFull && settings.rotationBytes == 0 && settings.rotationAge == .zero { return false }
     let now = clock.now()
     let age = file.created.map { now - $0 } ?? .zero
-    return settings.isRotationDue(bytes: bytes, age: age) && nextRotation.withLock { now >= $0 }
+    return (isFull || settings.isRotationDue(bytes: bytes, age: age)) && nextRotation.withLock { now >= $0 }
   }
 
   /// If this fails, the old file stays in use.
@@ -152,7 +159,7 @@ package final class FileAuditDevice: AuditDevice {
       if isRenamed { rename(rotated, path) }
       nextRotation.withLock { $0 = now + .minutes(1) }
     }
-    maintenance?.expedite()
+    if let opened = file.withLock({ $0 }) { maintenance?.hasRotated(to: opened) }
   }
 
   package func reopen() throws(AuditDeviceError) {

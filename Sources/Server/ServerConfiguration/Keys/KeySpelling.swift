@@ -18,6 +18,7 @@ package enum KeySpelling {
         for options in (try? device.stanzas("options", labels: 0, keepsCase: true)) ?? [] {
           try check(options, among: AuditOptionNames.all)
         }
+        for files in stanzas("audit_files", in: device) { try check(files, among: Array(AuditReader.fileKeys.keys)) }
       }
     }
   }

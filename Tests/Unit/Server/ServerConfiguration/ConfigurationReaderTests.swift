@@ -79,6 +79,17 @@ struct ValidConfigurationTests {
     #expect(throws: ConfigurationError.self) { try read(completeConfiguration("audit_files { delete_after = 30 }")) }
   }
 
+  @Test func aFileDeviceCanHaveItsOwnAuditFiles() throws {
+    func configuration(_ type: String, _ setting: String) throws -> ServerConfiguration {
+      try read(completeConfiguration("audit \"\(type)\" \"a\" {\n audit_files { \(setting) }\n}"))
+    }
+    let own = try configuration("file", "max_space_percent = 50")
+    #expect(own.auditDevices.first?.files?.maxSpacePercent == 50 && own.auditFiles == nil)
+    for (type, setting) in [("syslog", ""), ("file", "max_space_percent = 91"), ("file", "max_space_precent = 5")] {
+      #expect(throws: ConfigurationError.self) { try configuration(type, setting) }
+    }
+  }
+
   @Test func readsAllKeys() throws {
     let configuration = try read(
       #"""

@@ -9,6 +9,9 @@ package struct AuditFileSettings: Sendable, Equatable {
   package var rotationAge = TimeSpan.zero
   /// Files are deleted when all their entries are older. Nil keeps all files.
   package var deletionAge: TimeSpan?
+  /// The oldest files are deleted, whatever their age, if the log has more of its own and the free space together. Zero
+  /// for no limit.
+  package var maxSpacePercent: Int64 = 0
   /// Compresses rotated files except for the newest one.
   package var compresses = false
   /// Disk space that only unsealing and changes of audit devices can use. Zero for none.

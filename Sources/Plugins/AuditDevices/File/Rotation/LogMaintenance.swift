@@ -10,6 +10,7 @@ final class LogMaintenance: Sendable {
     var lastWarning: Timestamp?
     var events: [AuditDeviceCondition.Event] = []
     var forecast: SpaceForecast?
+    var budget: SpaceBudget?
   }
 
   private static let interval = TimeSpan.minutes(10)
@@ -19,13 +20,29 @@ final class LogMaintenance: Sendable {
   private let clock: WallClock
   private let state = Locked(State())
 
-  init(retention: LogRetention, clock: WallClock) {
+  init(of file: AppendedFile, retention: LogRetention, clock: WallClock) {
     self.retention = retention
     self.clock = clock
+    makeRoom(beside: file)
   }
 
-  /// The next call of `condition` starts the work.
-  func expedite() { state.withLock { $0.lastRun = nil } }
+  /// Nil without a limit of space.
+  var budget: SpaceBudget? { state.withLock { $0.budget } }
+
+  /// The next call of `condition` starts the work. A burst of entries could fill the volume until then, so this makes
+  /// room at once, unless it would have to read the files of a chain.
+  func hasRotated(to file: AppendedFile) {
+    if !retention.isChained { makeRoom(beside: file) }
+    state.withLock { $0.lastRun = nil }
+  }
+
+  private func makeRoom(beside file: AppendedFile) {
+    let (budget, events) = retention.makeRoom(beside: file)
+    state.withLock { state in
+      state.budget = budget
+      state.events += events
+    }
+  }
 
   func condition(of file: AppendedFile, runsInBackground: Bool = true) -> AuditDeviceCondition {
     let now = clock.now()
@@ -54,9 +71,14 @@ final class LogMaintenance: Sendable {
 
   private func run(_ file: AppendedFile, _ now: Timestamp) {
     var events = retention.run(now: now)
-    let forecast = SpaceForecast(
-      freeBytes: file.freeBytes, logBytes: file.status.bytes, logStart: file.created, rotated: retention.series.files,
-      deletionAge: retention.settings.deletionAge, now: now)
+    makeRoom(beside: file)
+    // A log with a budget does not fill its volume.
+    let forecast =
+      budget != nil
+      ? nil
+      : SpaceForecast(
+        freeBytes: file.freeBytes, logBytes: file.status.bytes, logStart: file.created, rotated: retention.series.files,
+        deletionAge: retention.settings.deletionAge, now: now)
     state.withLock { state in
       if let forecast, forecast.needsAttention,
         state.lastWarning.map({ now - $0 >= Self.warningInterval }) ?? true

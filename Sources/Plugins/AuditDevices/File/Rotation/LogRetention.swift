@@ -33,11 +33,25 @@ struct LogRetention {
     return events
   }
 
+  /// Deletes the files that exceed `maxSpacePercent`. The budget is nil without that limit.
+  func makeRoom(beside log: AppendedFile) -> (budget: SpaceBudget?, events: [AuditDeviceCondition.Event]) {
+    guard settings.maxSpacePercent > 0 else { return (nil, []) }
+    let files = series.files
+    let budget = SpaceBudget(percent: settings.maxSpacePercent, log: log, rotated: files)
+    var events: [AuditDeviceCondition.Event] = []
+    for file in budget?.surplus(of: files) ?? [] {
+      guard delete(file) else { return (budget, events + [.warning("cannot delete the audit file \(file.path)")]) }
+      events.append(.warning("deleted the audit file \(file.path), because the log exceeds max_space_percent"))
+    }
+    return (budget, events)
+  }
+
   private func delete(_ file: RotationSeries.File) -> Bool {
     if isChained, let last = LastChainedEntry.of(file.path, isCompressed: file.isCompressed) {
       guard record(DeletedEntries(last: last)) else { return false }
     }
-    return unlink(file.path) == 0
+    // The thread of the maintenance and a rotation can both get here.
+    return unlink(file.path) == 0 || errno == ENOENT
   }
 
   /// Replaces the record as a whole.

@@ -62,6 +62,19 @@ private func retention(
     #expect(folder.read("a.log") == String(decoding: entry(5), as: UTF8.self))
   }
 
+  @Test func aBudgetKeepsTheNewestFilesThatFit() throws {
+    let folder = TemporaryFolder()
+    let log = try AppendedFile(path: folder.path + "/a.log", mode: 0o600, isReadable: false, warn: { _ in })
+    let now = WallClock.system.now()
+    // They are so large that the free space of the volume does not matter.
+    let files = (1...10).map {
+      RotationSeries.File(path: "\($0)", rotated: now, isCompressed: true, changed: now, diskBytes: 1 << 56)
+    }
+    let budget = try #require(SpaceBudget(percent: 50, log: log, rotated: files))
+    #expect(budget.surplus(of: files).map(\.path) == (1...7).map(String.init))
+    #expect(SpaceBudget(percent: 0, log: log, rotated: files) == nil)
+  }
+
   @Test func aFailedRotationKeepsTheOldFile() throws {
     let folder = TemporaryFolder()
     let clock = Clock()

@@ -20,6 +20,20 @@ listener "tcp" {
 
 api_addr = "http://127.0.0.1:8200"
 
+# A server that was initialized before it had this stanza gets the device only if you remove only_new_servers.
+audit "file" "default" {
+  only_new_servers = true
+  options {
+    file_path = "/var/log/coffer/default.log"
+  }
+  # The oldest files go earlier if the log would take more of the disk.
+  audit_files {
+    delete_after      = "8760h"
+    max_space_percent = 25
+  }
+}
+
+# For the logs of all other audit devices.
 audit_files {
   delete_after = "8760h"
 }

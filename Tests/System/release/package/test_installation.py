@@ -80,6 +80,7 @@ def system(request, base, tmp_path_factory):
 def test_the_server_keeps_a_secret(system):
     system.run(AS_ROOT + "coffer audit enable file file_path=/var/log/coffer/audit.log")
     system.run(AS_ROOT + "coffer secrets enable -path=secret kv-v2")
+    system.run("grep -q sys/mounts/secret /var/log/coffer/default.log")
     system.run(AS_ROOT + "coffer kv put -mount=secret first value=1")
     assert system.run(AS_ROOT + "coffer kv get -mount=secret -field=value first").strip() == "1"
 

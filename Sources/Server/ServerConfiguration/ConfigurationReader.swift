@@ -87,7 +87,13 @@ package struct ConfigurationReader: Sendable {
         at: "enable_unauthenticated_access")
     }
 
-    var sealReader = SealReader(environment: environment)
+    configuration.managedCertificate = try PodStanzas.managedCertificate(top.stanzas("managed_certificate", labels: 0))
+    var sealEnvironment = environment
+    // Commands in the pod trust its own CA through this variable. The server of a transit seal has another CA.
+    if let folder = configuration.managedCertificate?.folder, environment["VAULT_CACERT"] == folder + "/ca.crt" {
+      sealEnvironment["VAULT_CACERT"] = nil
+    }
+    var sealReader = SealReader(environment: sealEnvironment)
     configuration.seals = try sealReader.seals(top.stanzas("seal", labels: 1))
     let initialization = try OpenBaoInitialization.split(documents)
     configuration.hasOpenBaoRequests = initialization.hasRequests
@@ -95,7 +101,6 @@ package struct ConfigurationReader: Sendable {
       .initialization(initialization.own)
     configuration.disasterRecovery = try PodStanzas.disasterRecovery(
       top.stanzas("disaster_recovery", labels: 0), configuration.initialization)
-    configuration.managedCertificate = try PodStanzas.managedCertificate(top.stanzas("managed_certificate", labels: 0))
     configuration.notifications = try NotificationConfiguration(
       top.stanzas("notifications", labels: 0), environment: environment)
     var auditReader = AuditReader()

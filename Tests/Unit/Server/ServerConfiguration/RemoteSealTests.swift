@@ -111,6 +111,23 @@ private func transit(_ text: String, _ environment: StringMap<String> = [:]) thr
     #expect(stanza.caFile == "/ca" && stanza.disableRenewal)
   }
 
+  @Test func aTransitSealDoesNotTakeThePodsOwnAuthority() throws {
+    let text = """
+      managed_certificate {
+        folder = "/tls"
+        authority_secret = "ca"
+      }
+      seal "transit" {
+        address = "https://a"
+        token = "t"
+        key_name = "k"
+        mount_path = "m"
+      }
+      """
+    #expect(try transit(text, ["VAULT_CACERT": "/tls/ca.crt"]).caFile == "")
+    #expect(try transit(text, ["VAULT_CACERT": "/other/ca.crt"]).caFile == "/other/ca.crt")
+  }
+
   @Test func sealsAreSortedByPriority() throws {
     func stanza(_ name: String, _ priority: String) -> String {
       "seal \"awskms\" {\n name = \"\(name)\"\n kms_key_id = \"a\"\n \(priority)\n}\n"

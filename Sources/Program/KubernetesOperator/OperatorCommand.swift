@@ -1,4 +1,5 @@
 internal import CommandFramework
+internal import ExternalSecrets
 internal import HTTPClient
 internal import KubernetesClient
 internal import KubernetesCommands
@@ -23,7 +24,7 @@ struct OperatorCommand: Command {
     "operator-namespace", variable: "OPERATOR_NAMESPACE",
     "The operator's own namespace. By default, the pod's, or coffer.")
   static let account = Flag<String>(
-    "service-account", default: "coffer-operator-stores", variable: "OPERATOR_SERVICE_ACCOUNT",
+    "service-account", default: OwnIdentity.defaultAccount, variable: "OPERATOR_SERVICE_ACCOUNT",
     "The ServiceAccount of stores that name none, in the operator's own namespace. It needs no rights.")
   static let kubeconfig = Flag<String>("kubeconfig", "The kubeconfig file. In a pod, none is necessary.")
   static let context = Flag<String>("context", "The context in the kubeconfig file.")

@@ -1,3 +1,4 @@
+internal import CommandFramework
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
@@ -5,14 +6,14 @@ internal import ResourceDefinitions
 internal import WorkloadStatus
 
 /// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, which
-/// Secrets the operator has frozen (users see those as `Held`), which agents fail, and which CRDs Coffer 0.3.0 has
-/// damaged.
+/// Secrets the operator has frozen (users see those as `Held`), which agents fail, which namespaces log in as the
+/// operator, and which CRDs Coffer 0.3.0 has damaged.
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 
   func findings() -> [DoctorFinding] {
     check("placement", placement) + check("held secrets", frozenSecrets) + check("agents", failingAgents)
-      + check("CRDs", damagedDefinitions)
+      + check("operator's identity", ownIdentityUses) + check("CRDs", damagedDefinitions)
   }
 
   private func check(_ name: String, _ body: () throws(KubernetesError) -> [DoctorFinding]) -> [DoctorFinding] {
@@ -61,6 +62,18 @@ struct ClusterChecks {
         .warning, "agents", "the agents of these pods are missing or fail: " + names, advice: "coffer kubernetes status"
       )
     ]
+  }
+
+  private func ownIdentityUses() throws(KubernetesError) -> [DoctorFinding] {
+    try OwnIdentityUse.all(cluster).map { use in
+      let text = PlainText.oneLine(
+        "these namespaces log in to \(use.role) as the operator itself: " + use.namespaces.joined(separator: ", "))
+      if use.isLimited { return DoctorFinding(.info, "operator's identity", text) }
+      return DoctorFinding(
+        .warning, "operator's identity", text + "; a store in any other namespace can do the same",
+        advice: "set serviceAccountRef in their stores, or list the namespaces in the chart's "
+          + "operator.ownIdentityNamespaces (the operator's flag -own-identity-namespaces)")
+    }
   }
 
   private func damagedDefinitions() throws(KubernetesError) -> [DoctorFinding] {

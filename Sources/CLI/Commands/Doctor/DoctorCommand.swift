@@ -15,7 +15,8 @@ package struct DoctorCommand: Command {
     and without a running server, and changes nothing. The most urgent problem comes first.
 
     In a pod of the server, or if kubectl has a cluster, it also looks for Services that expose a
-    listener without TLS, for a majority on one machine, and for Secrets that the operator holds.
+    listener without TLS, for a majority on one machine, for Secrets that the operator holds, and for
+    namespaces whose stores log in as the operator itself.
 
         $ coffer doctor
         $ coffer doctor -config=/etc/coffer/coffer.hcl

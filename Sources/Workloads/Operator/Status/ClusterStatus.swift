@@ -170,7 +170,10 @@ package struct ClusterStatus {
     if type == .vaultAuth || Self.delivering.contains(type) {
       entry.roles = VaultResources.role(of: object, find: find).map { [$0] } ?? []
     } else if Self.stores.contains(type) {
-      entry.roles = (try? SecretStore(object).vault())?.role.map { [$0] } ?? []
+      let provider = try? SecretStore(object).vault()
+      entry.roles = provider?.role.map { [$0] } ?? []
+      entry.ownIdentityRoles = provider?.ownIdentityRole.map { [$0] } ?? []
+      entry.reservesRoles = !type.isNamespaced && object.spec["conditions"]?.arrayValue?.isEmpty == false
     }
     if Self.delivering.contains(type) {
       entry.usesDefaultAuth = (object.spec["vaultAuthRef"]?.stringValue ?? "").isEmpty
@@ -182,6 +185,7 @@ package struct ClusterStatus {
       entry.secrets = UsedSecrets(places: origins.places, isComplete: origins.isComplete)
       entry.target = origins.target
       entry.roles = origins.roles
+      entry.ownIdentityRoles = origins.ownIdentityRoles
     }
     if let target = entry.target {
       let users = workloads.filter { $0.namespace == object.name.namespace && $0.secrets.contains(target) }

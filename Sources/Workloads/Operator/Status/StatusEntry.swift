@@ -32,6 +32,10 @@ package struct StatusEntry: Sendable {
   package internal(set) var secrets = UsedSecrets()
   /// Those with which it logs in, as far as the manifests tell.
   var roles: [LoginRole] = []
+  /// Those of `roles` for which it uses the operator's own identity.
+  var ownIdentityRoles: [LoginRole] = []
+  /// Whether it is a ClusterSecretStore whose conditions keep its role for some namespaces.
+  var reservesRoles: Bool = false
   var usesDefaultAuth: Bool = false
   /// The Secret that it writes.
   package internal(set) var target: String?

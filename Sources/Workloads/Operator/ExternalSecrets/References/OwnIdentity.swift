@@ -41,6 +41,8 @@ package struct OwnIdentity: Sendable {
     }
   }
 
+  package static let defaultAccount: String = "coffer-operator-stores"
+
   private let account: ObjectName?
   private let namespaces: [String]
 

@@ -12,6 +12,8 @@ package struct SecretOrigins {
   package private(set) var generatorPaths: [String] = []
   /// Those with which its stores and generators log in.
   package private(set) var roles: [LoginRole] = []
+  /// Those of `roles` for which they use the operator's own identity.
+  package private(set) var ownIdentityRoles: [LoginRole] = []
   /// False if a store or generator was not found, so that there are more.
   package private(set) var isComplete = true
   /// Whether a store or generator is one for another provider.
@@ -87,6 +89,7 @@ package struct SecretOrigins {
 
   private mutating func addRole(of provider: VaultProvider) {
     if let role = provider.role, !roles.contains(role) { roles.append(role) }
+    if let role = provider.ownIdentityRole, !ownIdentityRoles.contains(role) { ownIdentityRoles.append(role) }
   }
 
   private mutating func paths(_ reference: StoreReference?) throws(SyncFailure) -> (SecretPaths, namespace: String)? {

@@ -65,6 +65,16 @@ package struct VaultProvider: Sendable, Equatable {
     }
   }
 
+  /// The role, if the login is with the ServiceAccount that the operator has for stores.
+  package var ownIdentityRole: LoginRole? {
+    switch login {
+    case .kubernetes(_, _, .ownAccount): role
+    case .kubernetes(_, _, .account(let account)), .jwt(_, _, .account(let account, _)):
+      account.name == OwnIdentity.defaultAccount ? role : nil
+    default: nil
+    }
+  }
+
   /// Whether a reference names no namespace. In a ClusterSecretStore it then means that of whoever uses the store.
   package var dependsOnUser: Bool {
     ([authoritySource?.entry, clientCertificate, clientKey].compactMap(\.self).map(\.namespace) + login.namespaces)

@@ -27,11 +27,14 @@ spec:
             - name: rotate
               image: registry.example.com/coffer:0.6.0
               env:
-                - {name: VAULT_ADDR, value: "http://coffer:8200"}
+                # The chart creates this Secret in the server's namespace, unless the server runs without TLS.
+                - name: VAULT_CACERT_BYTES
+                  valueFrom: {secretKeyRef: {name: coffer-ca, key: ca.crt, optional: true}}
               command:
                 - sh
                 - -ec
                 - |
+                  export VAULT_ADDR="http${VAULT_CACERT_BYTES:+s}://coffer:8200"
                   VAULT_TOKEN=$(coffer write -field=token auth/kubernetes/login role=rotate-shop \
                     jwt=@/var/run/secrets/kubernetes.io/serviceaccount/token)
                   export VAULT_TOKEN

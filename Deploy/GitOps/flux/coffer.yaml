@@ -29,7 +29,7 @@ spec:
   upgrade:
     remediation: {retries: 1}
   values:
-    preset: {enabled: true, tls: true}
+    preset: {enabled: true}
     server:
       image: {repository: registry.example.com/coffer}
     configuration:

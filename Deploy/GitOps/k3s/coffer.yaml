@@ -14,7 +14,7 @@ spec:
   # After a refused change, the default `reinstall` uninstalls the running server, and `abort` refuses the correction.
   failurePolicy: retry
   valuesContent: |
-    preset: {enabled: true, tls: true}
+    preset: {enabled: true}
     server:
       image: {repository: registry.example.com/coffer}
     configuration:

@@ -10,8 +10,9 @@ preset:
   enabled: false
   # Unless server.ha.enabled is set.
   nodes: 3
-  # true: requests in the cluster are encrypted. The pods issue and renew their certificates; the CA is in NAME-ca.
-  tls: false
+  # true: the pods issue their certificates. false: they do not, so the server uses plain HTTP, unless you bring a
+  # certificate and set global.tlsDisable=false. By default, as global.tlsDisable says.
+  tls: null
   # An empty server that finds an earlier installation restores it, or waits. To give that data up, set this to the code
   # that `coffer status` shows in the first pod. Each code works once.
   beginAnew: ""
@@ -85,8 +86,9 @@ global:
   # Namespace of all objects; by default, that of the release.
   namespace: ""
   imagePullSecrets: []
-  # false: the server uses TLS, with the certificate of server.tls or of your own configuration.
-  tlsDisable: true
+  # true: the server uses plain HTTP. By default, an installed server stays as it is, and a new one uses TLS, unless it
+  # has a configuration of your own.
+  tlsDisable: null
   # URL of another server for the injector and the operator. Then this chart installs no server.
   externalVaultAddr: ""
   # The operator trusts the names of the server's Services in this domain.
@@ -104,8 +106,11 @@ server:
     pullPolicy: IfNotPresent
 
   tls:
-    # Secret with tls.crt, tls.key and ca.crt, mounted at /vault/tls. Needs global.tlsDisable=false.
+    # Secret with tls.crt, tls.key and ca.crt, mounted at /vault/tls. Empty: the pods issue and renew their
+    # certificates, and the CA is in the Secret NAME-ca.
     secretName: ""
+    # Further host names and IP addresses for the certificates that the pods issue, such as that of a LoadBalancer.
+    extraNames: []
 
   # Added to every configuration, for example a seal stanza.
   extraConfig: ""
@@ -214,6 +219,9 @@ server:
     accessMode: ReadWriteOnce
     annotations: {}
     labels: {}
+  # An audit device that writes to the volume below, or without it, to the pod's log (docs/operate/audit.md).
+  # "-": with the preset, and in new installations.
+  auditDevice: "-"
   # For the files of audit devices. A volume cannot be added to an existing installation without extra steps.
   auditStorage:
     enabled: true
@@ -409,6 +417,10 @@ injector:
   resources:
     requests: {cpu: 20m, memory: 32Mi}
     limits: {memory: 128Mi}
+  # Their fields replace those of the default, which meets Pod Security "restricted".
+  securityContext:
+    pod: {}
+    container: {}
   affinity: null
   tolerations: []
   nodeSelector: {}

@@ -4,7 +4,7 @@
 address, for which your own certificate is not valid. With one, the preset sends them to the leader. */}}
 {{- define "coffer.url" -}}
 {{- with .Values.global.externalVaultAddr | default .Values.injector.externalVaultAddr }}{{ . }}{{ else -}}
-{{- $toLeader := and (include "coffer.hasPreset" .) (not .Values.global.tlsDisable) (not (include "coffer.hasOwnCA" .)) -}}
+{{- $toLeader := and (include "coffer.hasPreset" .) (include "coffer.hasTLS" .) (not (include "coffer.hasOwnCA" .)) -}}
 {{ include "coffer.scheme" . }}://{{ include (empty $toLeader | ternary "coffer.fullname" "coffer.leaderService") . }}.{{ include "coffer.namespace" . }}.svc:{{ .Values.server.service.port }}
 {{- end }}
 {{- end }}

@@ -82,19 +82,6 @@ would compete for the same pods and resources, so a second release leaves them t
 {{/* Whether Services distinguish the leader from the standbys. */}}
 {{- define "coffer.showsLeader" }}{{ if include "coffer.isCluster" . }}{{ include "coffer.labelsItself" . }}{{ end }}{{ end }}
 
-{{/* Whether the pods issue their own certificates. */}}
-{{- define "coffer.hasOwnCA" }}{{ if and (include "coffer.hasPreset" .) .Values.preset.tls (not (include "coffer.isDrill" .)) }}true{{ end }}{{ end }}
-
-{{- define "coffer.hasTLS" }}{{ if or (not .Values.global.tlsDisable) (include "coffer.hasOwnCA" .) }}true{{ end }}{{ end }}
-
-{{- define "coffer.scheme" }}{{ if include "coffer.hasTLS" . }}https{{ else }}http{{ end }}{{ end }}
-
-{{/* The Secret with `ca.crt` for clients. Unless the pods issue their certificates, it has the server's, too. */}}
-{{- define "coffer.tlsSecret" -}}
-{{- if include "coffer.hasOwnCA" . }}{{ include "coffer.fullname" . }}-ca
-{{- else if not .Values.global.tlsDisable }}{{ .Values.server.tls.secretName }}{{ end }}
-{{- end }}
-
 {{/* The image of a part, which completes that of the server. Only Coffer's image has the commands of its own parts. */}}
 {{- define "coffer.image" -}}
 {{- $image := .root.Values.server.image }}

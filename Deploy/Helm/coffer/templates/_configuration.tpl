@@ -23,25 +23,36 @@ service_registration "kubernetes" {}
 {{- end }}
 {{ end }}
 
-{{- define "coffer.configuration" -}}
+{{/* The configuration of the values, before it is rendered as a template. */}}
+{{- define "coffer.ownConfiguration" -}}
 {{- $server := .Values.server }}
 {{- $given := $server.standalone.config }}
-{{- if include "coffer.isCluster" . }}
-{{- if not $server.ha.raft.enabled }}
+{{- if include "coffer.isCluster" . }}{{ $given = $server.ha.raft.config | default $server.ha.config }}{{ end }}
+{{- toJson (dict "given" $given) }}
+{{- end }}
+
+{{- define "coffer.hasOwnConfiguration" }}{{ if (include "coffer.ownConfiguration" . | fromJson).given }}true{{ end }}{{ end }}
+
+{{- define "coffer.configuration" -}}
+{{- if and (include "coffer.isCluster" .) (not .Values.server.ha.raft.enabled) }}
 {{- fail "server.ha needs server.ha.raft.enabled=true: Coffer has no other storage for several nodes" }}
 {{- end }}
-{{- $given = $server.ha.raft.config | default $server.ha.config }}
-{{- end }}
+{{- $given := (include "coffer.ownConfiguration" . | fromJson).given }}
 {{- if not $given }}
-{{- if and (not .Values.global.tlsDisable) (not (include "coffer.tlsSecret" .)) }}
-{{- fail "global.tlsDisable=false needs server.tls.secretName, the Secret with tls.crt, tls.key and ca.crt, or a configuration of your own" }}
-{{- end }}
 {{- include "coffer.defaultConfiguration" . }}
 {{- else if kindIs "string" $given }}
-{{- tpl $given . }}
+{{- include "coffer.render" (dict "root" . "text" $given) }}
 {{- else }}
 {{- toPrettyJson $given }}
 {{- end }}
+{{- end }}
+
+{{- define "coffer.extraConfiguration" }}{{ include "coffer.render" (dict "root" . "text" .Values.server.extraConfig) }}{{ end }}
+
+{{/* A template of the values: {root, text}. Those for Vault's chart read global.tlsDisable, which can be unset here. */}}
+{{- define "coffer.render" -}}
+{{- $global := set (omit .root.Values.global "tlsDisable") "tlsDisable" (empty (include "coffer.hasTLS" .root)) }}
+{{- tpl .text (set (omit .root "Values") "Values" (set (omit .root.Values "global") "global" $global)) }}
 {{- end }}
 
 {{/* A text of HCL. Its strings stay, which can contain the marks of comments. */}}
@@ -51,7 +62,7 @@ service_registration "kubernetes" {}
 
 {{/* Whether the values have a seal. */}}
 {{- define "coffer.hasOwnSeal" -}}
-{{- $given := print (include "coffer.configuration" .) "\n" (tpl .Values.server.extraConfig .) }}
+{{- $given := print (include "coffer.configuration" .) "\n" (include "coffer.extraConfiguration" .) }}
 {{- if regexMatch `(?m)^\s*seal\s+["\w]|"seal"\s*:` $given | or (hasKey .Values.server.extraEnvironmentVars "VAULT_SEAL_TYPE") }}true{{ end }}
 {{- end }}
 
@@ -64,7 +75,7 @@ not reach a pod of the former one. */}}
 {{/* The files of the ConfigMap. */}}
 {{- define "coffer.configurationFiles" -}}
 {{- $text := include "coffer.configuration" . }}
-{{- $extra := tpl .Values.server.extraConfig . }}
+{{- $extra := include "coffer.extraConfiguration" . }}
 {{- range $word := list "HOST_IP" "POD_IP" "HOSTNAME" "API_ADDR" "TRANSIT_ADDR" "RAFT_ADDR" }}
 {{- if regexMatch (printf "(?m)^[^#\n]*\\b%s\\b" $word) (print $text "\n" $extra) }}
 {{- fail (printf "this chart does not replace the word %s in the server's configuration. Remove api_addr and cluster_addr, which it sets, and write other addresses out" $word) }}
@@ -79,6 +90,15 @@ extra.{{ hasPrefix "{" (trim .) | ternary "json" "hcl" }}: |
 {{- if include "coffer.hasPreset" . }}
 preset.hcl: |
   {{- include "coffer.preset.stanzas" . | trim | nindent 2 }}
+{{- else }}
+{{- if include "coffer.hasOwnCA" . }}
+certificate.hcl: |
+  {{- include "coffer.managedCertificate" . | nindent 2 }}
+{{- end }}
+{{- if include "coffer.hasAuditDevice" . }}
+audit.hcl: |
+  {{- include "coffer.auditDevice" . | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- if .Values.server.plugins }}
 plugins.hcl: |

@@ -35,12 +35,18 @@ Unseal each pod after each start:
 For a command line, open a shell in a pod, and run "coffer login" there:
 
     {{ $exec }} sh
-{{- if .Values.server.auditStorage.enabled }}
-
-Record all requests on the volume for audit logs:
-
-    coffer audit enable file file_path={{ .Values.server.auditStorage.mountPath }}/audit.log
 {{- end }}
+{{- end }}
+
+{{- define "coffer.notes.certificate" }}
+
+Clients that this chart does not set up need the certificate of its CA:
+
+    kubectl -n {{ include "coffer.namespace" . }} get secret {{ include "coffer.tlsSecret" . }} -o jsonpath='{.data.ca\.crt}' | base64 -d > ca.crt
+{{- if and (eq (toString (.Values.server.httproute).enabled) "true") (not (include "coffer.hasBackendPolicies" .)) }}
+
+WARNING: The Gateway must connect with TLS, and the cluster has no BackendTLSPolicy in gateway.networking.k8s.io/v1.
+Set that up as your Gateway's manual says.
 {{- end }}
 {{- end }}
 

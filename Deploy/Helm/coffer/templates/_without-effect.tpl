@@ -9,7 +9,6 @@
 - injector.metrics
 - injector.podDisruptionBudget
 - injector.readinessProbe
-- injector.securityContext
 - injector.service
 - injector.serviceAccount
 - injector.startupProbe
@@ -43,13 +42,48 @@
 {{- toJson $found }}
 {{- end }}
 
+{{- define "coffer.globalKeys" }}enabled namespace imagePullSecrets tlsDisable externalVaultAddr clusterDomain openshift{{ end }}
+
+{{/* The Levenshtein distance of a list of two texts. */}}
+{{- define "coffer.editDistance" -}}
+{{- $second := splitList "" (last .) }}
+{{- $row := until (add1 (len $second) | int) }}
+{{- range $i, $a := splitList "" (first .) }}
+{{- $next := list (add1 $i) }}
+{{- range $j, $b := $second }}
+{{- $replaced := add (index $row $j) (eq $a $b | ternary 0 1) }}
+{{- $next = append $next (min $replaced (add1 (last $next)) (add1 (index $row (add1 $j)))) }}
+{{- end }}
+{{- $row = $next }}
+{{- end }}
+{{- last $row }}
+{{- end }}
+
+{{/* Refuses values that look like a restriction, and would be none. The schema cannot refuse unknown keys of `global`,
+which other charts share. So in a subchart, only the two keys count that no other chart has. */}}
+{{- define "coffer.checkIneffectiveValues" -}}
+{{- $known := include "coffer.globalKeys" . | splitList " " }}
+{{- $meant := contains "/charts/" .Template.BasePath | ternary (list "tlsDisable" "externalVaultAddr") $known }}
+{{- if kindIs "bool" .Values.global.tlsDisable }}{{ $meant = without $meant "tlsDisable" }}{{ end }}
+{{- range $key := keys .Values.global | sortAlpha }}
+{{- range has $key $known | ternary list $meant }}
+{{- if le (include "coffer.editDistance" (list (lower $key) (lower .)) | int) 2 }}
+{{- fail (printf "global.%s is unknown: did you mean global.%s?" $key .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $ui := .Values.server.ui }}
+{{- if kindIs "map" $ui }}{{ $ui = $ui.enabled }}{{ end }}
+{{- if eq (toString $ui) "false" }}
+{{- fail "server.ui does not turn the web interface off. Remove it, and put `ui = false` into server.extraConfig" }}
+{{- end }}
+{{- end }}
+
 {{- define "coffer.notes.withoutEffect" }}
 {{- $found := include "coffer.keysWithValue" (dict "root" . "keys" "coffer.keysWithoutEffect") | fromJsonArray }}
-{{- /* Also if it is false, because the web interface stays on. */}}
 {{- if hasKey .Values.server "ui" }}{{ $found = append $found "server.ui" }}{{ end }}
-{{- /* The schema cannot refuse a misspelled key here, because other charts share `global`. */}}
-{{- range omit .Values.global "enabled" "namespace" "imagePullSecrets" "tlsDisable" "externalVaultAddr" "clusterDomain" "openshift" | keys }}
-{{- $found = append $found (print "global." .) }}
+{{- range keys .Values.global }}
+{{- if not (has . (include "coffer.globalKeys" $ | splitList " ")) }}{{ $found = append $found (print "global." .) }}{{ end }}
 {{- end }}
 {{- if hasSuffix "hashicorp/vault-k8s" ((.Values.injector.image).repository | default "") }}{{ $found = append $found "injector.image" }}{{ end }}
 {{- with $found }}

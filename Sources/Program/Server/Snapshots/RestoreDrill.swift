@@ -8,7 +8,6 @@ extension ServerPlan {
   /// passwords of databases, and delete snapshots.
   mutating func beDrill() {
     settings.isDrill = true
-    certificate = nil
     dataFolder = nil
     snapshotStorages = []
     nodeSocket = nil

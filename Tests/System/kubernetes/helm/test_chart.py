@@ -196,9 +196,7 @@ def test_the_configuration_is_valid(binary, api_server, helm, tmp_path, name):
 
 
 def test_a_drill_is_one_pod_with_only_the_saved_secret(helm):
-    values = (
-        "--set=preset.tls=true,preset.snapshots.bucket=b,preset.snapshots.secretName=keys,server.restore.drill=true"
-    )
+    values = "--set=preset.snapshots.bucket=b,preset.snapshots.secretName=keys,server.restore.drill=true"
     objects = helm.render_alone(PRESET, values)
     (server,) = (each for (kind, _, _), each in objects.items() if kind in ("StatefulSet", "Deployment"))
     container = container_of(server)
@@ -226,7 +224,7 @@ def test_a_restore_knows_all_pods_and_has_its_own_keys(helm):
         found = container_of(helm.render(*words)["StatefulSet", "coffer", "coffer"])
         return found["args"], {each["name"]: each.get("value") or each["valueFrom"] for each in found["env"]}
 
-    pods = [f"http://coffer-{number}.coffer-internal:8200" for number in range(3)]
+    pods = [f"https://coffer-{number}.coffer-internal:8200" for number in range(3)]
     arguments, variables = container(values("restore"))
     assert "-restore=s3://backups/lab/a.snap" in arguments
     assert variables["COFFER_RESTORE_PODS"] == ",".join(pods)
@@ -269,8 +267,9 @@ def test_the_operator_is_the_one_that_the_program_prints(helm, printed, settings
     operator = [f"--set=operator.{setting}" for setting in ("enabled=true", *settings.split())]
     chart = helm.render("--set=injector.enabled=false", *operator)
     hosts = [service + domain for service in ("coffer", "coffer-internal") for domain in DOMAINS]
-    addresses = [f"-address=http://{host}:8200" for host in dict.fromkeys(["coffer.coffer.svc", *hosts])]
-    program = printed(*addresses, "-default-address=http://coffer.coffer.svc:8200", *flags.split())
+    addresses = [f"-address=https://{host}:8200" for host in dict.fromkeys(["coffer.coffer.svc", *hosts])]
+    default = ["-default-address=https://coffer.coffer.svc:8200", "-default-ca-secret=coffer-ca"]
+    program = printed(*addresses, *default, *flags.split())
     assert operator_and_injector(chart) == operator_and_injector(program)
 
 
@@ -336,9 +335,7 @@ def test_the_storage_path_must_be_on_a_volume(helm, tmp_path):
 
 
 def test_traefik_trusts_the_certificate_of_the_preset(helm):
-    objects = helm.render_alone(
-        PRESET, "--set=preset.tls=true,server.ingress.enabled=true", "--api-versions=traefik.io/v1alpha1"
-    )
+    objects = helm.render_alone(PRESET, "--set=server.ingress.enabled=true", "--api-versions=traefik.io/v1alpha1")
     assert objects["ServersTransport", "coffer", "coffer"]["spec"] == {
         "serverName": "coffer.coffer.svc",
         "rootCAsSecrets": ["coffer-ca"],
@@ -606,7 +603,14 @@ def test_the_server_stops_before_it_is_killed(helm, settings, timeout):
     [
         ("server.ha.replica=3", "'replica' not allowed"),
         ("server.dataStorage.size=10GB", "/server/dataStorage/size"),
-        ("global.tlsDisable=false", "needs server.tls.secretName"),
+        ("global.tlsdisable=false", "global.tlsdisable is unknown: did you mean global.tlsDisable?"),
+        ("global.tls_disabled=false", "did you mean global.tlsDisable?"),
+        ("global.externalVaultAdr=https://a", "did you mean global.externalVaultAddr?"),
+        ("global.enable=false", "did you mean global.enabled?"),
+        ("server.ui.enabled=false", "`ui = false`"),
+        ("server.ui=false", "`ui = false`"),
+        ("injector.securityContext.runAsUser=5", "'runAsUser' not allowed"),
+        ("global.tlsDisable=false,server.image.repository=hashicorp/vault,server.image.tag=2.0.4", "cannot issue"),
         ('server.standalone.config=api_addr="http://POD_IP:8200"', "does not replace the word POD_IP"),
         ("server.ha.enabled=true,server.ha.raft.enabled=false", "no other storage"),
         ("operator.enabled=true,operator.namespaces={shop}", "needs operator.serve"),

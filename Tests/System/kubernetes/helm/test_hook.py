@@ -133,7 +133,7 @@ def test_a_mistake_is_refused_with_its_value_and_line(chart, values, message):
 @pytest.mark.parametrize(
     "values",
     [
-        {"preset": {**PRESET, "tls": True, "snapshots": {"bucket": "b", "secretName": "later", "secretVersion": 2}}},
+        {"preset": {**PRESET, "snapshots": {"bucket": "b", "secretName": "later", "secretVersion": 2}}},
         {"preset": PRESET, "notifications": {"secretName": "later"}, "server": {"metrics": {"enabled": True}}},
         {"preset": PRESET, "server": {"restore": DRILL}},
         {
@@ -217,6 +217,48 @@ def test_each_switch_skips_only_its_own_check(chart, install):
     assert chart.check("pre-rollback", preset=PRESET, server=typo)[0] == 2
     drill = {"restore": DRILL, "upgradeWithoutMajority": True, "upgradeCheck": {"settings": False}}
     assert "is for a second installation" in chart.check(preset=PRESET, server=drill)[1]
+
+
+PLAIN, SECURE = {"global": {"tlsDisable": True}}, {"global": {"tlsDisable": False}}
+OWN = {"server": {"standalone": {"config": RAFT + LISTENER}}}
+UNCHECKED = {"server": {"upgradeWithoutMajority": True, "upgradeCheck": {"settings": False}}}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "advice"),
+    [
+        (PLAIN, {}, "global.tlsDisable=true"),
+        (PLAIN, UNCHECKED, "global.tlsDisable=true"),
+        ({"preset": {**PRESET, "tls": False}}, {"preset": PRESET}, "preset.tls=false"),
+        (OWN | SECURE, OWN, "To keep TLS, set global.tlsDisable=false"),
+        (PLAIN, PLAIN, None),
+        (PLAIN, SECURE, None),
+        ({}, {}, None),
+        (OWN, OWN, None),
+    ],
+)
+def test_without_lookup_the_scheme_changes_only_if_the_values_choose(chart, install, before, after, advice):
+    install("", **before)
+    status, log = chart.check(**after)
+    assert (status == 2 and advice in log) if advice else status == 0, log
+
+
+def test_pods_without_their_stateful_set_keep_their_scheme_but_a_rollback_may_change_it(chart, install):
+    install("ready", **PLAIN)
+    assert chart.check("pre-rollback")[0] == 0
+    chart.cluster.kubectl("-n", "coffer", "delete", "statefulset", "coffer")
+    assert chart.check()[0] == 2
+
+
+def test_an_image_that_cannot_check_the_scheme_asks_for_the_value(chart, install, tmp_path):
+    older = tmp_path / "older"
+    older.write_text(f'#!/bin/sh\ncase "$*" in *-help) echo -drill ;; *) exec {chart.binary} "$@" ;; esac')
+    older.chmod(0o755)
+    assert chart.check("pre-install", binary=older)[0] == 0
+    install("", **PLAIN)
+    status, log = chart.check(binary=older)
+    assert status == 2 and "Set global.tlsDisable" in log, log
+    assert chart.check(binary=older, **PLAIN)[0] == 0
 
 
 def test_a_drill_may_replace_a_drill(chart, install):

@@ -111,6 +111,7 @@ def test_the_folder_gets_only_the_programs_also_when_the_pod_starts_again(object
 @pytest.mark.parametrize("path", ["/typo", "/bin"])
 def test_a_missing_file_stops_the_pod_and_the_hook_names_it(render, node, path):
     objects = render(
+        {"global": {"tlsDisable": False}},
         plugins=[{**SHOP, "files": {"a": path, "b": "/shop"}}, NEXT],
         upgradeCheck={"settings": False},
         upgradeWithoutMajority=True,

@@ -77,6 +77,7 @@ def test_lost_volumes_lose_no_confirmed_write(cluster, image, namespace, minio):
     coffer.kubectl("create secret generic seal-key --from-literal=key=" + base64.b64encode(os.urandom(32)).decode())
     values = Path(__file__).with_name("rolling-update.yaml")
     release = ["coffer", ROOT / "Deploy/Helm/coffer", f"--values={values}", "--set=server.image.tag=volumes"]
+    release.append("--set=global.tlsDisable=true")
     coffer.helm("install", *release)
     coffer.await_server()
     coffer.token = json.loads(coffer.vault("operator init -format=json"))["root_token"]

@@ -1,4 +1,4 @@
-"""The chart's default installation serves the loads of the benchmark within the memory that it requests.
+"""The chart's installation without TLS serves the loads of the benchmark within the memory that it requests.
 
 With `-s`, the test shows the anonymous memory after each load.
 """
@@ -32,6 +32,7 @@ def test_the_server_stays_within_256_mebibytes(image, namespace, tmp_path):
     coffer = namespace("limit")
     repository, tag = image.rsplit(":", 1)
     values = f"server.image.repository={repository},server.image.tag={tag},server.resources.limits.memory=256Mi"
+    values += ",global.tlsDisable=true,server.auditDevice=false"
     coffer.helm("install", "coffer", ROOT / "Deploy/Helm/coffer", f"--set={values}")
     coffer.await_server()
     coffer.initialize()

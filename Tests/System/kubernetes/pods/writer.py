@@ -13,8 +13,9 @@ from harness.waiting import eventually
 class Writer:
     """Writes twenty secrets a second to `kv/`, inside a `with` statement."""
 
-    def __init__(self, coffer, after=0):
+    def __init__(self, coffer, after=0, timeout=2):
         """The names of the secrets are the numbers after `after`."""
+        self.timeout = timeout
         self.host, self.token = coffer.field("service/coffer", ".spec.clusterIP"), coffer.token
         # The time of each confirmation, by the secret's name.
         self.confirmed, self.attempts = {}, after
@@ -29,7 +30,7 @@ class Writer:
         self.thread.join()
 
     def call(self, method, path, body=None):
-        with contextlib.closing(http.client.HTTPConnection(self.host, 8200, timeout=2)) as service:
+        with contextlib.closing(http.client.HTTPConnection(self.host, 8200, timeout=self.timeout)) as service:
             service.request(method, "/v1/" + path, body, {"X-Vault-Token": self.token})
             response = service.getresponse()
             return response.status, response.read()

@@ -48,7 +48,7 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
       securityContext:
-        {{- include "coffer.podSecurity" . | nindent 8 }}
+        {{- include "coffer.injector.security" (dict "root" . "defaults" "coffer.podSecurity" "given" ($injector.securityContext).pod) | nindent 8 }}
       {{- with include "coffer.scheduling" (dict "root" . "values" $injector) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
@@ -126,5 +126,15 @@ spec:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           securityContext:
-            {{- include "coffer.containerSecurity" . | nindent 12 }}
+            {{- include "coffer.injector.security" (dict "root" . "defaults" "coffer.containerSecurity" "given" ($injector.securityContext).container) | nindent 12 }}
+{{- end }}
+
+{{/* The fields of the template `defaults`, and over them those of the value `given`. */}}
+{{- define "coffer.injector.security" -}}
+{{- $context := include .defaults .root | fromYaml }}
+{{- with .given }}
+{{- $given := include "coffer.yaml" (dict "root" $.root "value" .) | fromYaml }}
+{{- range $key, $value := $given }}{{ $_ := set $context $key $value }}{{ end }}
+{{- end }}
+{{- toYaml $context }}
 {{- end }}

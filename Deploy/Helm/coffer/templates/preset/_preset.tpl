@@ -71,24 +71,17 @@ initialize {
   permission "kubernetes" { config_map = "{{ include "coffer.preset.permission" . }}" }
 }
 {{- if include "coffer.hasOwnCA" . }}
-{{- $hosts := list }}
-{{- range $service := list "" "-active" "-standby" "-internal" "-ui" }}
-{{- $host := printf "%s%s.%s.svc" (include "coffer.fullname" $) $service (include "coffer.namespace" $) }}
-{{- $hosts = concat $hosts (list (splitList "." $host | first) (trimSuffix ".svc" $host) $host (print $host "." ($.Values.global.clusterDomain | default "cluster.local"))) }}
-{{- end }}
 
-managed_certificate {
-  folder           = "/vault/tls"
-  authority_secret = "{{ include "coffer.tlsSecret" . }}"
-  names            = {{ append $hosts (printf "*.%s-internal" (include "coffer.fullname" .)) | toJson }}
-}
+{{ include "coffer.managedCertificate" . }}
 {{- end }}
+{{- if ne (toString .Values.server.auditDevice) "false" }}
 
 audit "file" "preset" {
   options {
     file_path = "{{ $storage.enabled | ternary (print $storage.mountPath "/audit.log") "stdout" }}"
   }
 }
+{{- end }}
 {{- if $storage.enabled }}
 audit_files { {{- with $preset.auditRetention }} delete_after = {{ quote . }} {{ end -}} }
 {{- end }}

@@ -35,9 +35,8 @@ data:
 {{- $hasKey := include "coffer.preset.hasKey" . }}
 {{- $secrets := list }}
 {{- if $hasKey }}{{ $secrets = append $secrets (include "coffer.preset.keySecret" .) }}{{ end }}
-{{- if include "coffer.hasOwnCA" . }}{{ $secrets = concat $secrets (list (include "coffer.tlsSecret" .) (print (include "coffer.tlsSecret" .) "-key")) }}{{ end }}
 {{- if $secrets }}
-# Creates the key of the seal, and the certificate authority.
+# Creates the key of the seal.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [create]

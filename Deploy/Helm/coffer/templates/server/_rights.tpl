@@ -1,3 +1,14 @@
+{{- define "coffer.server.rulesForCertificate" -}}
+# Creates the certificate authority. RBAC cannot limit creating to some names.
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [create]
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: [{{ include "coffer.tlsSecret" . }}, {{ include "coffer.tlsSecret" . }}-key]
+  verbs: [get]
+{{- end }}
+
 {{/* What `sys/kubernetes/status` reads. Secrets and ConfigMaps are not among it. */}}
 {{- define "coffer.server.rulesForStatus" -}}
 # Finds the workloads that get secrets, and the causes of failures.

@@ -34,6 +34,21 @@ run_if_known -checksum kubernetes check-upgrade -namespace={{ $namespace }} -nod
 {{- end }}
 {{- end }}
 
+{{/* The shell's commands that keep a server from changing its scheme unasked, where `lookup` could not. An image that
+cannot check this must not let it pass, so with one, every server that is not a drill stops the upgrade. */}}
+{{- define "coffer.upgradeCheck.schemeScript" -}}
+{{- if not (or (include "coffer.chosenScheme" .) (include "coffer.installedScheme" .) (include "coffer.isDrill" .)) }}
+{{- $check := printf "coffer kubernetes check-upgrade -namespace=%s -without-majority" (include "coffer.namespace" .) }}
+case $(coffer kubernetes check-upgrade -help 2>&1) in
+  *-scheme*) {{ $check }} -scheme={{ include "coffer.scheme" . }} {{ include "coffer.fullname" . }} > /dev/null ;;
+  *) {{ $check }} -drill {{ include "coffer.fullname" . }} > /dev/null 2>&1 || {
+    echo "This image cannot tell whether the server uses TLS. Set global.tlsDisable to true if it does not, or else to false."
+    exit 2
+  } ;;
+esac
+{{- end }}
+{{- end }}
+
 {{/* The input of `coffer operator diagnose -chart-settings`, as JSON. Each text has the name of its value, and the same
 lines, so that an error can name both. */}}
 {{- define "coffer.upgradeCheck.settings" -}}
@@ -42,9 +57,9 @@ lines, so that an error can name both. */}}
 {{- $main := "server.standalone.config" }}
 {{- if include "coffer.isCluster" . }}{{ $main = empty $server.ha.raft.config | ternary "server.ha.config" "server.ha.raft.config" }}{{ end }}
 {{- $files := list (dict "value" $main "text" (include "coffer.configuration" .)) }}
-{{- $files = append $files (dict "value" "server.extraConfig" "text" (tpl $server.extraConfig .)) }}
+{{- $files = append $files (dict "value" "server.extraConfig" "text" (include "coffer.extraConfiguration" .)) }}
 {{- $generated := include "coffer.configurationFiles" . | fromYaml }}
-{{- range $file, $value := dict "metrics.hcl" "server.metrics" "notifications.hcl" "notifications" "plugins.hcl" "server.plugins" "preset.hcl" "preset" }}
+{{- range $file, $value := dict "audit.hcl" "server.auditDevice" "certificate.hcl" "server.tls" "metrics.hcl" "server.metrics" "notifications.hcl" "notifications" "plugins.hcl" "server.plugins" "preset.hcl" "preset" }}
 {{- with get $generated $file }}{{ $files = append $files (dict "value" $value "text" .) }}{{ end }}
 {{- end }}
 {{- if include "coffer.hasPreset" . }}

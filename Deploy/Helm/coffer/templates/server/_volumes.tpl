@@ -64,7 +64,7 @@
 {{/* The folder of the server's data. Empty if the values do not show it. */}}
 {{- define "coffer.storagePath" -}}
 {{- $server := .Values.server }}
-{{- $text := print (include "coffer.configuration" .) "\n" (tpl $server.extraConfig .) | include "coffer.withoutComments" }}
+{{- $text := print (include "coffer.configuration" .) "\n" (include "coffer.extraConfiguration" .) | include "coffer.withoutComments" }}
 {{- $pattern := `(?is)\b(?:storage|backend)["\s:=\[{]+(raft|file)"?[\s:=\[]*\{(?:.*?\bpath"?\s*[:=]\s*"([^"]*)")?` }}
 {{- with regexFind $pattern $text }}
 {{- $path := regexReplaceAll $pattern . "${2}" }}

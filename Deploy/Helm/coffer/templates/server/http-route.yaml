@@ -1,5 +1,6 @@
 {{- if and (include "coffer.hasServer" .) (eq (toString (.Values.server.httproute).enabled) "true") }}
 {{- $route := .Values.server.httproute }}
+{{- $service := include ($route.activeService | ternary "coffer.leaderService" "coffer.fullname") . }}
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -26,7 +27,24 @@ spec:
       backendRefs:
         - group: ""
           kind: Service
-          name: {{ include ($route.activeService | ternary "coffer.leaderService" "coffer.fullname") . }}
+          name: {{ $service }}
           port: {{ .Values.server.service.port }}
           weight: 1
+{{- if and (include "coffer.hasOwnCA" .) (include "coffer.hasBackendPolicies" .) }}
+---
+# Without it, the Gateway would send plain HTTP.
+apiVersion: gateway.networking.k8s.io/v1
+kind: BackendTLSPolicy
+metadata:
+  {{- include "coffer.metadata" (dict "root" . "suffix" "-ca") | nindent 2 }}
+spec:
+  targetRefs:
+    - {group: "", kind: Service, name: {{ $service }}}
+  validation:
+    hostname: {{ include "coffer.fullname" . }}.{{ include "coffer.namespace" . }}.svc
+    caCertificateRefs:
+      - {group: "", kind: Secret, name: {{ include "coffer.tlsSecret" . }}}
 {{- end }}
+{{- end }}
+
+{{- define "coffer.hasBackendPolicies" }}{{ if .Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/BackendTLSPolicy" }}true{{ end }}{{ end }}

@@ -7,9 +7,16 @@ metadata:
     {{- with $ingress.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-  {{- with $ingress.annotations }}
+  {{- $annotations := "" }}
+  {{- with $ingress.annotations }}{{ $annotations = include "coffer.yaml" (dict "root" $ "value" .) }}{{ end }}
+  {{- /* ingress-nginx does not go by the name of the Service's port. */}}
+  {{- $protocol := "nginx.ingress.kubernetes.io/backend-protocol" }}
+  {{- if and (include "coffer.hasOwnCA" .) (not (contains $protocol $annotations)) }}
+  {{- $annotations = set ($annotations | fromYaml) $protocol "HTTPS" | toYaml }}
+  {{- end }}
+  {{- with $annotations }}
   annotations:
-    {{- include "coffer.yaml" (dict "root" $ "value" .) | nindent 4 }}
+    {{- . | nindent 4 }}
   {{- end }}
 spec:
   {{- with $ingress.ingressClassName }}

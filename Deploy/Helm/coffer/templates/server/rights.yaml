@@ -42,6 +42,11 @@ subjects:
   "account" $account "namespace" "" "rules" (include "coffer.server.rulesForStatus" .)) }}
 ---
 {{- end }}
+{{- if include "coffer.hasOwnCA" . }}
+{{ include "coffer.role" (dict "root" . "name" (print (include "coffer.fullname" .) "-certificate")
+  "account" $account "namespace" $namespace "rules" (include "coffer.server.rulesForCertificate" .)) }}
+---
+{{- end }}
 {{- if include "coffer.labelsItself" . }}
 # Labels the server's own pods, so that Services find the leader. `coffer doctor` checks the Services.
 apiVersion: rbac.authorization.k8s.io/v1

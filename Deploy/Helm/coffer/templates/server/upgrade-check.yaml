@@ -2,7 +2,7 @@
 {{- $namespace := include "coffer.namespace" . }}
 {{- $name := print (include "coffer.fullname" . | trunc 39 | trimSuffix "-") "-upgrade-check" }}
 {{- $clusterScript := include "coffer.upgradeCheck.clusterScript" . }}
-{{- $script := $clusterScript }}
+{{- $script := print (include "coffer.upgradeCheck.schemeScript" .) $clusterScript }}
 {{- $settings := "" }}
 {{- if include "coffer.checksSettings" . }}
 {{- $settings = include "coffer.upgradeCheck.settings" . }}

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The space that a log may use with `max_space_percent`.
 ///
 /// It is a share of what the log has and what is free, not of the volume's size. So the log gives way to other data on

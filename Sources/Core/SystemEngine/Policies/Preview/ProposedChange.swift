@@ -274,7 +274,8 @@ struct ProposedChange {
 
   private mutating func attach(to holder: PolicyHolder, _ data: JSONObject?) {
     guard let data else {
-      attachments[holder.path.lowercased()] = []
+      // As for a new role, the rules of `default` would bury the rest.
+      attachments[holder.path.lowercased()] = holder.policies.filter { $0 == "default" }
       return
     }
     let listed = ["token_policies", "policies", "value"].lazy.compactMap { Self.list($0, in: data) }.first

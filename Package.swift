@@ -448,7 +448,10 @@ let cli = Folder(
       tests: ["CheckoutFixture"]),
     Module(
       "EmergencyCommands",
-      imports: ["AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies", "KVRotation"]),
+      imports: [
+        "AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies", "KubernetesClient", "KVRotation",
+        "Reconciliation", "WorkloadStatus",
+      ]),
     Module(
       "EventCommands",
       imports: [

@@ -18,7 +18,8 @@ struct AppManifestsCommand: Command {
 
         $ coffer app manifests billing values.yaml > billing.yaml
 
-    It cannot see your workloads. "coffer kubernetes check" tells whether those of -restart exist.
+    When a Secret changes, the operator restarts the workloads whose pods have taken it at their start.
+    Name others with -restart. "coffer kubernetes check" tells whether those exist.
 
     With -delivery=injector, it prints the ServiceAccount, and the annotations with which an agent
     writes the secrets into files in /vault/secrets.
@@ -34,10 +35,12 @@ struct AppManifestsCommand: Command {
   private let restart = Flag<[String]>(
     "restart",
     """
-    A workload that the operator restarts when a Secret changes, as KIND/NAME: a Deployment, StatefulSet, DaemonSet or \
+    A further workload that the operator restarts when a Secret changes, as KIND/NAME: a Deployment, StatefulSet, DaemonSet or \
     argo.Rollout. A name alone is a Deployment. Repeatable.
     """)
-  var flags: [any AnyFlag] { [ConfigurationFolder.variable, delivery, namespace, account, restart] }
+  private let restartsOutdated = Flag<Bool>(
+    "restart-outdated", default: true, "Let the operator restart the workloads whose pods have old values.")
+  var flags: [any AnyFlag] { [ConfigurationFolder.variable, delivery, namespace, account, restart, restartsOutdated] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let usesOperator = call[delivery] == "operator"
@@ -52,13 +55,10 @@ struct AppManifestsCommand: Command {
       if !workloads.contains(workload) { workloads.append(workload) }
     }
     let manifests = try manifests(call)
-    if usesOperator, manifests.hasLease, workloads.isEmpty {
-      call.warn(
-        "The database login ends after a day at the latest, and environment variables do not change in a running pod. "
-          + "Name its workload with -restart=KIND/NAME.")
-    }
     for namespace in manifests.namespaces {
-      let resources = usesOperator ? manifests.resources(in: namespace, restarting: workloads) : []
+      let resources =
+        usesOperator
+        ? manifests.resources(in: namespace, restarting: workloads, restartsOutdated: call[restartsOutdated]) : []
       for object in [manifests.serviceAccount(in: namespace)] + resources {
         call.environment.writeOutput(Array(("---\n" + YAMLWriter.text(object)).utf8))
       }

@@ -341,7 +341,7 @@ extension ProblemKind {
         end: "the resource no longer fails")
     case .deadCredential:
       ProblemDefinition(
-        .warning, [.acceptedTogether], group: "delivery", summary: "a pod still has a credential whose lease has ended",
+        .warning, [.acceptedTogether], group: "delivery", summary: "a pod still has a secret that no longer works",
         remedy: "replace the pods that `coffer kubernetes status` names", runbook: "a-pod-with-a-dead-credential",
         end: "no pod has an ended lease of the resource any more")
     case .restartFailed:

@@ -134,6 +134,10 @@ package final class OperatorSimulation {
         return written(type, try cluster.patch(type, name, changes, subresource: subresource))
       case .list(let type, let namespace, _):
         return .objects(cluster.objects(type).filter { $0.name.namespace == namespace })
+      case .listConsumers(let secret): return .consumers(try cluster.consumers(of: secret))
+      case .evict(let pod):
+        try cluster.evict(pod)
+        return .done
       case .delete(let type, let name, let uid, _):
         try cluster.delete(type, name, uid: uid)
         controller.delete(type, name, uid: uid)

@@ -27,6 +27,8 @@ extension SimulatedCluster: KubernetesAPI {
     _ type: ResourceType, _ name: ObjectName, uid: String, resourceVersion: String
   ) throws(KubernetesError) { try delete(type, name, uid: uid) }
 
+  package func evict(_ pod: KubernetesObject) throws(KubernetesError) { try delete(.pod, pod.name, uid: pod.uid) }
+
   package func token(
     _ account: ObjectName, audiences: [String], lifetime: TimeSpan
   ) throws(KubernetesError) -> AccountToken {

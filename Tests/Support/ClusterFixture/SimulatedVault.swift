@@ -20,6 +20,8 @@ package final class SimulatedVault: @unchecked Sendable {
   package private(set) var logins = 0
   package private(set) var certificates = 0
   private var secrets: StringMap<(version: Int64, fields: JSONObject)> = [:]
+  private var destroyed: StringMap<[Int64]> = [:]
+  private var revokedSerials: StringSet = []
   private var leases: StringMap<Lease> = [:]
   private var tokens: StringMap<String> = [:]
   private var count = 0
@@ -32,6 +34,10 @@ package final class SimulatedVault: @unchecked Sendable {
   }
 
   package func delete(_ path: String) { secrets[path] = nil }
+
+  package func destroy(_ path: String, version: Int64) { destroyed[path, default: []].append(version) }
+
+  package func revoke(serial: String) { revokedSerials.insert(serial) }
 
   package func fields(_ path: String) -> JSONObject? { secrets[path]?.fields }
 
@@ -90,7 +96,8 @@ package final class SimulatedVault: @unchecked Sendable {
     case _ where request.path.hasPrefix("postgres/static-creds/"):
       // The fields that a test wrote, with the time until the next full hour.
       guard var data = secrets[request.path]?.fields else { throw Self.missing(request) }
-      data["last_vault_rotation"] = .string(Timestamp(seconds: now.seconds - now.seconds % 3600).rfc3339)
+      data["last_vault_rotation"] =
+        data["last_vault_rotation"] ?? .string(Timestamp(seconds: now.seconds - now.seconds % 3600).rfc3339)
       data["rotation_period"] = 3600
       data["ttl"] = .int(3600 - now.seconds % 3600)
       return ServerResponse(status: 200, json: ["data": .object(data)], tokenID: token)
@@ -100,6 +107,14 @@ package final class SimulatedVault: @unchecked Sendable {
       return ServerResponse(status: 200, json: ["data": ["value": .string("\(count)")]], tokenID: token)
     case _ where request.path.hasPrefix("pki/roles/"):
       return ServerResponse(status: 200, json: ["data": ["generate_lease": false]], tokenID: token)
+    case _ where request.path.after(prefix: "pki/cert/").map({ revokedSerials.contains(String($0)) }) == true:
+      return ServerResponse(status: 200, json: ["data": ["revocation_time": .int(now.seconds)]], tokenID: token)
+    case _ where request.acceptsDeletedVersion:
+      let version = request.query.first.flatMap { Int64($0.value) } ?? 0
+      let metadata: JSONObject = [
+        "version": .int(version), "destroyed": .bool(destroyed[request.path]?.contains(version) == true),
+      ]
+      return ServerResponse(status: 200, json: ["data": ["metadata": .object(metadata)]], tokenID: token)
     case _ where request.path.hasPrefix("pki/issue/"):
       certificates += 1
       return ServerResponse(

@@ -128,15 +128,18 @@ package struct ApplicationManifests {
 
   // MARK: For the operator
 
-  /// Whether the pods get a login that ends.
-  package var hasLease: Bool { sources.contains(where: \.isDatabase) }
-
-  /// - Parameter workloads: restart when a Secret changes.
-  package func resources(in namespace: String, restarting workloads: [RestartedWorkload]) -> [JSONValue] {
+  /// - Parameters:
+  ///   - workloads: restart when a Secret changes.
+  ///   - restartsOutdated: so do all others whose pods have the old values.
+  package func resources(
+    in namespace: String, restarting workloads: [RestartedWorkload], restartsOutdated: Bool
+  ) -> [JSONValue] {
     func resource(_ kind: JSONValue, _ name: JSONValue, _ spec: JSONObject) -> JSONValue {
-      [
-        "apiVersion": "secrets.hashicorp.com/v1beta1", "kind": kind,
-        "metadata": ["name": name, "namespace": .string(namespace)], "spec": .object(spec),
+      var metadata: JSONObject = ["name": name, "namespace": .string(namespace)]
+      if restartsOutdated, kind != "VaultAuth" { metadata["annotations"] = ["coffer.dev/rollout-restart": "true"] }
+      return [
+        "apiVersion": "secrets.hashicorp.com/v1beta1", "kind": kind, "metadata": .object(metadata),
+        "spec": .object(spec),
       ]
     }
     var login: JSONObject = [

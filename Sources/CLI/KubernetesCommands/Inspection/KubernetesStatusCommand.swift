@@ -3,6 +3,7 @@ internal import HTTPClient
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 internal import WorkloadStatus
 
 /// `coffer kubernetes status`: shows what delivers secrets in a cluster, and who gets a secret.
@@ -11,16 +12,20 @@ struct KubernetesStatusCommand: Command {
   private static let kubeconfig = Flag<String>("kubeconfig", "The kubeconfig file. By default, as for kubectl.")
   private static let context = Flag<String>("context", "The context in the kubeconfig file.")
 
+  private static let loginKinds: StringSet = ["VaultAuth", "VaultConnection", "SecretStore", "ClusterSecretStore"]
+
   let words = ["kubernetes", "status"]
   let synopsis = "List the resources and pods that get secrets, or those that get one secret"
   let usage = "[PATH]"
   let details = """
     Lists the resources of the operator and the pods with an agent: their state, their age, their
     paths on the server, and the workloads that get these. Below the table is the cause for each one
-    that is not ready, and the exit status is then 2. It also names those whose watch is down.
+    that is not ready, and the exit status is then 2. It also names the pods that have started with
+    older values, and the resources whose watch is down. The table leaves out logins and stores that
+    are ready.
 
-    A resource is not ready here, whatever its own condition says, if a pod still has one of its ended
-    leases, or if a rollout restart has failed. Its state is Unknown while no operator runs.
+    A resource is not ready here, whatever its own condition says, if a pod still has a value that no
+    longer works, or if a rollout restart has failed. Its state is Unknown while no operator runs.
 
     With a path, it lists the workloads that get this secret. A folder ends with a slash.
 
@@ -56,7 +61,8 @@ struct KubernetesStatusCommand: Command {
   private func show(_ entries: [StatusEntry], now: Timestamp, _ output: Output) {
     guard output.isTable else { return output.structured(.array(entries.map(\.json))) }
     if entries.isEmpty { return output.line("There are no resources of the operator, and no pods with an agent.") }
-    let rows = entries.map { entry in
+    let shown = entries.filter { !Self.loginKinds.contains($0.kind) || $0.state != .ready || !$0.cause.isEmpty }
+    let rows = (shown.isEmpty ? entries : shown).map { entry in
       [
         entry.name.namespace, "\(entry.kind)/\(entry.name.name)", entry.state.rawValue,
         entry.created.map { Self.age(now - $0) } ?? "",
@@ -65,11 +71,22 @@ struct KubernetesStatusCommand: Command {
       ].map(PlainText.oneLine)
     }
     output.line(Table.text(header: ["Namespace", "Object", "State", "Age", "Secrets", "Workloads"], rows: rows))
-    for entry in entries {
-      for text in [entry.cause] + entry.deadCredentials.map(\.text) where !text.isEmpty {
-        output.line("\n" + PlainText.oneLine("\(entry.kind) \(entry.name): \(text)"))
-      }
+    let causes = entries.flatMap { entry in
+      ([entry.cause] + entry.outdatedPods.map(\.text)).filter { !$0.isEmpty }.map { (entry: entry, text: $0) }
     }
+    // During an outage, all resources have the same cause.
+    let sharing = StringMap(grouping: causes) { Self.withoutRequest($0.text, of: $0.entry) }
+    for text in causes.map({ Self.withoutRequest($0.text, of: $0.entry) }).withoutDuplicates() {
+      guard let all = sharing[text], let first = all.first else { continue }
+      let names =
+        all.prefix(3).map { "\($0.entry.kind) \($0.entry.name)" } + (all.count > 3 ? ["\(all.count - 3) more"] : [])
+      output.line("\n" + PlainText.oneLine("\(names.joined(separator: ", ")): \(all.count > 1 ? text : first.text)"))
+    }
+  }
+
+  /// An error names the path of its request, which the table has already.
+  private static func withoutRequest(_ cause: String, of entry: StatusEntry) -> String {
+    entry.secrets.paths.reduce(cause) { $0.replacing("/v1/" + $1, with: "/v1/…") }
   }
 
   private func show(_ users: [SecretUser], of path: String, _ output: Output) {

@@ -40,6 +40,12 @@ struct OperatorRights {
         group: "apps", resources: ["daemonsets", "deployments", "statefulsets"], verbs: ["get", "patch"]),
       AccessRule(
         reason: "The same for Argo Rollouts.", group: "argoproj.io", resources: ["rollouts"], verbs: ["get", "patch"]),
+      AccessRule(
+        reason: "Finds the pods that have an old value, or lack their agent.", group: "", resources: ["pods"],
+        verbs: ["list"]),
+      AccessRule(
+        reason: "Evicts an unready pod of a StatefulSet that has a dead credential, and pods without their agent.",
+        group: "", resources: ["pods/eviction"], verbs: ["create"]),
     ]
     if servesVSO {
       rules += watchedResources(.vso, isNamespaced: true)
@@ -50,18 +56,13 @@ struct OperatorRights {
           reason: "Restarts workloads whose agents got a changed secret. The right covers every change to them.",
           group: "apps", resources: ["daemonsets", "deployments", "statefulsets"], verbs: Self.read + ["patch"]),
         AccessRule(reason: "Checks the logins of agents.", group: "batch", resources: ["jobs"], verbs: Self.read),
-        AccessRule(
-          reason: "Reports at pods that no role admits them, or that they have no agent.", group: "",
-          resources: ["pods"], verbs: ["list"]),
       ]
     }
     if replacesMissingAgents {
       rules += [
         AccessRule(
           reason: "Tries in a dry run whether a new pod would get an agent. RBAC cannot limit this right to dry runs.",
-          group: "", resources: ["pods"], verbs: ["create"]),
-        AccessRule(
-          reason: "Evicts pods that have no agent.", group: "", resources: ["pods/eviction"], verbs: ["create"]),
+          group: "", resources: ["pods"], verbs: ["create"])
       ]
     }
     if servesESO {

@@ -38,6 +38,10 @@ package protocol KubernetesAPI: Sendable {
     _ type: ResourceType, _ name: ObjectName, uid: String, resourceVersion: String
   ) throws(KubernetesError)
 
+  /// Asks the Eviction API to delete this pod.
+  /// - Throws: an error with status 429 if a PodDisruptionBudget does not allow it now.
+  func evict(_ pod: KubernetesObject) throws(KubernetesError)
+
   /// A new token for a ServiceAccount (TokenRequest). Without audiences, the API server itself accepts it.
   func token(
     _ account: ObjectName, audiences: [String], lifetime: TimeSpan

@@ -15,8 +15,6 @@ extension APIServerClient {
     return KubernetesObject(try perform(call).objectValue ?? [:])
   }
 
-  /// Asks the Eviction API to delete this pod. The API server refuses with status 429 if a PodDisruptionBudget does not
-  /// allow it now.
   package func evict(_ pod: KubernetesObject) throws(KubernetesError) {
     let path = try ResourceType.pod.path(pod.name, subresource: "eviction")
     _ = try perform(

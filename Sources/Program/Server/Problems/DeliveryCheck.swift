@@ -2,6 +2,7 @@ internal import HTTPClientAPI
 internal import Kernel
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 internal import ServerProblems
 internal import WorkloadStatus
 
@@ -64,7 +65,7 @@ final class DeliveryCheck: Sendable {
       return problem
     }
     let dead = report.withDeadCredentials.map {
-      Self.problem(.deadCredential, $0, "has a new lease", cause: DeadCredential.summary(of: $0.deadCredentials))
+      Self.problem(.deadCredential, $0, "has a new secret", cause: OutdatedPod.summary(of: $0.deadPods))
     }
     let unrestarted = report.unrestarted.map {
       Self.problem(.restartFailed, $0, "has a new secret", cause: $0.restartFailure ?? "")

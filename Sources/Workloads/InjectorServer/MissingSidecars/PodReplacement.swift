@@ -5,7 +5,6 @@ internal import Primitives
 package protocol PodReplacement: Sendable {
   /// What the API server would store, after all webhooks. Creates nothing.
   func dryRun(creating pod: KubernetesObject) throws(KubernetesError) -> KubernetesObject
-  /// Asks the Eviction API to delete this pod.
-  /// - Throws: an error with status 429 if the budget does not allow it now.
+  /// See `KubernetesAPI.evict`.
   func evict(_ pod: KubernetesObject) throws(KubernetesError)
 }

@@ -26,11 +26,14 @@ struct RestartCheck {
   }
 
   func findings(for resource: KubernetesObject) -> [ManifestFinding] {
-    let targets = DeclaredRestarts(of: resource).targets
-    var warnings = targets.filter { !workloads.map(\.target).contains($0) }.map { target in
-      let other = workloads.first { $0.target.name == target.name }.map { ", but \($0.target.reference)" }
-      return "the manifests have no \(target.reference) to restart\(other ?? "")"
-    }
+    let restarts = DeclaredRestarts(of: resource)
+    let targets = restarts.targets
+    var warnings =
+      (restarts.hint.map { [$0] } ?? [])
+      + targets.filter { !workloads.map(\.target).contains($0) }.map { target in
+        let other = workloads.first { $0.target.name == target.name }.map { ", but \($0.target.reference)" }
+        return "the manifests have no \(target.reference) to restart\(other ?? "")"
+      }
     warnings += workloads.filter {
       targets.contains($0.target) && $0.object.spec["updateStrategy"]?["type"] == "OnDelete"
     }
@@ -41,7 +44,8 @@ struct RestartCheck {
         ? "the annotation \(ExternalSecret.restartAnnotation)" : "rolloutRestartTargets"
       for (target, workload) in workloads where target.name.namespace == resource.name.namespace {
         guard !targets.contains(target), !Self.hasReloader(workload, for: secret),
-          !PodSecretUse(.object(workload.spec)).containers(startingWith: secret).isEmpty
+          !restarts.findsTargets || RestartTarget.isManagedByOthers(workload),
+          !PodSecretUse(.object(workload.spec)).keysAtStart(of: secret).isEmpty
         else { continue }
         warnings.append(
           "\(target.reference) reads the login in the Secret \(secret) only at its start, and nothing restarts it "

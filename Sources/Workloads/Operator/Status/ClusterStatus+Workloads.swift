@@ -7,16 +7,18 @@ internal import Reconciliation
 /// GitOps tools would otherwise stall on the commit that repairs a workload.
 extension ClusterStatus {
   /// - Parameter pods: nil without the right to list them.
-  mutating func addDeadCredentials(pods: [KubernetesObject]?, now: Timestamp) {
+  mutating func addOutdatedPods(pods: [KubernetesObject]?, now: Timestamp) {
     let byNamespace = StringMap(grouping: pods ?? []) { $0.name.namespace }
-    for (index, entry) in entries.enumerated() where !entry.endedLeases(now: now).isEmpty {
-      entries[index].deadCredentials = entry.deadCredentials(in: byNamespace[entry.name.namespace] ?? [], now: now)
+    for (index, entry) in entries.enumerated() where !entry.replacedValues.all.isEmpty {
+      entries[index].outdatedPods = (byNamespace[entry.name.namespace] ?? []).compactMap {
+        entry.outdated($0, now: now)
+      }
       guard entry.state == .ready else { continue }
-      if pods == nil {
+      if pods == nil, !entry.endedValues(now: now).isEmpty {
         entries[index].state = .unknown
         entries[index].cause =
-          "it is unknown whether a pod still has one of its ended leases: that needs the right to list pods"
-      } else if !entries[index].deadCredentials.isEmpty {
+          "it is unknown whether a pod still has one of its dead values: that needs the right to list pods"
+      } else if !entries[index].deadPods.isEmpty {
         entries[index].state = .notReady
       }
     }
@@ -32,6 +34,8 @@ extension ClusterStatus {
       if let failure = entry.restartFailure {
         entries[index].state = .notReady
         entries[index].cause = failure
+      } else if let hint = entry.restarts.hint {
+        entries[index].cause = hint
       } else if let target = missing.first, entry.cause.isEmpty {
         entries[index].cause =
           "its restart target \(target.reference) does not exist, or is of a kind that cannot be restarted"

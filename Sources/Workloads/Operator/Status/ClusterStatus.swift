@@ -50,7 +50,7 @@ package struct ClusterStatus {
     try addAgentProblems(now: now)
     try addRefusedPods(of: withAgents)
     addRestartProblems(existing: existing)
-    addDeadCredentials(pods: pods, now: now)
+    addOutdatedPods(pods: pods, now: now)
     let operators = entries.isEmpty ? [] : try readOperators(home: operatorNamespace, now: now, pause: pause)
     try addUnattended(pods: namespace == nil ? pods ?? [] : nil, operators: operators)
     entries.sort { $0.name.namespace < $1.name.namespace }
@@ -66,6 +66,11 @@ package struct ClusterStatus {
   /// The workloads that get a secret, or those below a folder.
   /// - Parameter path: as for `kv get` or `read`. A folder ends with `/`.
   package func users(of path: String) -> [SecretUser] { users { $0.place(of: path) } }
+
+  /// The resources that put this secret into a Secret.
+  package func resources(delivering path: String) -> [StatusEntry] {
+    entries.filter { $0.target != nil && $0.secrets.place(of: path) != nil }
+  }
 
   /// For the server, which need not guess how one secret can be spelled.
   package func users(ofExactly spellings: [String]) -> [SecretUser] { users { $0.place(among: spellings) } }

@@ -11,6 +11,10 @@ package struct DeclaredRestarts: Sendable {
   package let targets: [RestartTarget]
   /// Why the workloads were not restarted for the last change of the Secret.
   package let failure: String?
+  /// Whether it also restarts the workloads of outdated pods.
+  package let findsTargets: Bool
+  /// Why a restart does not finish, or why the annotation for restarts has no effect.
+  package let hint: String?
 
   package init(of resource: KubernetesObject) {
     let isExternal = resource.kind == ResourceType.externalSecret.kind
@@ -18,6 +22,11 @@ package struct DeclaredRestarts: Sendable {
     let message =
       isExternal
       ? ExternalSecret.restartMessage(of: resource) : resource.condition(RolloutRestart.conditionType)?.message ?? ""
-    failure = !targets.isEmpty && RolloutRestart.isFailure(message) ? message : nil
+    findsTargets = RolloutRestart.findsTargets(of: resource)
+    failure = (findsTargets || !targets.isEmpty) && RolloutRestart.isFailure(message) ? message : nil
+    let isMisspelt = resource.annotations[RolloutRestart.annotation].map { Bool(go: $0) == nil } ?? false
+    hint =
+      isMisspelt
+      ? "the annotation \(RolloutRestart.annotation) must be \"true\" or \"false\"" : RolloutRestart.obstacle(message)
   }
 }

@@ -10,9 +10,9 @@ package struct DeliveryReport: Sendable {
   package var failing: [StatusEntry] = []
   /// The resources whose last restart has failed.
   package var unrestarted: [StatusEntry] = []
-  /// The resources with `deadCredentials`.
+  /// The resources with `deadPods`.
   package var withDeadCredentials: [StatusEntry] = []
-  /// False if the pods of a resource with ended leases could not be listed.
+  /// False if the pods of a resource with dead values could not be listed.
   package var knowsPods: Bool = true
   /// As `NAMESPACE/NAME`. Nil unless all kinds of resources could be listed.
   package var frozenSecrets: [String]?
@@ -25,8 +25,10 @@ package struct DeliveryReport: Sendable {
 
 /// Compares each look at the operator's resources and Lease with the one before.
 package struct DeliveryObserver: Sendable {
-  /// After a revocation, the restart needs a moment.
+  /// How long a pod may have a dead value before that is a problem.
   private static let restartTime: TimeSpan = .seconds(15)
+  /// The same after the change of the Secret, if a rollout can replace the pod.
+  private static let rolloutTime: TimeSpan = .minutes(3)
   /// A cluster can have many pods, so they are listed rarely, unless resources wait for one.
   private static let podInterval: TimeSpan = .minutes(5)
 
@@ -36,8 +38,8 @@ package struct DeliveryObserver: Sendable {
   private var wereReady: StringSet = []
   /// By namespace.
   private var renewals: StringMap<Timestamp> = [:]
-  /// By the uid of a resource, its ended leases that no pod has. No pod can get them again, so it needs no further look.
-  private var unusedLeases: StringMap<[ReplacedLease]> = [:]
+  /// By the uid of a resource, its dead values that no pod has. No pod can get them again, so it needs no further look.
+  private var unusedValues: StringMap<[ReplacedValue]> = [:]
 
   package init() {}
 
@@ -57,7 +59,7 @@ package struct DeliveryObserver: Sendable {
     }
     wereReady = StringSet(entries.filter { $0.state == .ready || wereReady.contains($0.uid) }.map(\.uid))
     report.unrestarted = entries.filter { $0.restartFailure != nil }
-    try addDeadCredentials(of: entries, to: &report, api, endedBy: now - Self.restartTime)
+    try addDeadCredentials(of: entries, to: &report, api, now: now)
     if status.forbidden.isEmpty {
       report.frozenSecrets = entries.filter { $0.state == .frozen }.map {
         "\($0.name.namespace)/\($0.target ?? $0.name.name)"
@@ -83,15 +85,17 @@ package struct DeliveryObserver: Sendable {
   }
 
   private mutating func addDeadCredentials(
-    of entries: [StatusEntry], to report: inout DeliveryReport, _ api: any KubernetesAPI, endedBy time: Timestamp
+    of entries: [StatusEntry], to report: inout DeliveryReport, _ api: any KubernetesAPI, now: Timestamp
   ) throws(KubernetesError) {
     let existing = StringSet(entries.map(\.uid))
-    unusedLeases = unusedLeases.filter { existing.contains($0.key) }
-    let open = entries.filter { $0.endedLeases(now: time) != unusedLeases[$0.uid] ?? [] }
+    let time = now - Self.restartTime
+    unusedValues = unusedValues.filter { existing.contains($0.key) }
+    let open = entries.filter {
+      !$0.endedValues(now: time).isEmpty && $0.endedValues(now: time) != unusedValues[$0.uid]
+    }
     for (namespace, entries) in StringMap(grouping: open, by: \.name.namespace) {
       let pods = try unlessForbidden { () throws(KubernetesError) in
-        try api.list(.pod, namespace: namespace) { pod in
-          entries.contains { !$0.deadCredentials(in: [pod], now: time).isEmpty }
+        try api.list(.pod, namespace: namespace) { pod in entries.contains { $0.outdated(pod, now: time)?.dead != nil }
         }
       }
       guard let pods else {
@@ -99,9 +103,10 @@ package struct DeliveryObserver: Sendable {
         return
       }
       for var entry in entries {
-        entry.deadCredentials = entry.deadCredentials(in: pods, now: time)
-        unusedLeases[entry.uid] = entry.deadCredentials.isEmpty ? entry.endedLeases(now: time) : nil
-        if !entry.deadCredentials.isEmpty { report.withDeadCredentials.append(entry) }
+        let dead = pods.compactMap { entry.outdated($0, now: time) }.filter { $0.dead != nil }
+        unusedValues[entry.uid] = dead.isEmpty ? entry.endedValues(now: time) : nil
+        entry.outdatedPods = dead.filter { !$0.pod.hasController || $0.dead?.time ?? now <= now - Self.rolloutTime }
+        if !entry.outdatedPods.isEmpty { report.withDeadCredentials.append(entry) }
       }
     }
   }

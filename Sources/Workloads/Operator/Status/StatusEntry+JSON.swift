@@ -5,24 +5,27 @@ internal import Reconciliation
 
 extension StatusEntry {
   package var json: JSONValue {
-    let causes = [cause, DeadCredential.summary(of: deadCredentials)].filter { !$0.isEmpty }
+    let causes = [cause, OutdatedPod.summary(of: deadPods + outdatedPods.filter { $0.dead == nil })].filter {
+      !$0.isEmpty
+    }
     return [
       "kind": .string(kind), "namespace": .string(name.namespace), "name": .string(name.name),
       "state": .string(state.rawValue), "cause": .string(causes.joined(separator: "; ")),
       "created": created.map { .string($0.rfc3339) } ?? .null, "paths": .strings(secrets.paths),
       "paths_are_complete": .bool(secrets.isComplete), "secret": .string(target ?? ""),
       "workloads": .strings(workloads), "watch_is_down": .bool(isWatchDown),
-      "dead_credentials": .array(deadCredentials.map(\.json)),
+      "dead_credentials": .array(deadPods.map(\.json)),
+      "outdated_pods": .array(outdatedPods.filter { $0.dead == nil }.map(\.json)),
       "roles": .array(roles.map { ["mount": .string($0.mount), "name": .string($0.name)] }),
     ]
   }
 }
 
-extension DeadCredential {
+extension OutdatedPod {
   var json: JSONValue {
     [
-      "pod": .string(pod.name), "container": .string(container), "ended": .string(end.rfc3339),
-      "command": .string(command),
+      "pod": .string(pod.name.name), "container": .string(container),
+      "ended": dead?.end.map { .string($0.rfc3339) } ?? .null, "command": .string(command),
     ]
   }
 }

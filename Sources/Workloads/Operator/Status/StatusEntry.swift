@@ -1,7 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 package import Primitives
-internal import Reconciliation
+package import Reconciliation
 
 /// A resource of the operator, a pod with an agent, or a workload that cannot get such a pod.
 package struct StatusEntry: Sendable {
@@ -42,9 +42,10 @@ package struct StatusEntry: Sendable {
   /// That use this Secret, or that own the pod, as `Kind/name`.
   package internal(set) var workloads: [String] = []
   package internal(set) var hasAgent: Bool = false
-  package internal(set) var deadCredentials: [DeadCredential] = []
+  /// The pods that have started with older values of its Secret.
+  package internal(set) var outdatedPods: [OutdatedPod] = []
   let restarts: DeclaredRestarts
-  private let replacedLeases: ReplacedLeases
+  package let replacedValues: ReplacedValues
 
   /// Says what to do, if the workloads were not restarted for the last change of the Secret.
   package var restartFailure: String? {
@@ -62,15 +63,17 @@ package struct StatusEntry: Sendable {
     }
     isWatchDown = object.annotations[PollingReporter.annotation] != nil
     restarts = DeclaredRestarts(of: object)
-    replacedLeases = ReplacedLeases(of: object)
+    replacedValues = ReplacedValues(of: object)
   }
 
-  func endedLeases(now: Timestamp) -> [ReplacedLease] { replacedLeases.all.filter { $0.end <= now } }
+  /// The pods whose older value no longer works.
+  package var deadPods: [OutdatedPod] { outdatedPods.filter { $0.dead != nil } }
 
-  /// - Parameter pods: of its namespace.
-  func deadCredentials(in pods: [KubernetesObject], now: Timestamp) -> [DeadCredential] {
-    guard let target else { return [] }
-    return pods.compactMap { DeadCredential(in: $0, from: target, replacedLeases, now: now) }
+  func endedValues(now: Timestamp) -> [ReplacedValue] { replacedValues.all.filter { $0.hasEnded(at: now) } }
+
+  /// - Parameter pod: of its namespace.
+  func outdated(_ pod: KubernetesObject, now: Timestamp) -> OutdatedPod? {
+    target.flatMap { SecretConsumer(pod, of: $0) }.flatMap { OutdatedPod($0, replacedValues, now: now) }
   }
 }
 

@@ -1,6 +1,7 @@
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 
 /// What a pod, or the template of a workload, gets from Secrets and from its agent.
 struct Workload {
@@ -24,20 +25,9 @@ struct Workload {
       || object.status["completionTime"] != nil
     if hasEnded { return nil }
     namespace = object.name.namespace
-    name = (type == .pod ? Self.controller(of: object) : nil) ?? "\(type.kind)/\(object.name.name)"
+    name = (type == .pod ? object.controllingWorkload?.reference : nil) ?? "\(type.kind)/\(object.name.name)"
     secrets = PodSecretUse(.object(object.spec)).all
     agent = UsedSecrets(agentOf: object)
     if secrets.isEmpty, agent == nil { return nil }
-  }
-
-  private static func controller(of object: KubernetesObject) -> String? {
-    guard let owner = object.owners.first(where: { $0["controller"] == true }), let kind = owner["kind"]?.stringValue,
-      let name = owner["name"]?.stringValue
-    else { return nil }
-    // A Deployment names its ReplicaSets after itself and this label.
-    guard kind == "ReplicaSet", let hash = object.labels["pod-template-hash"], name.hasSuffix("-" + hash) else {
-      return "\(kind)/\(name)"
-    }
-    return "Deployment/" + String(decoding: name.utf8.dropLast(hash.utf8.count + 1), as: UTF8.self)
   }
 }

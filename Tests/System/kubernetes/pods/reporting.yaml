@@ -1,4 +1,4 @@
-# A StatefulSet that is ready only while its login to the database works. It borrows the node's psql.
+# A StatefulSet of two slow pods that are ready only while their login to the database works. It borrows the node's psql.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultConnection
 metadata: {name: coffer}
@@ -11,19 +11,21 @@ spec: {vaultConnectionRef: coffer, method: appRole, mount: approle, appRole: {ro
 ---
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultDynamicSecret
-metadata: {name: login}
+metadata:
+  name: login
+  annotations: {coffer.dev/rollout-restart: "true"}
 spec:
   mount: postgres
-  path: creds/reporting
+  path: CREDENTIALS
   vaultAuthRef: reporting
   destination: {name: login, create: true}
-  rolloutRestartTargets: [{kind: StatefulSet, name: reporting}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: reporting}
 spec:
   serviceName: reporting
+  replicas: 2
   selector: {matchLabels: {app: reporting}}
   template:
     metadata: {labels: {app: reporting}}
@@ -35,7 +37,9 @@ spec:
           image: localhost/pause:1
           readinessProbe:
             exec: {command: [PROGRAMS/psql, -h, 127.0.0.1, -p, "PORT", -d, postgres, -c, select 1]}
+            initialDelaySeconds: 8
             periodSeconds: 1
+            failureThreshold: 1
             timeoutSeconds: 5
           env:
             - {name: PGUSER, valueFrom: {secretKeyRef: {name: login, key: username}}}

@@ -40,12 +40,13 @@ import Testing
     #expect(fixture.requests.isEmpty)
   }
 
-  @Test func restartsWorkloadsOfAnyKindAndWarnsOfALoginWithoutOne() {
+  @Test func restartsNamedWorkloadsAndByDefaultThoseWithOutdatedPods() {
     #expect(fixture.run("app", "manifests", "-namespace=shop", "-restart=sts/db", "-restart=web", "billing", "a") == 0)
     #expect(fixture.output.contains("  - kind: StatefulSet\n    name: db\n  - kind: Deployment\n    name: web\n"))
-    #expect(!fixture.errors.contains("-restart"))
     #expect(fixture.run("app", "manifests", "billing", "a") == 0)
-    #expect(fixture.errors.contains("-restart=KIND/NAME"))
+    #expect(fixture.output.contains("  annotations:\n    coffer.dev/rollout-restart: \"true\"\n"))
+    #expect(fixture.run("app", "manifests", "-restart-outdated=false", "billing", "a") == 0)
+    #expect(!fixture.output.contains("rollout-restart"))
   }
 
   @Test func printsAResourceForEachFurtherSecret() {

@@ -123,6 +123,8 @@ final class ModelAPIServer: KubernetesAPI, WatchSource, EventSink, @unchecked Se
     try cluster.delete(type, name, uid: uid)
   }
 
+  func evict(_ pod: KubernetesObject) throws(KubernetesError) { try cluster.evict(pod) }
+
   func token(_ account: ObjectName, audiences: [String], lifetime: TimeSpan) throws(KubernetesError) -> AccountToken {
     try cluster.token(account, audiences: audiences, lifetime: lifetime)
   }

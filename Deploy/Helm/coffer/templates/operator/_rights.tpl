@@ -56,6 +56,14 @@
 - apiGroups: [argoproj.io]
   resources: [rollouts]
   verbs: [get, patch]
+# Finds the pods that have an old value, or lack their agent.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
+# Evicts an unready pod of a StatefulSet that has a dead credential, and pods without their agent.
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
 {{- if include "coffer.operator.serves" (dict "root" . "family" "vso") }}
 {{ include "coffer.operator.served" (dict "group" "secrets.hashicorp.com" "resources" (include "coffer.operator.vaultResources" . | fromYamlArray)) }}
 {{- end }}
@@ -68,19 +76,11 @@
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch]
-# Reports at pods that no role admits them, or that they have no agent.
-- apiGroups: [""]
-  resources: [pods]
-  verbs: [list]
 {{- end }}
 {{- if include "coffer.replacesMissingAgents" . }}
 # Tries in a dry run whether a new pod would get an agent. RBAC cannot limit this right to dry runs.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [create]
-# Evicts pods that have no agent.
-- apiGroups: [""]
-  resources: [pods/eviction]
   verbs: [create]
 {{- end }}
 {{- if include "coffer.operator.serves" (dict "root" . "family" "eso") }}

@@ -1,6 +1,7 @@
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import WorkloadAccess
 
 /// Decides whether an ExternalSecret must call its VaultDynamicSecret generators before its refresh interval ends.
 struct GeneratedCredentials {
@@ -8,12 +9,16 @@ struct GeneratedCredentials {
   let attempt: Attempt
   let resolver: StoreResolver
 
-  /// The request of the generator that has made a lease. Nil if that is not certain.
-  func request(thatMade lease: String) -> ServerRequest? {
+  /// The request of the generator that has made a lease or a certificate. Nil if that is not certain.
+  func request(thatMade source: ValueSource) -> ServerRequest? {
     let generators = GeneratorReader(attempt: attempt, resolver: resolver)
-    let references = resource.generators.filter(\.isForVault)
-    let requests = references.compactMap { try? generators.request($0, namespace: resource.name.namespace) }
-    let fitting = requests.filter { references.count == 1 || lease.hasPrefix($0.path.trimming("/") + "/") }
+    let namespace = resource.name.namespace
+    let references = resource.generators.compactMap { try? $0.resolved(for: namespace, attempt) }.filter(\.isForVault)
+    let fitting = references.compactMap { try? generators.request($0, namespace: namespace) }.filter { request in
+      source.kind == .lease
+        ? references.count == 1 || source.id.hasPrefix(request.path.trimming("/") + "/")
+        : CredentialPaths.issuesCertificates(request.path)
+    }
     return fitting.count == 1 ? fitting.first : nil
   }
 

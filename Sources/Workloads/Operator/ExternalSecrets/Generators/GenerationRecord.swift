@@ -9,8 +9,8 @@ struct GenerationRecord {
   let credentials: [CurrentCredential]
   /// When to replace the generated credentials, ahead of the earliest expiry. Nil if none of them expires.
   let renewal: Timestamp?
-  /// When the first lease among the credentials ends. Nil without leases, and in the records of Coffer 0.5.0.
-  let leaseEnd: Timestamp?
+  /// When each of the credentials ends, if it does, and if the record tells.
+  let ends: [Timestamp?]
   /// The keys that the ExternalSecret has written to the Secret. `hash` is the hash of these keys and their values.
   private let keys: [String]
   private let hash: String
@@ -31,7 +31,7 @@ struct GenerationRecord {
   init(_ sources: SourceReader.Result, written: SecretData, now: Timestamp) {
     credentials = sources.credentials
     renewal = Self.renewal(of: credentials, now: now)
-    leaseEnd = credentials.filter { !$0.lease.isEmpty }.compactMap(\.end).min()
+    ends = credentials.map(\.end)
     keys = written.keys.sorted(by: <)
     hash = DataHash.ofData(written)
     stored = DataHash.ofData(sources.stored)
@@ -43,7 +43,8 @@ struct GenerationRecord {
     else { return nil }
     credentials = (json["credentials"]?.arrayValue ?? []).map(CurrentCredential.init(json:))
     renewal = json.text("renewal").flatMap { Timestamp(rfc3339: $0) }
-    leaseEnd = json.text("leaseEnd").flatMap { Timestamp(rfc3339: $0) }
+    let texts = json["ends"]?.arrayValue ?? credentials.map { _ in json["leaseEnd"] ?? .null }
+    ends = texts.map { $0.stringValue.flatMap { Timestamp(rfc3339: $0) } }
     keys = json.texts("keys")
     hash = json.text("hash") ?? ""
     stored = json.text("stored") ?? ""
@@ -56,15 +57,13 @@ struct GenerationRecord {
     credentials.compactMap(\.end).min().map { now + TimeSpan(nanoseconds: ($0 - now).nanoseconds / 3 * 2) }
   }
 
-  var leases: [String] { credentials.map(\.lease).filter { !$0.isEmpty } }
-
   var text: String {
     var json: JSONObject = [
       "credentials": .array(credentials.map(\.json)), "renewal": .string(renewal?.rfc3339 ?? ""),
       "keys": .strings(keys), "hash": .string(hash), "stored": .string(stored),
       "reads": .object(JSONObject(reads.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })),
     ]
-    if let leaseEnd { json["leaseEnd"] = .string(leaseEnd.rfc3339) }
+    if ends.contains(where: { $0 != nil }) { json["ends"] = .strings(ends.map { $0?.rfc3339 ?? "" }) }
     return JSONText(json).string
   }
 

@@ -26,6 +26,8 @@ struct GeneratorReader {
     var steady: SecretData?
     /// Set if a server has made the data.
     var credential: CurrentCredential?
+    /// The complete path from which it has.
+    var path: String = ""
   }
 
   func read(
@@ -35,8 +37,10 @@ struct GeneratorReader {
     if reference.isLocal { return Result(data: try generate(reference, namespace)) }
     let (generator, access) = try find(reference, namespace)
     do throws(Interruption) {
-      let (response, credential) = try attempt.requestCredentials(Self.request(generator, access))
-      var result = Result(data: try data(of: response.json, generator), credential: credential)
+      let request = Self.request(generator, access)
+      let (response, credential) = try attempt.requestCredentials(request)
+      var result = Result(
+        data: try data(of: response.json, generator), credential: credential, path: request.completePath)
       if credential.isRepeatable {
         var steady = response.json
         steady["data"] = .object(SecretValue.steady(response.data ?? [:]))

@@ -33,6 +33,12 @@ package struct SecretContents: Sendable, Equatable {
     target == .data ? name : CompoundKey.of([target == .labels ? "label" : "annotation", name])
   }
 
+  /// The keys of the data that are these inputs, or whose templates have read one of them.
+  func keys(madeFrom inputs: [String]) -> SecretKeys {
+    let inputs = StringSet(inputs)
+    return SecretKeys(data.keys.filter { (sources[$0]?.reads ?? [$0]).contains(where: inputs.contains) })
+  }
+
   /// Without a template, the Secret gets the labels and annotations of the ExternalSecret.
   /// - Parameter isIgnored: names that deployment tools use for their own objects.
   package init(_ data: SecretData, copying owner: KubernetesObject, except isIgnored: (String) -> Bool) {

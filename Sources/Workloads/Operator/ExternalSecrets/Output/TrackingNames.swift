@@ -11,7 +11,7 @@ enum TrackingNames {
       "helm.sh/hook", "helm.sh/hook-weight", "helm.sh/hook-delete-policy", "helm.sh/hook-output-log-policy",
       "meta.helm.sh/release-name", "meta.helm.sh/release-namespace", "kustomize.toolkit.fluxcd.io/name",
       "kustomize.toolkit.fluxcd.io/namespace", "kustomize.toolkit.fluxcd.io/checksum",
-      "kubectl.kubernetes.io/last-applied-configuration",
+      "kubectl.kubernetes.io/last-applied-configuration", RolloutRestart.annotation,
     ] + ObjectChange.bookkeeping)
 
   static func contains(_ name: String) -> Bool { names.contains(name) }

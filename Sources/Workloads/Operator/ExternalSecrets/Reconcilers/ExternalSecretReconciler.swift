@@ -27,7 +27,12 @@ package struct ExternalSecretReconciler: Reconciler {
     }
     let restart = ExternalSecretRestart(resource, object, key: key, attempt)
     let outcome = try sync(resource, object, attempt)
-    do throws(Interruption) { try restart.follow() } catch {
+    let resolver = StoreResolver(attempt: attempt, selection: selection)
+    let credentials = GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
+    let isReady = (attempt.written[ObjectKey(type, object.name)] ?? object).condition("Ready")?.status == .yes
+    do throws(Interruption) {
+      try restart.follow(isWorking: isReady && outcome.hasSucceeded, request: credentials.request(thatMade:))
+    } catch {
       return ResourceStatus.outcomeWithoutStatus(error) ?? ResourceStatus.outcome(error)
     }
     return outcome

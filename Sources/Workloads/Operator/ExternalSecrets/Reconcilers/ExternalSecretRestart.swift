@@ -4,7 +4,7 @@ internal import Primitives
 package import Reconciliation
 internal import ResourceDefinitions
 
-/// Restarts the workloads that an ExternalSecret names when its Secret changes. The restart's state is in an
+/// Restarts the workloads of an ExternalSecret when its Secret changes. The restart's state is in an
 /// annotation, because the schema of the status belongs to the External Secrets Operator.
 final class ExternalSecretRestart: RestartRecord {
   private let resource: ExternalSecret
@@ -12,6 +12,8 @@ final class ExternalSecretRestart: RestartRecord {
   private let key: ContentDigestKey
   private let secret: ObjectName
   private let hashBeforeSync: String?
+  private let hasTargets: Bool
+  private let delivered: DeliveredSecret
   private var state: JSONObject
 
   /// Notes the Secret's current hash. Create this object before the sync, so that it can tell whether the data changed.
@@ -21,8 +23,10 @@ final class ExternalSecretRestart: RestartRecord {
     self.attempt = attempt
     secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
     let isFirstSync = object.status.text("refreshTime") == nil
+    hasTargets = !resource.restartTargets.isEmpty || RolloutRestart.findsTargets(of: object)
+    delivered = DeliveredSecret(resource.target.name, of: object, .externalSecret, attempt)
     hashBeforeSync =
-      resource.restartTargets.isEmpty || isFirstSync
+      !hasTargets || isFirstSync
       ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
     state = Self.state(of: object)
   }
@@ -57,12 +61,14 @@ final class ExternalSecretRestart: RestartRecord {
 
   /// Schedules a restart of the workloads if the Secret has changed, or performs one that is due. Call this method
   /// after every sync, even a failed one, because an earlier restart can still be pending.
-  func follow() throws(Interruption) {
-    if resource.restartTargets.isEmpty { return state.isEmpty ? () : try write(.null) }
+  /// - Parameters: as for `DeliveredSecret.follow`.
+  func follow(isWorking: Bool, request: (ValueSource) -> ServerRequest?) throws(Interruption) {
+    let restart = RolloutRestart(resource.restartTargets, of: delivered, record: self, attempt)
+    defer { delivered.follow(restart, isWorking: isWorking, request: request) }
+    if !hasTargets { return state.isEmpty ? () : try write(.null) }
     guard let live = try attempt.get(.secret, secret), let hash = live.annotations[SecretNames.hashAnnotation] else {
       return
     }
-    let restart = RolloutRestart(resource.restartTargets, record: self, attempt)
     let stored = state.text("data") ?? ""
     var current = digest(hash)
     if [.merge, .createOrMerge].contains(resource.target.creationPolicy) {

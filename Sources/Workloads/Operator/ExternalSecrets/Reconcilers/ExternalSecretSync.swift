@@ -122,7 +122,6 @@ struct ExternalSecretSync {
         try status.write(Delivery("SecretSynced", "secret synced", binding: binding).condition, changes)
       }
     }
-    attempt.followReplacedLeases(.externalSecret, object, request: credentials.request(thatMade:))
     if case .wait(let span?) = decide(since: last, isUnchanged: true) { attempt.lookAgain(after: span) }
     if hasUnwatchedInputs { attempt.lookAgain(after: Attempt.defaultInterval) }
     return attempt.refreshed(every: Attempt.defaultInterval)
@@ -169,7 +168,8 @@ struct ExternalSecretSync {
   {
     let result = try attempt.revokingOnFailure { () throws(Interruption) in
       do throws(Interruption) {
-        return try deliver(try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated)
+        return try deliver(
+          try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated, isIntact: isIntact)
       } catch {
         // A missing secret or field may be one that the server has lost, so check whether the Kubernetes Secret may
         // have the last copy and must be frozen (protected from overwriting).
@@ -183,7 +183,8 @@ struct ExternalSecretSync {
     try writer.deleteFormer(binding)
     if !isIntact, isUnchanged, result.hasChanged {
       attempt.reportRepairedDrift()
-      if result.hasNewCredentials, !resource.restartTargets.isEmpty { RepairLimit(attempt).count() }
+      let restarts = !resource.restartTargets.isEmpty || RolloutRestart.findsTargets(of: object)
+      if result.hasNewCredentials, restarts { RepairLimit(attempt).count() }
     }
     var status = status
     status["binding"] = ["name": .string(result.binding)]
@@ -198,7 +199,9 @@ struct ExternalSecretSync {
     return result
   }
 
-  private func deliver(_ sources: SourceReader.Result, keepsGenerated: Bool) throws(Interruption) -> Delivery {
+  private func deliver(_ sources: SourceReader.Result, keepsGenerated: Bool, isIntact: Bool) throws(Interruption)
+    -> Delivery
+  {
     let target = resource.target
     if sources.data.isEmpty {
       switch target.deletionPolicy {
@@ -248,16 +251,31 @@ struct ExternalSecretSync {
     case .create, .replace: delivery.hasChanged = true
     }
     if !delivery.binding.isEmpty {
-      attempt.memory.deliveredData = DataHash.ofData(contents.data)
+      let hash = DataHash.ofData(contents.data)
+      if attempt.memory.deliveredData == hash { attempt.noteRepairOnly() }
+      attempt.memory.deliveredData = hash
+      if delivery.hasChanged, let replaced { noteReplaced(replaced, by: sources, in: fresh) }
+      attempt.noteDelivery(isUndisturbed: isUnchanged && isIntact) { path in
+        fresh.keys(madeFrom: sources.origins.filter { $0.paths.contains(path) }.flatMap(\.keys))
+      }
       try writer.origin.confirm(writer.name)
-    }
-    if delivery.hasChanged, let replaced, let end = replaced.leaseEnd, replaced.leases != record.leases {
-      let hasSameTokens = replaced.credentials.map(\.token) == record.credentials.map(\.token)
-      attempt.noteReplaced(replaced.leases, end: end, of: object, isOnSameServer: isUnchanged || hasSameTokens)
     }
     if !delivery.hasChanged { try attempt.revokeUndelivered() }
     if delivery.hasChanged, let renewal = record.renewal { attempt.lookAgain(at: renewal) }
     return delivery
+  }
+
+  private func noteReplaced(_ record: GenerationRecord, by sources: SourceReader.Result, in contents: SecretContents) {
+    // An edit may have moved the resource, and another server would call a lease ended.
+    let isOnSameServer = isUnchanged || record.credentials.map(\.token) == sources.credentials.map(\.token)
+    let isAligned = record.credentials.count == sources.credentials.count
+    for (index, (old, end)) in zip(record.credentials, record.ends).enumerated() {
+      let (kind, id): (ValueSource.Kind, String) = old.lease.isEmpty ? (.certificate, old.serial) : (.lease, old.lease)
+      guard !id.isEmpty, !sources.credentials.contains(where: { [$0.lease, $0.serial].contains(id) }) else { continue }
+      attempt.noteReplaced(
+        ValueSource(kind, isOnSameServer ? id : ""), end: end,
+        keys: isAligned ? contents.keys(madeFrom: sources.keysOfCredentials[index]) : .all)
+    }
   }
 
   private var lastRecord: GenerationRecord? {

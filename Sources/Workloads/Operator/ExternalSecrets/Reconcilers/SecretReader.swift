@@ -8,8 +8,15 @@ final class SecretReader {
   private var responses: StringMap<JSONObject?> = [:]
   private var hasListed: Bool = false
   private var lastRequest: ServerRequest?
+  private var usedPaths: [String] = []
 
   init(_ attempt: Attempt) { self.attempt = attempt }
+
+  /// The complete paths of the responses that were used since the last call.
+  func takeUsedPaths() -> [String] {
+    defer { usedPaths = [] }
+    return usedPaths
+  }
 
   /// Nil if there is no such secret.
   func secret(_ reference: RemoteReference, _ store: StoreAccess) throws(Interruption) -> RemoteSecret? {
@@ -135,8 +142,9 @@ final class SecretReader {
   ) throws(Interruption) -> JSONObject? {
     let key = CompoundKey.of(
       [store.id, store.provider.namespace, method, path] + query.flatMap { [$0.name, $0.value] })
-    if let known = responses[key] { return known }
     var request = store.request(method, path)
+    usedPaths.append(request.completePath)
+    if let known = responses[key] { return known }
     request.query = query
     request.hasUntrustedPath = hasListed
     lastRequest = request

@@ -80,6 +80,7 @@ struct SecretWriter {
     case .create(let secret): written = try create(secret)
     case .replace(let secret):
       written = try attempt.writeSecret(named(secret), isNew: false)
+      attempt.noteChange(of: SecretKeys(changedFrom: live?.secretData ?? [:], to: secret.secretData))
       try attempt.report(ObjectEvent(reason: "Updated", message: "secret updated"))
     case .keep: written = live
     case .ignore, .awaitCreation: break

@@ -31,6 +31,10 @@ struct SourceReader {
     var irreplaceable: StringSet = []
     /// One for each generator on a server.
     var credentials: [CurrentCredential] = []
+    /// The keys that each of these generators has made.
+    var keysOfCredentials: [[String]] = []
+    /// The complete paths on the servers that keys come from.
+    var origins: [(paths: [String], keys: [String])] = []
   }
 
   /// First `dataFrom`, then `data`. Later keys replace earlier ones.
@@ -60,7 +64,11 @@ struct SourceReader {
         values = try finished(made.data)
         steady = if let data = made.steady { try finished(data) } else { values }
         let credential = made.credential
-        if let credential { result.credentials.append(credential) }
+        if let credential {
+          result.credentials.append(credential)
+          result.keysOfCredentials.append(Array(values.keys))
+          result.origins.append(([made.path], Array(values.keys)))
+        }
         for key in values.keys {
           if credential?.isIrreplaceable ?? true {
             result.irreplaceable.insert(key)
@@ -70,6 +78,7 @@ struct SourceReader {
         }
       } else {
         (values, steady) = try read(source)
+        result.origins.append((reader.takeUsedPaths(), Array(values.keys)))
         result.stored.merge(steady) { $1 }
         for key in values.keys { result.irreplaceable.remove(key) }
       }
@@ -88,6 +97,7 @@ struct SourceReader {
           to: try secret.value(entry.reference, resolver.budget), of: "\(entry.secretKey), \(entry.reference.name),")
       }
       try count(value.count)
+      result.origins.append((reader.takeUsedPaths(), [entry.secretKey]))
       result.data[entry.secretKey] = value
       result.steady[entry.secretKey] = steady
       result.stored[entry.secretKey] = steady

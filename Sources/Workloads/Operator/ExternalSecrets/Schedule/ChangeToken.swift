@@ -73,7 +73,7 @@ package struct ChangeToken {
 
   /// Naming a workload must not replace generated passwords.
   private static func isEdit(_ name: String) -> Bool {
-    !ObjectChange.isIgnored(name) && name != ExternalSecret.restartAnnotation
+    ObjectChange.asksForValue(name) && name != ExternalSecret.restartAnnotation
   }
 
   /// For a change that this operator has not seen happen. The API server tells when a program such as `kubectl annotate`

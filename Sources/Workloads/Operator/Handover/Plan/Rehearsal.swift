@@ -108,8 +108,8 @@ final class Rehearsal {
       return .object(written[key])
     case .delete(let type, let name, _, _): return write(type, name, nil)
     case .request(let request): return send(request)
-    case .list, .logIn, .probe, .readClock: return world.perform(action, object, type)
-    case .patch, .requestWithCurrentLogin, .logOut, .report, .reportAt: return .done
+    case .list, .listConsumers, .logIn, .probe, .readClock: return world.perform(action, object, type)
+    case .patch, .evict, .requestWithCurrentLogin, .logOut, .report, .reportAt: return .done
     }
   }
 

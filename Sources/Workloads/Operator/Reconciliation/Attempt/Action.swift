@@ -26,6 +26,10 @@ package enum Action: Sendable {
   case reportAt(KubernetesObject, ObjectEvent)
   /// Lists objects that are not watched.
   case list(ResourceType, namespace: String, selector: String)
+  /// Lists the pods that take keys of this Secret at their start.
+  case listConsumers(secret: ObjectName)
+  /// Asks the Eviction API, which respects disruption budgets.
+  case evict(pod: KubernetesObject)
   case readClock
 }
 
@@ -44,6 +48,7 @@ package struct ObjectEvent: Sendable, Equatable {
 package enum ActionResult: Sendable {
   case object(KubernetesObject?)
   case objects([KubernetesObject])
+  case consumers([SecretConsumer])
   case response(ServerResponse)
   case time(Timestamp)
   case done

@@ -38,6 +38,7 @@ package final class Attempt {
   /// The objects that the attempt has written, as the API server returned them.
   package private(set) var written: [ObjectKey: KubernetesObject] = [:]
 
+  var changes: SecretChangeNotes = SecretChangeNotes()
   /// Of credentials that this attempt has created, and that are surely in no Secret.
   var undelivered: [NewCredential] = []
   private let cache: (ObjectKey) -> KubernetesObject?
@@ -246,6 +247,18 @@ package final class Attempt {
     case .kubernetesError(let error): throw .kubernetes(error)
     default: return []
     }
+  }
+
+  func consumers(of secret: ObjectName) throws(Interruption) -> [SecretConsumer] {
+    let result = try perform(.listConsumers(secret: secret))
+    _ = try object(result)
+    return if case .consumers(let consumers) = result { consumers } else { [] }
+  }
+
+  func evict(_ consumer: SecretConsumer) throws(Interruption) {
+    var pod = KubernetesObject(.pod, consumer.name)
+    pod.metadata["uid"] = .string(consumer.uid)
+    _ = try object(perform(.evict(pod: pod)))
   }
 
   private func object(_ result: ActionResult) throws(Interruption) -> KubernetesObject? {

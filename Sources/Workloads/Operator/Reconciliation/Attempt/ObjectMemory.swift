@@ -86,11 +86,15 @@ package struct ObjectMemory: Sendable {
   /// The certificate in the Secret, by delivery.
   var certificates: StringMap<IssuedLeaf?> = [:]
   var hasReportedFailedCheck: Bool = false
-  /// The record of replaced leases, until the resource has it.
-  var unwrittenLeases: ReplacedLeases?
 
-  // MARK: Restarts
+  // MARK: Pods and restarts
 
+  /// The record of replaced values, until the resource has it.
+  var unwrittenValues: ReplacedValues?
+  /// The IDs of the KV versions and rotations that the Secret has, by their complete paths.
+  var deliveredSources: StringMap<String> = [:]
+  /// When to look again which of the replaced values pods still have.
+  var nextListing: Timestamp?
   /// Whether an injected workload's restart has waited for further changes.
   package var hasDelayedRestart: Bool = false
   /// What the Secret was made of at the last restart, and the restarts for it.

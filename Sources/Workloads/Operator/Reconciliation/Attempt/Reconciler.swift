@@ -35,6 +35,8 @@ package struct Outcome: Sendable, Equatable {
     return outcome
   }
 
+  package var hasSucceeded: Bool { isComplete && !hasFailed }
+
   var hasFailed: Bool {
     switch next {
     case .retry, .whenAvailable: true

@@ -75,7 +75,9 @@ extension Attempt {
   /// secrets that it reads.
   /// - Parameter response: nil if nothing is at the path.
   func noteRead(_ request: ServerRequest, _ response: ServerResponse?) {
+    if request.acceptsDeletedVersion { return }
     triggers.noteStored(request, response)
+    if let source = response.flatMap({ ValueSource(request, $0) }) { changes.reads[source.path] = (source, request) }
     // Paths below `sys/` are not subscribed to, because the server sends no events for them.
     guard triggers.readInterval != nil, request.method == "GET", !request.path.hasPrefix("sys/") else { return }
     triggers.follow(request, path: request.path)

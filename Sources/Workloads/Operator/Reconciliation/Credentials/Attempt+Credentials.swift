@@ -132,7 +132,7 @@ extension Attempt {
     return try sendUnexplained(question)
   }
 
-  private func follow(_ credential: CurrentCredential, of request: ServerRequest) {
+  func follow(_ credential: CurrentCredential, of request: ServerRequest) {
     if !credential.token.isEmpty { triggers.follow(request.login) }
     if !credential.lease.isEmpty || !credential.value.isEmpty {
       triggers.follow(request, path: request.path, lease: credential.lease)

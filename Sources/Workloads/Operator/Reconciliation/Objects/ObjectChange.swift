@@ -13,11 +13,16 @@ package enum ObjectChange {
     ] + bookkeeping
 
   /// The annotations that the operator itself writes at resources.
-  package static let bookkeeping: [String] = [restartState, PollingReporter.annotation, ReplacedLeases.annotation]
+  package static let bookkeeping: [String] = [
+    restartState, PollingReporter.annotation, ReplacedValues.annotation, ReplacedValues.leasesAnnotation,
+  ]
   package static let restartState: String = "coffer.dev/rollout-restart-state"
 
   /// True for labels and annotations that deployment tools manage. Their change never asks for a new value.
   package static func isIgnored(_ name: String) -> Bool { ignoredPrefixes.contains { name.hasPrefix($0) } }
+
+  /// Whether a change of this label or annotation asks for a new value. One that asks for restarts does not.
+  package static func asksForValue(_ name: String) -> Bool { !isIgnored(name) && name != RolloutRestart.annotation }
 
   /// Whether the status of this type has a hash of all labels and annotations, for the External Secrets Operator.
   static func hashesAllMetadata(_ type: ResourceType) -> Bool { type == .externalSecret || type == .pushSecret }

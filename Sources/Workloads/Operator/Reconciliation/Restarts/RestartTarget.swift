@@ -42,6 +42,13 @@ package struct RestartTarget: Sendable, Equatable {
     pod.annotations[annotation].flatMap { Timestamp(rfc3339: $0) }
   }
 
+  /// Whether something else manages the workload or its restarts: a controller, or Stakater's Reloader.
+  package static func isManagedByOthers(_ workload: KubernetesObject) -> Bool {
+    let ofTemplate = workload.spec["template"]?["metadata"]?["annotations"]?.objectValue?.names ?? []
+    return workload.owners.contains { $0["controller"] == true }
+      || (Array(workload.annotations.keys) + ofTemplate).contains { $0.contains("reloader.stakater.com/") }
+  }
+
   func isPaused(_ workload: KubernetesObject) -> Bool { !isArgo && workload.spec["paused"] == true }
 
   func patch(restartingAt time: Timestamp) -> KubernetesPatch {

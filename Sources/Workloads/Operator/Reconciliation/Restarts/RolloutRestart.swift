@@ -1,5 +1,5 @@
 internal import JSONText
-internal import KubernetesClient
+package import KubernetesClient
 package import Primitives
 
 /// The place, such as a status condition or an annotation, where a resource stores the state of its rollout restart.
@@ -16,8 +16,11 @@ package protocol RestartRecord: AnyObject {
 /// One write to the resource records the digest of the new data and the time of the restart. If the operator stops
 /// before that write, its successor detects the change by the digest. If it stops afterwards, the successor patches the
 /// workloads with exactly that time. So a workload restarts once for each change, and never for a failed write. A short
-/// delay combines the changes of several Secrets into one restart.
+/// delay combines the changes of several Secrets into one restart. Then the condition follows the pods, until none has
+/// the old values.
 package struct RolloutRestart {
+  /// With "true", a resource also restarts the workloads whose pods are outdated by it.
+  package static let annotation: String = "coffer.dev/rollout-restart"
   package static let conditionType = "RolloutRestart"
   package static let retryInterval = TimeSpan.seconds(10)
   /// How long a restart waits for changes of further Secrets, so that a workload restarts only once.
@@ -28,13 +31,25 @@ package struct RolloutRestart {
   private static let remainder: String = ", still owed for "
   /// The prefix of the message if a workload was not found. The time of the restart follows it.
   private static let omission: String = "not restarted at "
+  /// The prefix of the message while pods still have the old values. The time of the restart follows it.
+  private static let running: String = "restarting since "
+  private static let completion: String = "restarted at "
+  /// For how long the kubelet may report a container that has started just before the change.
+  private static let lateReports: TimeSpan = .minutes(2)
+  /// A rollout that takes longer is looked at less often.
+  private static let usualRollout: TimeSpan = .minutes(15)
 
   private let record: any RestartRecord
   private let targets: [RestartTarget]
+  private let findsTargets: Bool
+  private let secret: DeliveredSecret
   private let attempt: Attempt
 
-  package init(_ targets: [RestartTarget], record: any RestartRecord, _ attempt: Attempt) {
+  /// - Parameter targets: those that the resource names.
+  package init(_ targets: [RestartTarget], of secret: DeliveredSecret, record: any RestartRecord, _ attempt: Attempt) {
     self.targets = targets
+    findsTargets = Self.findsTargets(of: secret.resource)
+    self.secret = secret
     self.record = record
     self.attempt = attempt
   }
@@ -44,12 +59,28 @@ package struct RolloutRestart {
     message.hasPrefix(omission) || (message.hasPrefix(announcement) && message.contains(remainder))
   }
 
-  package var hasTargets: Bool { !targets.isEmpty }
+  /// What keeps a running restart from finishing, according to the message of its condition.
+  package static func obstacle(_ message: String) -> String? {
+    message.after(prefix: running).flatMap { String($0).cut(at: ": ").after }.map { String($0) }
+  }
+
+  package static func findsTargets(of resource: KubernetesObject) -> Bool {
+    resource.annotations[annotation].flatMap { Bool(go: $0) } == true
+  }
+
+  package var hasTargets: Bool { findsTargets || hasNamedTargets }
+  package var hasNamedTargets: Bool { !targets.isEmpty }
 
   /// Schedules a rollout restart after the Secret has changed. Returns the status condition to store, or nil if the
   /// resource names no workloads.
   /// - Parameter data: identifies the new data. It stands for the inputs, unless the attempt has recorded those.
   package func announce(_ data: String) throws(Interruption) -> Condition? {
+    // An operator can have stopped between the change of the Secret and the note of it.
+    if attempt.changes.time == nil, !attempt.hasRepairedDrift { attempt.noteChange(of: .all) }
+    return try schedule(data)
+  }
+
+  private func schedule(_ data: String) throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
     let now = try attempt.currentTime()
     let brake = RestartBrake(attempt: attempt, inputs: attempt.renderedInputs ?? data)
@@ -126,7 +157,17 @@ package struct RolloutRestart {
   private func perform(for workloads: [RestartTarget], at time: Timestamp) throws(Interruption) {
     var failures: [String] = []
     var stillOwed: [String] = []
-    for target in workloads {
+    var restarted: [Restarted]?
+    var obstacle = "the operator may not list pods"
+    do throws(Interruption) {
+      if let outdated = try secret.outdatedPods() { restarted = try self.restarted(of: outdated) }
+    } catch { obstacle = error.description }
+    if findsTargets, restarted == nil {
+      failures.append("the workloads of outdated pods cannot be found: \(obstacle)")
+      stillOwed.append("outdated pods")
+    }
+    let found = awaitingRestart(restarted ?? [])
+    for target in workloads + found {
       var failure: String?
       do throws(Interruption) { failure = try restart(target, time) } catch {
         failure = error.description
@@ -139,16 +180,19 @@ package struct RolloutRestart {
         ObjectEvent(isWarning: true, reason: "RolloutRestartFailed", message: "cannot restart \(text)"))
     }
     if !failures.isEmpty { attempt.lookAgain(after: stillOwed.isEmpty ? Attempt.defaultInterval : Self.retryInterval) }
-    try record.store(restart: result(time, failures, stillOwed: stillOwed))
-    guard failures.isEmpty else { return }
-    let message = "Rollout restart triggered for \(targets.count) workload(s)"
+    guard failures.isEmpty else { return try record.store(restart: failure(time, failures, stillOwed: stillOwed)) }
+    try record.store(restart: state(of: time, isFinished: restarted?.isEmpty == true))
+    if targets.isEmpty, found.isEmpty { return }
+    let message = "Rollout restart triggered for \(targets.count + found.count) workload(s)"
     try attempt.report(ObjectEvent(reason: "RolloutRestartTriggered", message: message))
   }
 
-  private func result(_ time: Timestamp, _ failures: [String], stillOwed: [String]) -> Condition {
-    if failures.isEmpty {
-      return Condition(Self.conditionType, true, reason: "RolloutRestartTriggered", "restarted at \(time.rfc3339)")
-    }
+  private func state(of time: Timestamp, isFinished: Bool, obstacle: String? = nil) -> Condition {
+    let message = (isFinished ? Self.completion : Self.running) + time.rfc3339 + (obstacle.map { ": " + $0 } ?? "")
+    return Condition(Self.conditionType, isFinished ? .yes : .unknown, reason: "RolloutRestartTriggered", message)
+  }
+
+  private func failure(_ time: Timestamp, _ failures: [String], stillOwed: [String]) -> Condition {
     let list = JSONText(.strings(stillOwed)).string
     let start =
       stillOwed.isEmpty ? Self.omission + time.rfc3339 : Self.announcement + time.rfc3339 + Self.remainder + list
@@ -172,7 +216,82 @@ package struct RolloutRestart {
 
   /// Whether a pod from before the Secret's last change may still run.
   package func progress() throws(Interruption) -> RolloutProgress {
-    guard owed == nil else { return .running }
-    return try RolloutProgress(of: targets, restart: record.restartMessage, attempt)
+    guard owed == nil, !(findsTargets && record.restartMessage.hasPrefix(Self.running)) else { return .running }
+    return try rollouts()
+  }
+
+  private func rollouts() throws(Interruption) -> RolloutProgress {
+    try RolloutProgress(of: targets, restart: time?.rfc3339 ?? "", attempt)
+  }
+
+  // MARK: Pods
+
+  private struct Restarted {
+    let target: RestartTarget
+    let workload: KubernetesObject
+    let pods: [OutdatedPod]
+  }
+
+  /// The workloads of outdated pods that the resource restarts.
+  private func restarted(of outdated: [OutdatedPod]) throws(Interruption) -> [Restarted] {
+    var all: [Restarted] = []
+    for (_, pods) in StringMap(grouping: outdated, by: { $0.pod.workload?.title ?? "" }).sorted(by: { $0.key < $1.key })
+    {
+      guard let target = pods.first?.pod.workload, let type = target.type, findsTargets || targets.contains(target),
+        let workload = try attempt.get(type, target.name),
+        targets.contains(target) || !RestartTarget.isManagedByOthers(workload)
+      else { continue }
+      all.append(Restarted(target: target, workload: workload, pods: pods))
+    }
+    return all
+  }
+
+  /// Those that the resource does not name, and that nobody has restarted since the last change that a pod has missed.
+  private func awaitingRestart(_ all: [Restarted]) -> [RestartTarget] {
+    all.filter { restarted in
+      guard !targets.contains(restarted.target) else { return false }
+      guard let last = restarted.target.lastRestart(of: restarted.workload), last <= attempt.now + Self.lateReports
+      else { return true }
+      return restarted.pods.flatMap(\.missed).contains { $0.time >= last }
+    }.map(\.target)
+  }
+
+  /// The time in the condition's message. Nil if there has been no restart, or if the brake has stopped it.
+  private var time: Timestamp? {
+    let prefixes = [Self.announcement, Self.omission, Self.running, Self.completion]
+    return prefixes.compactMap(record.restartMessage.after(prefix:)).first.flatMap {
+      Timestamp(rfc3339: String($0.prefix { $0 != "," }).cut(at: ": ").before.description)
+    }
+  }
+
+  /// Follows the pods after the workloads have been patched.
+  /// - Parameter isWorking: whether a new pod would get a value that works.
+  func follow(isWorking: Bool) throws(Interruption) {
+    let message = record.restartMessage
+    let isFailure = Self.isFailure(message)
+    guard hasTargets, message != RestartBrake.message, owed == nil || isFailure else { return }
+    let changes = secret.record.all.filter { $0.keys != nil }.map(\.time)
+    if findsTargets, owed == nil, changes.contains(where: { $0 > time ?? .init(seconds: 0) && $0 <= attempt.now }) {
+      // The annotation is newer than the change.
+      return try record.store(restart: schedule(""))
+    }
+    guard let time, isFailure || message.hasPrefix(Self.running) || secret.isListingDue else { return }
+    let outdated = try secret.outdatedPods()
+    let restarted = try restarted(of: outdated ?? [])
+    if attempt.now < time + Self.lateReports, !isFailure {
+      for target in awaitingRestart(restarted) { _ = try restart(target, time) }
+    }
+    var obstacle: String?
+    for each in restarted where isWorking && each.target.lastRestart(of: each.workload) != nil {
+      let pods = StuckPods(target: each.target, statefulSet: each.workload, secret: secret, attempt: attempt)
+      obstacle = try pods.evictNext(of: each.pods) ?? obstacle
+    }
+    let isFinished = outdated == nil ? try rollouts() != .running : restarted.isEmpty
+    if !isFinished {
+      let isSlow = attempt.now > time + Self.usualRollout
+      attempt.lookAgain(after: isSlow ? Attempt.defaultInterval : Self.retryInterval)
+    }
+    let condition = state(of: time, isFinished: isFinished, obstacle: obstacle)
+    if !isFailure, condition.message != message { try record.store(restart: condition) }
   }
 }

@@ -17,6 +17,8 @@ package struct ServerRequest: Sendable {
   package var isCheck: Bool = false
   /// It only looks for the cause of an error. So it spends no use of a limited token, and leads to no new login.
   package var isOptional = false
+  /// The metadata of a deleted or destroyed KV version is a response, although it comes with the status 404.
+  package var acceptsDeletedVersion: Bool = false
   /// The path has a name from a list, which a tenant can choose.
   package var hasUntrustedPath: Bool = false
   /// Why the request replaces a credential. The plan of a handover tells this instead of sending the request.
@@ -47,6 +49,8 @@ package struct ServerRequest: Sendable {
     if !name.isEmpty { request.namespace = name }
     return request
   }
+
+  package var completePath: String { Self.completePath(path, in: namespace) }
 
   /// A path as the root namespace names it.
   package static func completePath(_ path: String, in namespace: String) -> String {

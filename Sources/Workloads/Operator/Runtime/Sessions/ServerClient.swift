@@ -29,6 +29,7 @@ struct ServerClient: Sendable {
     var limit: WorkLimit?
     /// Asks for the state of the server, which comes without an envelope.
     var isForStatus = false
+    var acceptsDeletedVersion: Bool = false
     var pendingRequests: PendingRequests?
     /// False if a repetition after a broken connection could create or write something twice.
     var isIdempotent: Bool = true
@@ -71,6 +72,9 @@ struct ServerClient: Sendable {
       case .other where body.fitsSuccess(status: status): return Response(status: status, json: [:], bytes: 0)
       default: break
       }
+    }
+    if status == 404, call.acceptsDeletedVersion, case .envelope(let json) = body {
+      return Response(status: status, json: json, bytes: response.body.count)
     }
     var text = "\(call.method) \(Self.shown(request.url)), Code: \(status)"
     if status == 404, body.confirmsAbsence { throw .absent(text) }

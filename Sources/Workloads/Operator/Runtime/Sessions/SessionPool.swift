@@ -122,6 +122,7 @@ final class SessionPool: Sendable {
   ) throws(ServerError) -> ServerResponse {
     var call = session.call(request.method, request.path, token: token.secret, limit: limit)
     call.query = request.query
+    call.acceptsDeletedVersion = request.acceptsDeletedVersion
     call.body = request.body
     if request.hasUntrustedPath { call.headers["X-Coffer-Untrusted-Path"] = "true" }
     call.namespace = request.namespace

@@ -39,6 +39,10 @@ struct ActionPerformer: Sendable {
         return .done
       case .list(let type, let namespace, let selector):
         return .objects(try api.list(type, namespace: namespace, selector: selector).objects)
+      case .listConsumers(let secret): return .consumers(try api.consumers(of: secret))
+      case .evict(let pod):
+        try api.evict(pod)
+        return .done
       case .readClock: return .time(calendar.now())
       case .request, .logIn, .probe, .requestWithCurrentLogin, .logOut: return performOnServer(action, key, limit)
       }

@@ -1,5 +1,6 @@
 internal import JSONText
 internal import Primitives
+internal import Reconciliation
 internal import WorkloadAccess
 
 /// Filters out the parts of a Secret's data that change although the secret does not, such as version metadata and
@@ -13,5 +14,10 @@ enum StableContents {
       stable["_raw"] = JSONText(sorting: .object(SecretValue.of(raw))).bytes
     }
     return stable
+  }
+
+  static func changedKeys(from before: StringMap<[UInt8]>, to after: StringMap<[UInt8]>) -> SecretKeys {
+    let isStaticRole = after["last_vault_rotation"] != nil
+    return SecretKeys(changedFrom: of(before, isStaticRole: isStaticRole), to: of(after, isStaticRole: isStaticRole))
   }
 }

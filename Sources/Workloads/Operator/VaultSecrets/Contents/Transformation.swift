@@ -188,7 +188,7 @@ struct Transformation {
   }
 
   private static func annotations(of object: KubernetesObject) -> StringMap<String> {
-    object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) }
+    object.annotations.filter { !ObjectChange.bookkeeping.contains($0.key) && $0.key != RolloutRestart.annotation }
   }
 
   private static func map(_ object: JSONObject) -> TemplateMap {

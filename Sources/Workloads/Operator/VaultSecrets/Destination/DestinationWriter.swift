@@ -186,8 +186,10 @@ struct DestinationWriter {
       try checkMutable(live)
       try beforeChange(live.decodedData)
     }
-    if live["type"] != new["type"] { return (try recreate(live, as: fresh), .data) }
-    return (try attempt.writeSecret(new, isNew: false), hasSameData ? .metadata : .data)
+    let hasSameType = live["type"] == new["type"]
+    let written = try hasSameType ? attempt.writeSecret(new, isNew: false) : recreate(live, as: fresh)
+    attempt.noteChange(of: StableContents.changedKeys(from: live.decodedData, to: data))
+    return (written, hasSameData && hasSameType ? .metadata : .data)
   }
 
   // MARK: Secrets of the resource

@@ -148,6 +148,6 @@ struct CredentialDelivery {
 
   private var labels: String {
     let maps = [resource.object.labels, resource.object.annotations]
-    return CompoundKey.of(maps.map { texts in CompoundKey.of(map: texts.filter { !ObjectChange.isIgnored($0.key) }) })
+    return CompoundKey.of(maps.map { texts in CompoundKey.of(map: texts.filter { ObjectChange.asksForValue($0.key) }) })
   }
 }

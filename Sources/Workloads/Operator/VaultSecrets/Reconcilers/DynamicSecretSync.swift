@@ -22,6 +22,7 @@ struct DynamicSecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = Self.request(spec, try resource.login())
+    resource.issuingRequest = request
     // The other operator may have stopped before it rendered a new template.
     let keys = delivery.needsAdoption ? (try? resource.transformation().templateKeys) ?? [] : []
     try delivery.adopt(with: lease.id.isEmpty ? request.login : nil) { data in keys.allSatisfy { data[$0] != nil } }
@@ -36,7 +37,6 @@ struct DynamicSecretSync {
       try resource.succeed()
     }
     try retirement.performIfDue()
-    attempt.followReplacedLeases(resource.type, resource.object) { _ in request }
     return attempt.refreshed(every: refreshAfter ?? Attempt.defaultInterval)
   }
 
@@ -173,6 +173,7 @@ struct DynamicSecretSync {
     }
     var request = request
     if reason != .due { request.purpose = lease.id.isEmpty ? .irreplaceableValue : .foreignLease }
+    let former = try formerCredential(request, reason: reason)
     let (response, credential) = try attempt.requestCredentials(request)
     let (fields, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data else {
@@ -211,6 +212,9 @@ struct DynamicSecretSync {
       return (fields, digest)
     }
     if reason == .drift { delivery.noteRepair(hasNewCredential: !credential.isRepeatable) }
+    if reason == .drift, digest.data == delivery.stored?.data { attempt.noteRepairOnly() }
+    if let former { attempt.noteReplaced(former.source, end: former.end) }
+    attempt.noteDelivery(isUndisturbed: reason == .secretChanged)
 
     let rotation = StaticRotation(fields)
     var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
@@ -219,26 +223,36 @@ struct DynamicSecretSync {
     status["staticCredsMetaData"] = rotation?.status ?? .null
     // Without restarts, nobody knows when the pods have let go of the old lease. That of another token ends with it.
     let isRetired =
-      RolloutRestart(resource).hasTargets && reason != .leaseEnded
+      RolloutRestart(resource).hasNamedTargets && reason != .leaseEnded
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
-    let replaced = lease
-    let hasSameLogin = resource.status.object("vaultClientMeta").text("cacheKey") == request.login.id
     let expiry = Expiry.condition(for: credential)
     let renewal = hasFailedRenewal ? Condition(Self.renewalType, true, reason: "SecretRotated", "Replaced lease") : nil
     try delivery.record(
       status, [isRetired ? retirement.adding(lease.id) : nil, expiry, renewal],
       removing: expiry == nil ? Expiry.conditionType : "",
       hasChanged: !attempt.hasInheritedRendering && hasChanged(digest, from: delivered, isStaticRole: rotation != nil))
-    if !replaced.id.isEmpty {
-      attempt.noteReplaced(
-        [replaced.id], end: reason == .leaseEnded ? attempt.now : replaced.time + .seconds(replaced.duration),
-        of: resource.object, isOnSameServer: hasSameLogin)
-    }
     if credential.lease.isEmpty { remember(fields) }
     if let due, !credential.isRepeatable { attempt.lookAgain(at: due) }
     if expiry != nil, let due = try Expiry(delivery, request).renewal(spec, issued: lease.time) {
       attempt.lookAgain(at: due)
     }
+  }
+
+  /// The lease or certificate that the Secret has before its replacement.
+  private func formerCredential(_ request: ServerRequest, reason: SyncReason) throws(Interruption)
+    -> (source: ValueSource, end: Timestamp?)?
+  {
+    if !lease.id.isEmpty {
+      // An edit may have moved the resource, and another server would call the lease ended.
+      let hasSameLogin = resource.status.object("vaultClientMeta").text("cacheKey") == request.login.id
+      let end = reason == .leaseEnded ? attempt.now : lease.time + .seconds(lease.duration)
+      return (ValueSource(.lease, hasSameLogin ? lease.id : ""), end)
+    }
+    guard !delivery.isFirst, CredentialPaths.issuesCertificates(request.path),
+      let leaf = try attempt.certificate(
+        in: delivery.writer.destination.name, delivery: resource.status.text("secretMAC"))
+    else { return nil }
+    return (ValueSource(.certificate, leaf.serial), leaf.end)
   }
 
   private func hasIrreplaceableValue(_ request: ServerRequest) throws(Interruption) -> Bool {

@@ -27,6 +27,7 @@ struct PKISecretSync {
 
   func run() throws(Interruption) -> Outcome {
     let request = CertificateRequest.request(spec, try resource.login())
+    resource.issuingRequest = request
     if let reason = try reason(request) {
       if let outcome = try delivery.outcomeIfOutdated("serialNumber") { return outcome }
       try replace(request, reason: reason)
@@ -118,6 +119,10 @@ struct PKISecretSync {
       return (expiration, digest)
     }
     if reason == .drift { delivery.noteRepair(hasNewCredential: true) }
+    if !serial.isEmpty {
+      let expiry = Timestamp(seconds: resource.status["expiration"]?.int64Value ?? attempt.now.seconds)
+      attempt.noteReplaced(ValueSource(.certificate, serial), end: reason == .certificateRevoked ? attempt.now : expiry)
+    }
     try attempt.report(
       ObjectEvent(
         reason: isFirst ? "SecretSynced" : "SecretRotated", message: "Secret synced, serial \(credential.serial)"))

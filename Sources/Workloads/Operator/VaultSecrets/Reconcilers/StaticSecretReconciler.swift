@@ -58,7 +58,11 @@ package struct StaticSecretReconciler: Reconciler {
       try resource.update(["secretMAC": .string(seen)])
     }
     if resource.isEdited { try writer.deleteFormer() }
-    if change == .created || wasEdited, !resource.isEdited, known == digest { attempt.reportRepairedDrift() }
+    if change == .created || wasEdited, !resource.isEdited, known == digest {
+      attempt.reportRepairedDrift()
+      attempt.noteRepairOnly()
+    }
+    attempt.noteDelivery(isUndisturbed: !resource.isEdited)
     if change != .none { try attempt.report(ObjectEvent(reason: "SecretSynced", message: "Secret synced")) }
 
     let last = resource.status.text("secretMAC")

@@ -13,7 +13,8 @@ extension SyncedResource: RestartRecord {
 
 extension RolloutRestart {
   init(_ resource: SyncedResource) {
-    self.init(VaultResources.restartTargets(of: resource.object), record: resource, resource.attempt)
+    self.init(
+      VaultResources.restartTargets(of: resource.object), of: resource.secret, record: resource, resource.attempt)
   }
 }
 

@@ -20,6 +20,9 @@ final class SyncedResource {
   private(set) var object: KubernetesObject
   let attempt: Attempt
   let settings: VaultSecretsSettings
+  let secret: DeliveredSecret
+  /// The request with which the resource gets leases or certificates, once the sync has worked it out.
+  var issuingRequest: ServerRequest?
   /// The status fields that the resource's CRD requires, with their initial values.
   private let required: JSONObject
 
@@ -32,6 +35,7 @@ final class SyncedResource {
     self.attempt = attempt
     self.settings = settings
     self.required = required
+    secret = DeliveredSecret(Destination(object).name.name, of: object, type, attempt)
   }
 
   var spec: JSONObject { object.spec }
@@ -55,9 +59,13 @@ final class SyncedResource {
   func sync(
     failed: (Interruption) -> JSONObject = { _ in [:] }, _ body: () throws(Interruption) -> Outcome
   ) throws(Interruption) -> Outcome {
+    var isWorking = false
+    defer { secret.follow(RolloutRestart(self), isWorking: isWorking) { _ in issuingRequest } }
     do throws(Interruption) {
       try RolloutRestart(self).performIfDue()
-      return try body()
+      let outcome = try body()
+      isWorking = outcome.hasSucceeded
+      return outcome
     } catch { return try fail(frozenOr(error), status: failed(error)) }
   }
 

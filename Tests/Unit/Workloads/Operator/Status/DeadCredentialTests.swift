@@ -73,7 +73,7 @@ import WorkloadStatus
       return try #require(status.entries.first { $0.target == "login" })
     }
 
-    func deadPods() throws -> [String] { try entry().deadCredentials.map(\.pod.name) }
+    func deadPods() throws -> [String] { try entry().deadPods.map(\.pod.name.name) }
   }
 
   @Test(arguments: Kind.allCases) func aPodIsNamedOnceItsReplacedLeaseHasEnded(kind: Kind) throws {
@@ -87,7 +87,7 @@ import WorkloadStatus
     site.simulation.run(.seconds(190))
     let entry = try site.entry()
     #expect(entry.state == .notReady)
-    #expect(entry.deadCredentials.map(\.command) == ["kubectl -n shop delete pod old"])
+    #expect(entry.deadPods.map(\.command) == ["kubectl -n shop delete pod old"])
     #expect(site.cluster.object(site.type, site.name)?.condition("Ready")?.status == .yes)
     try site.cluster.delete(.pod, ObjectName(namespace: "shop", name: "old"))
     #expect(try site.entry().state == .ready)
@@ -103,7 +103,6 @@ import WorkloadStatus
     site.simulation.vault.revoke(site.lease)
     site.simulation.run(.seconds(61))
     #expect(try site.deadPods() == ["first", "second"])
-    #expect(ReplacedLeases(of: try #require(site.cluster.object(site.type, site.name))).all.count == 1)
   }
 
   @Test(arguments: Kind.allCases) func soDoesOneAfterTheReplacement(kind: Kind) throws {
@@ -151,7 +150,7 @@ import WorkloadStatus
     let variable = #"[{"name": "web", "env": [{"valueFrom": {"secretKeyRef": {"name": "login"}}}]}]"#
     try site.start("variable", #""containers": \#(variable)"#)
     try site.start("sidecar", #""initContainers": \#(variable)"#)
-    try site.start("sub-path", mounted(#", "subPath": "password""#))
+    try site.start("sub-path", mounted(#", "subPath": "username""#))
     try site.start(
       "projected", mounted(#", "subPathExpr": "$(A)""#, #""projected": {"sources": [{"secret": {"name": "login"}}]}"#))
     try site.start("updated-file", mounted(""))
@@ -164,7 +163,7 @@ import WorkloadStatus
     let restarted: JSONValue = ["vso.secrets.hashicorp.com/restartedAt": .string(site.simulation.now.rfc3339)]
     try site.start("slow-clock", metadata: ["annotations": restarted], ago: 70)
     #expect(try site.deadPods() == ["projected", "sidecar", "sub-path", "variable"])
-    #expect(try site.entry().deadCredentials.allSatisfy { $0.command.contains("replace --force") })
+    #expect(try site.entry().deadPods.allSatisfy { $0.command.contains("replace --force") })
   }
 
   @Test(arguments: [
@@ -177,7 +176,7 @@ import WorkloadStatus
     site.simulation.vault.revoke(site.lease)
     site.simulation.run(.seconds(61))
     try site.cluster.patch(
-      site.type, site.name, ["metadata": ["annotations": [ReplacedLeases.annotation: .string(annotation)]]])
+      site.type, site.name, ["metadata": ["annotations": [ReplacedValues.annotation: .string(annotation)]]])
     #expect(try site.entry().state == .ready)
   }
 
@@ -206,7 +205,7 @@ import WorkloadStatus
     site.simulation.run(.seconds(5))
     #expect(try observe().withDeadCredentials.isEmpty)
     site.simulation.run(.seconds(15))
-    for _ in 0..<2 { #expect(try observe().withDeadCredentials.flatMap(\.deadCredentials).map(\.pod.name) == ["old"]) }
+    for _ in 0..<2 { #expect(try observe().withDeadCredentials.flatMap(\.deadPods).map(\.pod.name.name) == ["old"]) }
     #expect(try observe().failing.isEmpty)
     try site.cluster.delete(.pod, ObjectName(namespace: "shop", name: "old"))
     #expect(try observe().withDeadCredentials.isEmpty)

@@ -21,8 +21,9 @@ struct EmergencyRevokeCommand: Command {
         $ coffer emergency revoke -dry-run secret/stripe
         $ coffer emergency revoke -field=key -check=./try-key secret/stripe -- ./new-key
 
-    Run it where the files of the audit device are, or name copies with -log. In a cluster, each node
-    has its own log: pass the logs of all nodes.
+    The server searches the log of its active node. In a cluster, each node has its own log: to search
+    all, name their copies with -log. If logs are missing, the command still revokes the known readers
+    and replaces the value. It lists who else could have read the secret, and exits with 2.
 
     The copies that applications declare are included, once "config apply -watch" has updated them.
 
@@ -30,7 +31,8 @@ struct EmergencyRevokeCommand: Command {
     It waits for the leases of the readers' tokens, and names the access that it could not end.
     Batch tokens cannot be revoked. Copies of the secret in files, pods and other systems remain.
     At the end, the command names the KV secrets of all namespaces whose newest version has the value.
-    The server compares them, so you do not become their reader.
+    The server compares them, so you do not become their reader. If kubectl has a cluster, it also
+    names the pods there that have started with the leaked value.
     """
   let arity = Arity.atLeast(1)
   let argumentKinds: [ArgumentKind] = [.secret]
@@ -38,7 +40,7 @@ struct EmergencyRevokeCommand: Command {
   private let mount = KVFlags.mount
   private let dryRun = Flag<Bool>("dry-run", "Only show who has read the secret and what would be revoked.")
   private let device = Flag<String>("device", "Audit device of the logs. By default the first one that writes a file.")
-  private let logs = Flag<[String]>("log", "Log file of the device. Repeatable. By default its files on this machine.")
+  private let logs = Flag<[String]>("log", "Log file to search instead of asking the server. Repeatable.")
   var flags: [any AnyFlag] { [mount, dryRun, device, logs] + ProgramVendor.flags }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -61,7 +63,6 @@ struct EmergencyRevokeCommand: Command {
     // Audit devices belong to the root, and their paths begin with the namespace.
     let root = client.inRootNamespace
     let namespace = client.addressesTenant() ? client.configuration.namespace : ""
-    let (devicePath, files) = try logFiles(call, root)
     var links = LeakedCopies(of: target, leaked, field: field, call, client)
     let places: [(path: KVPath, leaked: LeakedVersions)] =
       [(target, leaked)] + links.copies.map { ($0.path, $0.leaked) }
@@ -70,18 +71,19 @@ struct EmergencyRevokeCommand: Command {
         paths: StringSet(["data", "subkeys", "rotation-journal"].map { namespace + path.api($0) }), since: leaked.since,
         versions: field.isEmpty ? nil : leaked.numbers, ignoredRequests: leaked.requestIDs)
     }
-    for file in files {
-      try call.environment.lines(of: file) { line in
-        if case .whole(let bytes) = line { for index in readers.indices { readers[index].add(bytes) } }
-        return true
-      }
-    }
-    let tokens = try livingTokens(call, root, devicePath, readers)
+    let search =
+      call.isSet(logs)
+      ? try LogSearch(in: call[logs], device: try deviceOfLogs(call, root), for: &readers, call)
+      : LogSearch(on: root, device: call[device], for: &readers)
+    let tokens = try livingTokens(call, root, search.device, readers)
     for (index, place) in places.enumerated() {
       if index > 0 { call.print("\nIts copy \(links.copies[index - 1].link.target):") }
       show(call, readers[index], tokens, place.leaked)
     }
-    showGaps(call, root, readers[0], leaked)
+    let paths = places.map { namespace + $0.path.api("data") }
+    if call.isSet(logs) { showNodes(call, root) }
+    if !search.gaps.isEmpty { showPossibleReaders(of: paths, call, root) }
+    let unknown = search.gaps.map { PlainText.oneLine("Unknown: who else has read it, because \($0).") }
     if readers.contains(where: { $0.all.contains(where: \.isBatchToken) }) {
       call.warn("Batch tokens can read a new value, too, until they expire. Take the path out of their policies.")
     }
@@ -91,16 +93,21 @@ struct EmergencyRevokeCommand: Command {
     let values =
       leaked.value.map { [$0] }
       ?? (try? client.read(target.api("data")))?.data?["data"]?.objectValue?.members.map(\.value)
-    // Last, because it can take long.
+    var isReplaced = false
+    // Last, because they can take long.
+    defer { if isReplaced { LeakedPods(places: zip(paths, places).map { ($0, $1.leaked.newest) }).show(call) } }
     defer { showOtherPlaces(of: values, except: places.map { namespace + $0.path.address }, call, root) }
     defer { for line in leases.remainingAccess(root) { call.warn(PlainText.oneLine(line)) } }
     if call[dryRun] {
       for text in links.failures { call.warn(PlainText.oneLine(text)) }
-      return
+      if unknown.isEmpty { return }
+      throw .remote(unknown.joined(separator: "\n"))
     }
-    var left = field.isEmpty || links.sources.isEmpty ? try replace(call, client, target, leaked) : []
+    let isSource = field.isEmpty || links.sources.isEmpty
+    var left = isSource ? try replace(call, client, target, leaked) : []
+    isReplaced = isSource && call.arguments.count > 1
     if call.arguments.count > 1 { links.destroy(source: target) }
-    left += links.failures.map(PlainText.oneLine)
+    left += links.failures.map(PlainText.oneLine) + unknown
     if failures > 0 {
       left.append("\(failures) of the readers' tokens could not be revoked, and can still read the secret")
     }
@@ -136,9 +143,8 @@ struct EmergencyRevokeCommand: Command {
 
   // MARK: Logs
 
-  private func logFiles(
-    _ call: Invocation, _ client: APIClient
-  ) throws(CommandFailure) -> (device: String, files: [String]) {
+  /// The device whose hashes the files of -log have.
+  private func deviceOfLogs(_ call: Invocation, _ client: APIClient) throws(CommandFailure) -> String {
     let devices = try call.attempt("Error listing the audit devices") { () throws(APIError) in
       try client.read("sys/audit")
     }
@@ -146,21 +152,8 @@ struct EmergencyRevokeCommand: Command {
     let found = devices?.data?.members.first { member in
       wanted.map { $0 == member.name } ?? (member.value["type"]?.stringValue == "file")
     }
-    guard let found else {
-      throw .remote("There is no such audit device, so nobody can tell who has read the secret")
-    }
-    if call.isSet(logs) { return (found.name, call[logs]) }
-    let path = found.value["options"]?["file_path"]?.stringValue ?? ""
-    let slash = path.lastIndex(of: "/")
-    let folder = slash.map { String(path[...$0]) } ?? "./"
-    let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
-    let names = call.environment.files.names(folder).filter {
-      $0.hasPrefix(name) && !$0.hasSuffix("/") && !$0.hasSuffix(".deleted")
-    }
-    guard !name.isEmpty, !names.isEmpty else {
-      throw .local("The log \(path) is not on this machine. Run the command there, or pass copies with -log")
-    }
-    return (found.name, names.sorted().map { folder + $0 })
+    guard let found else { throw .remote("There is no such audit device, so the tokens in its logs cannot be found") }
+    return found.name
   }
 
   private struct LivingToken {
@@ -244,16 +237,22 @@ struct EmergencyRevokeCommand: Command {
     }
   }
 
-  /// Names nodes and times without logs, so that nobody takes the list for complete.
-  private func showGaps(
-    _ call: Invocation, _ client: APIClient, _ readers: SecretReaders, _ leaked: LeakedVersions
-  ) {
-    let created = leaked.since
-    let oldest = readers.oldestEntry
-    if oldest.map({ $0 > created }) ?? true {
-      let end = oldest.map { " to \($0.rfc3339)" } ?? ""
-      call.warn("Unknown: who has read it from \(created.rfc3339)\(end), because there are no logs of that time.")
+  /// Their tokens stay: most of them have not read the secret, and some are those of everybody else's work.
+  private func showPossibleReaders(of paths: [String], _ call: Invocation, _ client: APIClient) {
+    for path in paths {
+      do throws(APIError) {
+        var report = try client.read("sys/policies/who-can", query: [("path", path)])?.data ?? [:]
+        // Each of them has its own list.
+        report["copies"] = nil
+        let heading = "\nThese could have read \(PlainText.oneLine(path)), too. They are only listed:"
+        call.print(([heading] + HolderText.access(report)).joined(separator: "\n\n") + "\n")
+        if report["complete"] != true { call.warn("That list is incomplete.") }
+      } catch { call.warn(PlainText.oneLine("Unknown: who could have read \(path): \(error.summary)")) }
     }
+  }
+
+  /// Files do not tell which node they are from.
+  private func showNodes(_ call: Invocation, _ client: APIClient) {
     guard let cluster = try? client.read("sys/storage/raft/configuration") else { return }
     let others = (cluster.data?["config"]?["servers"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
     if others.count > 1 {

@@ -1,5 +1,3 @@
-internal import AuditSearch
-internal import JSONText
 internal import Primitives
 
 /// Who has read a secret, according to audit logs. Accessors are hashed there, so they only distinguish tokens.
@@ -23,8 +21,6 @@ struct SecretReaders {
   let ignoredRequests: StringSet
   /// By accessor. Batch tokens have none, and differ by entity and name.
   private var readers: [[ByteKey]: Reader] = [:]
-  /// The time of the oldest entry. What happened before is unknown.
-  private(set) var oldestEntry: Timestamp?
 
   init(paths: StringSet, since: Timestamp, versions: [Int64]?, ignoredRequests: StringSet) {
     self.paths = paths
@@ -36,32 +32,20 @@ struct SecretReaders {
   /// Latest first.
   var all: [Reader] { readers.values.sorted { $0.last > $1.last } }
 
-  mutating func add(_ line: ArraySlice<UInt8>) {
-    guard let entry = AuditEntry(line: line), let time = entry.time else { return }
-    oldestEntry = min(oldestEntry ?? time, time)
-    guard time >= since, entry.type == "response", entry.operation == "read", entry.error.isEmpty,
-      paths.contains(entry.path), !ignoredRequests.contains(entry.requestID)
-    else { return }
-    // The request was pending. If it has run after an approval, that run has an entry of its own.
-    if entry.json["request"]?["approval_id"] == .string(entry.requestID), entry.json["response"]?["wrap_info"] != nil {
-      return
-    }
-    // A wrapped response does not say which version it has. Then the reader may know the leaked value.
-    if let versions, let version = entry.json["response"]?["data"]?["metadata"]?["version"]?.int64Value,
-      !versions.contains(version)
-    {
-      return
-    }
-    let accessor = entry.json["auth"]?["accessor"]?.stringValue ?? ""
-    let key = (accessor.isEmpty ? [accessor, entry.entityID, entry.displayName] : [accessor]).map(ByteKey.init)
+  mutating func add(_ read: SecretRead) {
+    guard read.time >= since, paths.contains(read.path), !ignoredRequests.contains(read.requestID) else { return }
+    // Without a version, the reader may know the leaked value.
+    if let versions, let version = read.version, !versions.contains(version) { return }
+    let accessor = read.hashedAccessor
+    let key = (accessor.isEmpty ? [accessor, read.entityID, read.displayName] : [accessor]).map(ByteKey.init)
     var reader =
       readers[key]
       ?? Reader(
-        hashedAccessor: accessor, displayName: entry.person,
-        isBatchToken: entry.json["auth"]?["token_type"]?.stringValue == "batch" || accessor.isEmpty, last: time)
+        hashedAccessor: accessor, displayName: read.person, isBatchToken: read.isOfBatchToken || accessor.isEmpty,
+        last: read.time)
     reader.reads += 1
-    reader.last = max(reader.last, time)
-    reader.addresses.insert(entry.remoteAddress)
+    reader.last = max(reader.last, read.time)
+    reader.addresses.insert(read.address)
     readers[key] = reader
   }
 }

@@ -61,6 +61,12 @@ package struct AuditEntry {
   /// The name of the token stands in for a caller without an entity.
   package var person: String { json["auth"]?["person"]?.stringValue ?? displayName }
 
+  /// That of the token that was used, as the device has written it. A batch token has none.
+  package var accessor: String { auth("accessor") }
+  package var tokenType: String { auth("token_type") }
+  /// The version of a KV secret that the response has. A wrapped response does not say.
+  package var readVersion: Int64? { json["response"]?["data"]?["metadata"]?["version"]?.int64Value }
+
   /// The approval that the request concerns, and the one that its token comes from.
   var approvalIDs: [String] { [request("approval_id"), auth("approval_id")] }
 

@@ -12,6 +12,8 @@ package struct RecentEntries {
     package var purpose: (AuditEntry) -> RoutePurpose? = { _ in nil }
     /// Gets a complete path.
     package var nameOfObject: (String) -> String = { _ in "" }
+    /// Gets an accessor that the device has written in plain text.
+    package var hash: (String) -> String = { _ in "" }
 
     /// - Parameter paths: those to which the query is limited, if it is.
     package init(_ query: AuditQuery, paths: [String], show: ActivityFilter, limit: Int) {
@@ -103,6 +105,7 @@ package struct RecentEntries {
     let kind = RequestKind(of: entry, route: purpose)
     let outcome = RequestOutcome(of: entry, isLogin: purpose?.isLogin == true)
     guard search.show.includes(entry, kind, outcome) else { return }
+    let isHashed = entry.accessor.isEmpty || entry.accessor.hasPrefix("hmac-sha256:")
     summaries.append([
       "time": entry.time.map { .string($0.rfc3339) } ?? .null, "request_id": .string(entry.requestID),
       "operation": .string(entry.operation), "path": .string(search.query.path(of: entry)),
@@ -112,6 +115,8 @@ package struct RecentEntries {
       "kind": .string(kind.rawValue), "outcome": .string(outcome.rawValue),
       "object_name": .string(search.nameOfObject(entry.path)),
       "begins_login": .bool(purpose == .beginningOfLogin), "changes": entry.json["response"]?["changes"] ?? .null,
+      "accessor": .string(isHashed ? entry.accessor : search.hash(entry.accessor)),
+      "token_type": .string(entry.tokenType), "read_version": entry.readVersion.map { .int($0) } ?? .null,
       // The version that a write of a KV secret has created.
       "version": entry.json["response"]?["data"]?["version"]?.int64Value.map { .int($0) } ?? .null,
     ])

@@ -50,15 +50,16 @@ extension SystemEngine {
         group whose ID is in the path. The caller sees everybody's requests, whatever its other policies say. Paths \
         are complete: `kv/app` finds only requests in the root namespace.
 
-        `begins_login` marks the start of a single sign-on. `changes` says what a write has changed in a group or \
-        entity. `explained` is true while `sys/policies/explain/ID` has the request, and `login` then says why a \
-        login was refused.
+        `accessor` is the hashed accessor of the caller's token, which `sys/audit-accessors` takes. `read_version` is \
+        the version of a KV secret that was read. `begins_login` marks the start of a single sign-on. `changes` says \
+        what a write has changed in a group or entity. `explained` is true while `sys/policies/explain/ID` has the \
+        request, and `login` then says why a login was refused.
         """,
       [.update: { try findEntries($1) }])
   ]
 
   private static func findEntries(_ call: Call) throws -> Reply {
-    let search = try auditSearch(call)
+    var search = try auditSearch(call)
     let (session, state) = try call.active
     let devices = state.audit.all.compactMap(SearchableDevice.init)
     let settings = session.node.settings
@@ -69,6 +70,7 @@ extension SystemEngine {
       "devices": .strings(devices.map(\.path)), "entries": [], "next": "",
     ]
     guard let device = try chosen(among: devices, call) else { return .data(data) }
+    search.hash = { state.audit.hash(device.path, input: $0) ?? "" }
     let history: LogHistory
     do throws(FileFailure) { history = try LogHistory(device.file, except: devices.map(\.file)) } catch {
       throw EngineError.invalid("cannot read the file of the audit device \"\(device.path)\": \(error.reason)")

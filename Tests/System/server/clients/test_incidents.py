@@ -55,6 +55,62 @@ def test_an_access_role_with_a_template_is_listed(own):
     assert rows["home"] == ["approval", "template"] and rows["ann"] == ["approval"]
 
 
+def emergency(root, *words):
+    command = [root.server.binary, "emergency", "revoke", *words]
+    variables = {"VAULT_ADDR": root.server.url, "VAULT_TOKEN": root.token, "PATH": "/bin"}
+    # The audit log has a path relative to the server's folder, so nothing is there for the command.
+    return subprocess.run(command, env=variables, cwd="/", capture_output=True, text=True)
+
+
+def reader(root, path=None):
+    root.write("sys/policies/acl/reader", policy=READ.format("secret/*"))
+    token = root.login("auth/token/create", policies=["reader"], display_name="known" if path else "possible")
+    if path:
+        token.read(path)
+    return token
+
+
+@pytest.mark.parametrize("options", [{}, {"hmac_accessor": "false"}])
+def test_an_emergency_asks_the_server_for_the_readers(own, options):
+    own.write("sys/audit/file", type="file", options={"file_path": "audit.log"} | options)
+    own.write("secret/data/x", data={"key": "older"})
+    earlier = reader(own, "secret/data/x")
+    own.write("secret/data/x", data={"key": "leaked"})
+    known, of_other_version = reader(own, "secret/data/x"), reader(own, "secret/data/x?version=1")
+    for _ in range(600):
+        own.read("secret/data/x")
+    assert all(entry["accessor"].startswith("hmac-") for entry in own.write("sys/audit-entries", limit=5)["entries"])
+    done = emergency(own, "-field=key", "secret/x", "--", "echo", "new")
+    assert done.returncode == 0, done
+    known.is_refused("GET", "auth/token/lookup-self")
+    assert [each.read("secret/data/x")["data"] for each in (earlier, of_other_version)] == [{"key": "new"}] * 2
+
+
+@pytest.mark.parametrize("has_log", [False, True])
+def test_an_emergency_without_all_logs_replaces_the_value_and_lists_the_rest(own, has_log):
+    own.write("secret/data/x", data={"key": "leaked"})
+    if has_log:
+        own.write("sys/audit/file", type="file", options={"file_path": "audit.log"})
+    known, possible = reader(own, "secret/data/x"), reader(own)
+    done = emergency(own, "-field=key", "secret/x", "--", "echo", "new")
+    assert done.returncode == 2 and "token-possible" in done.stdout, done
+    assert ("there are no logs from" if has_log else "no audit device") in done.stderr
+    assert possible.read("secret/data/x")["data"] == {"key": "new"}
+    assert known.answer("GET", "auth/token/lookup-self").status == (403 if has_log else 200)
+
+
+def test_an_emergency_names_the_nodes_that_it_has_not_searched(servers):
+    leader, *_ = servers.start_three()
+    root = Client(leader, leader.root)
+    root.write("sys/audit/file", type="file", options={"file_path": "audit.log"})
+    root.write("sys/mounts/secret", type="kv-v2")
+    root.write("secret/data/x", data={"key": "leaked"})
+    done = emergency(root, "-field=key", "secret/x", "--", "echo", "new")
+    assert done.returncode == 2 and "these nodes were not searched" in done.stderr, done
+    assert "two" in done.stderr and "three" in done.stderr
+    assert root.read("secret/data/x")["data"] == {"key": "new"}
+
+
 def test_an_emergency_names_real_readers_and_equal_values(own, tmp_path):
     own.write("sys/audit/file", type="file", options={"file_path": f"{tmp_path}/audit.log"})
     for name, value in {"x": "a-leaked-value", "same": "a-leaked-value", "other": "fine"}.items():

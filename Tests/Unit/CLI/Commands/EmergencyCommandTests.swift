@@ -14,6 +14,10 @@ import Testing
       + #""response":{"data":{"metadata":{"version":\#(version)}}}}"# + "\n"
   }
 
+  private func revoke(_ arguments: String...) -> Int32 {
+    fixture.runAll(["emergency", "revoke", "-log=/log/audit.log"] + arguments)
+  }
+
   private func data(_ key: String, _ version: Int, id: String = "r") -> String {
     #"{"request_id":"\#(id)","data":{"data":{"key":"\#(key)"},"metadata":{"version":\#(version)}}}"#
   }
@@ -55,7 +59,8 @@ import Testing
           + #""1":{"created_time":"2023-11-01T00:00:00Z"},"2":{"created_time":"2023-11-02T00:00:00Z"},"#
           + #""3":{"created_time":"2023-11-03T00:00:00Z"}}}}"#)
     fixture.files["/log/audit.log"] = Array(
-      (read("h1", "2023-11-01T12:00:00Z", version: 1) + read("h2", "2023-11-02T12:00:00Z", version: 2)
+      (read("h0", "2023-10-31T00:00:00Z") + read("h1", "2023-11-01T12:00:00Z", version: 1)
+        + read("h2", "2023-11-02T12:00:00Z", version: 2)
         + read("h3", "2023-11-04T00:00:00Z", id: "compared")).utf8)
   }
 
@@ -73,7 +78,7 @@ import Testing
       .on("GET /v1/secret/data/app", 200, data("new", 4))
       .on("PUT /v1/secret/destroy/app", 204)
     fixture.programs["make"] = { _, _ in "new" }
-    #expect(fixture.run("emergency", "revoke", "-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
+    #expect(revoke("-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
     #expect(fixture.body(7) == #"{"hashes":["h1"]}"#)
     #expect(fixture.body(15) == #"{"versions":[1,3]}"#)
   }
@@ -81,7 +86,7 @@ import Testing
   @Test func withoutAFieldItCoversAllVersions() {
     threeVersions()
     findingTokens()
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    #expect(revoke("-dry-run", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("in versions 1, 2, 3, since 2023-11-01T00:00:00Z"))
     #expect(fixture.body(4) == #"{"hashes":["h3","h2","h1"]}"#)
   }
@@ -89,8 +94,8 @@ import Testing
   @Test func theNameOfAReaderCannotHideOtherLines() {
     reporting()
     let entry = read("h1", "2023-11-02T00:00:00Z").replacing("eve", with: #"eve\u001b[2J\nann"#)
-    fixture.files["/log/audit.log"] = Array(entry.utf8)
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    fixture.files["/log/audit.log", default: []] = Array((read("h0", "2023-10-31T00:00:00Z") + entry).utf8)
+    #expect(revoke("-dry-run", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("eve [2J ann"))
     #expect(!fixture.output.utf8.contains(0x1B))
   }
@@ -103,7 +108,7 @@ import Testing
       )
       .on("GET /v1/secret/data/app?version=2", 200, data("old", 2))
     findingTokens()
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "-field=key", "secret/app") == 0, "\(fixture.errors)")
+    #expect(revoke("-dry-run", "-field=key", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("in versions 2, 3, since 2023-11-02T00:00:00Z"))
     #expect(fixture.errors.contains("because their data is deleted: 1. Without -field"))
   }
@@ -111,13 +116,13 @@ import Testing
   @Test func anUnknownFieldChangesNothing() {
     threeVersions()
     fixture.on("GET /v1/secret/data/app?version=3", 200, data("old", 3))
-    #expect(fixture.run("emergency", "revoke", "-field=kye", "secret/app", "--", "make") == 2)
+    #expect(revoke("-field=kye", "secret/app", "--", "make") == 2)
     #expect(fixture.errors.contains("Version 3 has no field kye") && fixture.requests.count == 3)
   }
 
   @Test func aDryRunOnlyLists() {
     reporting()
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app", "--", "make") == 0, "\(fixture.errors)")
+    #expect(revoke("-dry-run", "secret/app", "--", "make") == 0, "\(fixture.errors)")
     let lines = fixture.output.split(separator: "\n")
     #expect(lines.count == 6, "\(fixture.output)")
     #expect(fixture.output.contains("batch: cannot be revoked"))
@@ -128,7 +133,7 @@ import Testing
 
   @Test func theOwnTokenIsKept() {
     reporting(own: "plain1")
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    #expect(revoke("-dry-run", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("your own, will be kept") && !fixture.output.contains("will be revoked"))
   }
 
@@ -137,7 +142,7 @@ import Testing
     fixture.on("PUT /v1/auth/token/revoke-accessor", 204)
       .on("PUT /v1/secret/rotation-journal/app", 404, #"{"errors":[]}"#)
       .on("GET /v1/secret/data/app", 200, #"{"request_id":"r","data":{"data":{"key":"old"},"metadata":{"version":3}}}"#)
-    #expect(fixture.run("emergency", "revoke", "-field=key", "secret/app", "--", "absent") == 1)
+    #expect(revoke("-field=key", "secret/app", "--", "absent") == 1)
     #expect(fixture.output.contains("Revoked the token with the accessor plain1"))
     #expect(fixture.errors.contains("the secret was not changed") && !fixture.errors.contains("nothing was changed"))
   }
@@ -145,8 +150,8 @@ import Testing
   @Test func namesTimesWithoutLogs() {
     reporting()
     fixture.files["/log/audit.log"] = Array(read("h1", "2023-11-02T00:00:00Z").utf8)
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0)
-    #expect(fixture.errors.contains("Unknown: who has read it from 2023-11-01T00:00:00Z to 2023-11-02T00:00:00Z"))
+    #expect(revoke("-dry-run", "secret/app") == 2)
+    #expect(fixture.errors.contains("there are no logs from 2023-11-01T00:00:00Z to 2023-11-02T00:00:00Z"))
   }
 
   @Test func replacesBeforeItDestroys() {
@@ -159,7 +164,7 @@ import Testing
       .on("GET /v1/secret/data/app", 200, data("new", 4))
       .on("PUT /v1/secret/destroy/app", 204)
     fixture.programs["make"] = { _, _ in "new" }
-    #expect(fixture.run("emergency", "revoke", "-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
+    #expect(revoke("-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
     #expect(fixture.body(7) == #"{"accessor":"plain1"}"#)
     #expect(fixture.body(13) == #"{"versions":[3]}"#)
   }
@@ -174,7 +179,7 @@ import Testing
       .on("GET /v1/secret/data/app", 200, data("new", 5))
       .on("PUT /v1/secret/destroy/app", 204)
     fixture.programs["make"] = { _, _ in "new" }
-    #expect(fixture.run("emergency", "revoke", "-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
+    #expect(revoke("-field=key", "secret/app", "--", "make") == 0, "\(fixture.errors)")
     #expect(fixture.errors.contains("coffer kv destroy -versions=4 secret/app"))
   }
 
@@ -190,20 +195,20 @@ import Testing
     reporting()
     let line = read("", "2023-11-05T00:00:00Z", type: "batch")
     fixture.files["/log/audit.log", default: []] += line.replacing("eve", with: "mallory").utf8
-    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    #expect(revoke("-dry-run", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("mallory"))
   }
 
   @Test func refusesAPathThatTheLogsWouldNotHave() {
     fixture.onPreflight("secret")
-    #expect(fixture.run("emergency", "revoke", "-mount=secret", "a//pp") == 1)
+    #expect(revoke("-mount=secret", "a//pp") == 1)
     #expect(fixture.errors.contains("without empty segments"))
   }
 
   @Test func failsIfATokenStays() {
     reporting()
     fixture.on("PUT /v1/auth/token/revoke-accessor", 403, refusal("permission denied"))
-    #expect(fixture.run("emergency", "revoke", "secret/app") == 2)
+    #expect(revoke("secret/app") == 2)
     #expect(fixture.errors.contains("could not be revoked"))
   }
 }

@@ -33,6 +33,7 @@ def copies(owner):
 
 @pytest.fixture(autouse=True)
 def declared(owner):
+    owner.write("sys/audit/file", type="file", options={"file_path": str(owner.folder / "audit.log")})
     change(owner, "sk-first")
     owner.save("apps.hcl", DEFAULTS + app("a") + app("b"))
 
@@ -101,7 +102,6 @@ def test_refusals(owner):
     owner.save("apps.hcl", f'namespace "team" {{\n{DEFAULTS}{app("a", "secret/own#key")}}}')
     owner.run("config apply -owner=apps")
     assert owner.read("team/secret/data/a/config")["data"] == {"KEY": "theirs"}
-    owner.write("sys/audit/file", type="file", options={"file_path": str(owner.folder / "audit.log")})
     owner.run("emergency revoke -dry-run team/secret/own", says=["Its copy secret/a/config#KEY"])
     owner.run("kv rotate -field=key team/secret/own -- echo new", status=2, says=["have the old one"])
 
@@ -155,8 +155,7 @@ def test_a_key_ends_only_after_its_copies_are_replaced(owner, tmp_path):
         assert copies(owner) == set(vendor.keys.values()) != {"sk-first"}
 
 
-def test_a_leak(owner, tmp_path):
-    owner.write("sys/audit/file", type="file", options={"file_path": str(tmp_path / "audit.log")})
+def test_a_leak(owner):
     owner.run("config apply")
     owner.run("kv patch secret/a/config other=stays")
     owner.write("secret/data/victim", data={"key": "sk-first"})

@@ -123,16 +123,19 @@ def test_two_runs_create_one_key_and_a_rollback_keeps_its_key(owner, keys):
     assert keys() == [owner.value("app")["key"]] and owner.problems() == []
 
 
-def test_an_emergency_does_not_wait_for_a_grace_period(owner, keys):
+@pytest.fixture
+def audit_log(owner):
     owner.run(f"audit enable file file_path={owner.folder}/audit.log")
+
+
+def test_an_emergency_does_not_wait_for_a_grace_period(owner, audit_log, keys):
     with owner.start(ROTATE.replace("0s", "1h")):
         eventually(lambda: owner.read("secret/rotation-status/app")["stage"] == "published", "the grace period begins")
         owner.run(ROTATE.replace("kv rotate", "emergency revoke").replace("-grace=0s", ""))
     assert keys() == [owner.value("app")["key"]]
 
 
-def test_an_emergency_says_that_the_journal_keeps_a_key_that_it_cannot_revoke(owner, keys):
-    owner.run(f"audit enable file file_path={owner.folder}/audit.log")
+def test_an_emergency_says_that_the_journal_keeps_a_key_that_it_cannot_revoke(owner, audit_log, keys):
     owner.run(ROTATE)
     marks = {"copy_of:key": "gone/x;touch pwned;y#f", "copied_to:gone/y;touch pwned#f": "key"}
     owner.write("secret/metadata/app", custom_metadata=marks)

@@ -106,7 +106,8 @@ def warnings(binary, api_server, server):
     template = {"transformation": {"templates": {"url": {"text": "{{ .Secrets.pasword }}"}}}}
     objects = [
         resource("VaultConnection", "server", address=server.url),
-        *static_secret("good", {"destination": {"name": "login", "create": True, **template}}, {}),
+        *static_secret("good", {"destination": {"name": "login", "create": True}}, {}),
+        *static_secret("gap", {"destination": {"name": "gap", "create": True, **template}}, {}),
         *(each for name, (fields, login, _) in MISTAKES.items() for each in static_secret(name, fields, login)),
         *external_secret("anonymous", server.url, "v2"),
         *external_secret("old", server.url, "v1", serviceAccountRef={"name": "web"}),
@@ -134,7 +135,7 @@ def test_each_mistake_of_a_resource_has_its_cause_and_cure(warnings):
     wanted |= {f"VaultAuth/{name}": MISTAKES[name][2] for name in ("auth-mount", "role", "account", "no-account")}
     anonymous = "ServiceAccount operator/stores, which the role does not admit: set auth.kubernetes.serviceAccountRef"
     wanted |= {"SecretStore/anonymous": anonymous, "ExternalSecret/anonymous": anonymous}
-    wanted |= {"ExternalSecret/old": "version: v2", "VaultStaticSecret/good": "<no value> for .Secrets.pasword"}
+    wanted |= {"ExternalSecret/old": "version: v2", "VaultStaticSecret/gap": "<no value> for .Secrets.pasword"}
 
     def lacking():
         found = warnings()

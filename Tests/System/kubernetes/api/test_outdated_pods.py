@@ -77,7 +77,12 @@ def site(binary, api_server, module_servers):
     with Background([binary, "kubernetes", "operator", "-install-crds", "-address=" + root.server.url], variables):
         await_operator(api_server, "operator")
         login = {"roleId": "shop", "secretRef": "approle"}
-        site.create(resource("VaultAuth", "shop", method="appRole", mount="approle", appRole=login))
+        site.create(
+            resource("VaultConnection", "server", address=root.server.url),
+            resource(
+                "VaultAuth", "shop", vaultConnectionRef="server", method="appRole", mount="approle", appRole=login
+            ),
+        )
         yield site
 
 

@@ -61,7 +61,7 @@ import Testing
 
   @Test(arguments: [
     ".nope", ".nope.deeper", #"index . \"nope\""#, ".nope | urlquery", #"printf \"%s:%s\" .user .nope | base64Encode"#,
-    "$url := print .user .nope }}{{ $url",
+    "$url := print .user .nope }}{{ $url", ".nope | sprig_quote", "sprig_squote .nope",
   ])
   func aMissingFieldLeavesTheOldFile(action: String) throws {
     folder.write("out", "before")

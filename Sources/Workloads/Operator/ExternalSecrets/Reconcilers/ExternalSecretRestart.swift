@@ -12,7 +12,6 @@ final class ExternalSecretRestart: RestartRecord {
   private let key: ContentDigestKey
   private let secret: ObjectName
   private let hashBeforeSync: String?
-  private let hasTargets: Bool
   private let delivered: DeliveredSecret
   private var state: JSONObject
 
@@ -23,10 +22,9 @@ final class ExternalSecretRestart: RestartRecord {
     self.attempt = attempt
     secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
     let isFirstSync = object.status.text("refreshTime") == nil
-    hasTargets = !resource.restartTargets.isEmpty || RolloutRestart.findsTargets(of: object)
     delivered = DeliveredSecret(resource.target.name, of: object, .externalSecret, attempt)
     hashBeforeSync =
-      !hasTargets || isFirstSync
+      !resource.restartsWorkloads || isFirstSync
       ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
     state = Self.state(of: object)
   }
@@ -65,7 +63,7 @@ final class ExternalSecretRestart: RestartRecord {
   func follow(isWorking: Bool, request: (ValueSource) -> ServerRequest?) throws(Interruption) {
     let restart = RolloutRestart(resource.restartTargets, of: delivered, record: self, attempt)
     defer { delivered.follow(restart, isWorking: isWorking, request: request) }
-    if !hasTargets { return state.isEmpty ? () : try write(.null) }
+    if !resource.restartsWorkloads { return state.isEmpty ? () : try write(.null) }
     guard let live = try attempt.get(.secret, secret), let hash = live.annotations[SecretNames.hashAnnotation] else {
       return
     }

@@ -183,8 +183,7 @@ struct ExternalSecretSync {
     try writer.deleteFormer(binding)
     if !isIntact, isUnchanged, result.hasChanged {
       attempt.reportRepairedDrift()
-      let restarts = !resource.restartTargets.isEmpty || RolloutRestart.findsTargets(of: object)
-      if result.hasNewCredentials, restarts { RepairLimit(attempt).count() }
+      if result.hasNewCredentials, resource.restartsWorkloads { RepairLimit(attempt).count() }
     }
     var status = status
     status["binding"] = ["name": .string(result.binding)]

@@ -27,6 +27,8 @@ package struct ExternalSecret: Sendable, Equatable {
   package let data: [DataEntry]
   package private(set) var dataFrom: [DataSource]
   let restartTargets: [RestartTarget]
+  /// Whether it names workloads, or asks for restarts of the outdated ones.
+  let restartsWorkloads: Bool
 
   package struct Target: Sendable, Equatable {
     package enum CreationPolicy: String, Sendable, CaseIterable {
@@ -68,6 +70,7 @@ package struct ExternalSecret: Sendable, Equatable {
     self.data = data
     self.dataFrom = dataFrom
     restartTargets = try ExternalSecretRestart.targets(of: object)
+    restartsWorkloads = !restartTargets.isEmpty || RolloutRestart.findsTargets(of: object)
     try check()
   }
 

@@ -107,12 +107,7 @@ package struct RolloutRestart {
   }
 
   /// The scheduled time of the pending restart. Nil if no restart is pending.
-  private var owed: Timestamp? {
-    guard let rest = record.restartMessage.after(prefix: Self.announcement) else {
-      return nil
-    }
-    return Timestamp(rfc3339: String(rest.prefix { $0 != "," }))
-  }
+  private var owed: Timestamp? { record.restartMessage.hasPrefix(Self.announcement) ? time : nil }
 
   /// The workloads that still need the rollout restart: all at first, and after a failure those that the stored restart
   /// condition lists.
@@ -138,9 +133,7 @@ package struct RolloutRestart {
 
   /// Once all targets exist, as after a correction, restarts those that are older than a restart which missed one.
   private func makeUpIfFound() throws(Interruption) {
-    guard let rest = record.restartMessage.after(prefix: Self.omission),
-      let missed = Timestamp(rfc3339: String(rest.cut(at: ": ").before))
-    else { return }
+    guard record.restartMessage.hasPrefix(Self.omission), let missed = time else { return }
     var outdated: [RestartTarget] = []
     for target in targets {
       guard let type = target.type else { return }

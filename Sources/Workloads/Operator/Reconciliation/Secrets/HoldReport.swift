@@ -14,7 +14,7 @@ struct HoldReport {
   func send(_ secret: ObjectName, reads: [ServerRequest]) throws(Interruption) {
     var rest = reads[...]
     while let first = rest.first {
-      let paths = rest.filter { $0.login == first.login }.map { ServerRequest.completePath($0.path, in: $0.namespace) }
+      let paths = rest.filter { $0.login == first.login }.map(\.completePath)
       rest.removeAll { $0.login == first.login }
       let listed = StringSet(paths).sorted().prefix(Self.maxPaths)
       try send("PUT", like: first, ["secret": .string("\(secret)"), "paths": .strings(Array(listed))])

@@ -167,7 +167,8 @@ struct DestinationWriter {
     try check(live)
     var new = destination.isCreated ? secret(live, data) : filled(live, data)
     let hasSameData = (live["data"] ?? [:]) == (new["data"] ?? [:])
-    let before = StableContents.of(live.decodedData)
+    let liveData = live.decodedData
+    let before = StableContents.of(liveData)
     let after = StableContents.of(data)
     // A new version with equal values keeps the note. A later state would be lost in a restore that loses no value.
     let note = try origin.next(
@@ -184,11 +185,11 @@ struct DestinationWriter {
     }
     if !hasSameData {
       try checkMutable(live)
-      try beforeChange(live.decodedData)
+      try beforeChange(liveData)
     }
     let hasSameType = live["type"] == new["type"]
     let written = try hasSameType ? attempt.writeSecret(new, isNew: false) : recreate(live, as: fresh)
-    attempt.noteChange(of: StableContents.changedKeys(from: live.decodedData, to: data))
+    attempt.noteChange(of: StableContents.changedKeys(from: liveData, to: data))
     return (written, hasSameData && hasSameType ? .metadata : .data)
   }
 

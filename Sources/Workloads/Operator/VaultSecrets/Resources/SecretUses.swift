@@ -36,7 +36,7 @@ extension VaultResources {
     var login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
     login.namespace = authSettings(of: object, find: find)?.namespace ?? ""
     let request = request(of: object, login)
-    return ServerRequest.completePath(request.path, in: request.namespace)
+    return request.completePath
   }
 
   /// Of a VaultAuth, or of a resource that names one. Nil if that is not found.

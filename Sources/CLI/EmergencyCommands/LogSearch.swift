@@ -15,8 +15,6 @@ struct LogSearch {
   private(set) var device: String = ""
   /// Why there may be further readers.
   private(set) var gaps: [String] = []
-  /// The time of the oldest entry. What happened before is unknown.
-  private var oldest: Timestamp?
 
   /// Asks the server, which searches the log of its active node.
   /// - Parameter device: empty for the server's choice.
@@ -25,8 +23,8 @@ struct LogSearch {
     let deadline = Deadline(after: Self.timeLimit)
     var paths = readers.flatMap(\.paths)[...]
     var next = ""
-    while !paths.isEmpty {
-      guard !deadline.hasPassed else { break }
+    var oldest: Timestamp?
+    while !paths.isEmpty, !deadline.hasPassed {
       let question: JSONObject = [
         "paths": .strings(Array(paths.prefix(Self.maxPaths))), "device": .string(device), "limit": 500,
         "after": .string(next),
@@ -47,7 +45,7 @@ struct LogSearch {
       }
     }
     if !paths.isEmpty { gaps.append("the search has not ended in \(Self.timeLimit.goDescription)") }
-    noteTimeWithoutLogs(since: since)
+    noteTimeWithoutLogs(since: since, oldest: oldest)
   }
 
   /// Reads copies of logs.
@@ -66,8 +64,7 @@ struct LogSearch {
         return true
       }
     }
-    self.oldest = oldest
-    noteTimeWithoutLogs(since: readers.map(\.since).min())
+    noteTimeWithoutLogs(since: readers.map(\.since).min(), oldest: oldest)
   }
 
   /// Returns false if the response is of no use.
@@ -91,7 +88,8 @@ struct LogSearch {
     return true
   }
 
-  private mutating func noteTimeWithoutLogs(since: Timestamp?) {
+  /// - Parameter oldest: the time of the oldest entry. What happened before is unknown.
+  private mutating func noteTimeWithoutLogs(since: Timestamp?, oldest: Timestamp?) {
     guard let since, oldest.map({ $0 > since }) ?? true else { return }
     gaps.append("there are no logs from \(since.rfc3339)" + (oldest.map { " to \($0.rfc3339)" } ?? ""))
   }

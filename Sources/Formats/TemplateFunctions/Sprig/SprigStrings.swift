@@ -113,6 +113,7 @@ extension Sprig {
 
   private static func defineQuotes(_ table: inout FunctionTable) {
     table.define("quote", rest: .any) { call throws(TemplateError) in
+      call.execution.notePrinting(call.arguments)
       var texts: [ByteString] = []
       for value in call.arguments where !value.isNull {
         let text = try value.string(call).bytes
@@ -123,6 +124,7 @@ extension Sprig {
       return .string(try ByteSearch.join(texts, [32], call))
     }
     table.define("squote", rest: .any) { call throws(TemplateError) in
+      call.execution.notePrinting(call.arguments)
       var texts: [ByteString] = []
       for value in call.arguments where !value.isNull {
         try call.execution.allocate(bytes: value.textBytes)

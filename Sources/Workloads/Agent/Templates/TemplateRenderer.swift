@@ -47,19 +47,7 @@ struct TemplateRenderer: Sendable {
     }
   }
 
-  private static let commonFunctions: FunctionTable = {
-    var table = FunctionTable.consulTemplate()
-    // These print nothing for a missing key, which would be an empty password.
-    for (name, price) in [("sprig_quote", FunctionPrice.characters), ("sprig_squote", .copying)] {
-      guard let quote = table[name] else { continue }
-      table.define(name, rest: .any) { call throws(TemplateError) in
-        call.execution.notePrinting(call.arguments)
-        return try quote.body(call)
-      }
-      table.charge(price, for: name)
-    }
-    return table
-  }()
+  private static let commonFunctions = FunctionTable.consulTemplate()
 
   fileprivate static func functions(_ context: RenderContext) -> FunctionTable {
     var functions = commonFunctions

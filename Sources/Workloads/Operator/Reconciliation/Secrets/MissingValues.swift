@@ -8,11 +8,16 @@ package struct MissingValues: Sendable, Equatable {
   private static let marks: [[UInt8]] = ["no value", "no+value", "<nil>"].map { Array($0.utf8) }
 
   private var gaps: [String] = []
+  /// The templates of those gaps for which `quote` or `squote` has printed nothing.
+  private var quoting: [String] = []
 
   package init() {}
 
   package mutating func add(_ action: String, of template: String) {
     gaps.append("template \"\(template)\" renders <no value> for \(action)")
+    if ["quote", "squote"].contains(where: { action.hasPrefix($0 + " ") || action.hasSuffix("| " + $0) }) {
+      quoting.append(template)
+    }
   }
 
   /// Nil if no value is missing.
@@ -36,9 +41,14 @@ package struct MissingValues: Sendable, Equatable {
     if data.allSatisfy({ delivered[$0.key] == $0.value }) { return true }
     let counts = data.mapValues(Self.markCount)
     // With fewer marks than gaps, a function such as `b64enc` hides one.
-    return counts.values.reduce(0, +) >= gaps.count
+    return counts.values.reduce(0, +) >= gaps.count - quoting.count
+      && quoting.allSatisfy { key in
+        delivered[key].map { Self.quoteCount(data[key] ?? []) >= Self.quoteCount($0) } == true
+      }
       && counts.allSatisfy { $0.value <= Self.markCount(delivered[$0.key] ?? []) }
   }
+
+  private static func quoteCount(_ value: [UInt8]) -> Int { value.count { "\"'".utf8.contains($0) } }
 
   private static func markCount(_ value: [UInt8]) -> Int { marks.map { value.ranges(of: $0).count }.reduce(0, +) }
 }

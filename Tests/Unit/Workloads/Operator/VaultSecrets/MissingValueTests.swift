@@ -22,7 +22,10 @@ import VaultSecrets
     try team.cluster.patch(.secret, name, ["data": ["url": .string(Base64.encode(Array(url.utf8)))]])
   }
 
-  @Test(arguments: [".Secrets.password", ".Secrets.password | urlquery", #"printf "%s" .Secrets.password | b64enc"#])
+  @Test(arguments: [
+    ".Secrets.password", ".Secrets.password | urlquery", #"printf "%s" .Secrets.password | b64enc"#,
+    ".Secrets.password | quote", "squote .Secrets.password", ".Secrets.password | quote | b64enc",
+  ])
   func aLostFieldLeavesTheSecretAsItIs(action: String) throws {
     let team = try SimulatedTeam()
     team.vault.write("secret/data/shop/web", ["password": "first"])
@@ -46,6 +49,18 @@ import VaultSecrets
     try team.createStaticSecret("web", spec: ["destination": destination("web", text)])
     team.simulation.run(.seconds(2))
     #expect(team.field("web", "url") == "bc")
+  }
+
+  @Test func aQuotedFieldThatWasAlwaysMissingHoldsUpNoPassword() throws {
+    let team = try SimulatedTeam()
+    team.vault.write("secret/data/shop/web", ["password": "first", "unused": "a"])
+    let text = "{{ .Secrets.password | quote }}{{ .Secrets.unused | quote }}"
+    try team.createStaticSecret("web", spec: ["destination": destination("web", text)])
+    team.simulation.run(.seconds(2))
+    team.vault.write("secret/data/shop/web", ["password": "second"])
+    try plant(#""first""#, in: "web", team)
+    team.simulation.run(.seconds(40))
+    #expect(team.field("web", "url") == #""second""#)
   }
 
   @Test func aFirstLoginWithAGapIsRevoked() throws {

@@ -125,6 +125,7 @@ let clients = Folder(
 let sdk = Folder(
   "SDK",
   [
+    Module("ApplicationNotes"),
     Module("AuditAPI"),
     Module("AuditChain", imports: ["AuditAPI", "Cryptography"]),
     Module(
@@ -269,7 +270,8 @@ let core = Folder(
     Module(
       "SystemEngine",
       imports: [
-        "AccessPolicy", "AuditAPI", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events",
+        "AccessPolicy", "ApplicationNotes", "AuditAPI", "AuditSearch", "Barrier", "Cryptography", "CSystem",
+        "EngineAPI", "Events",
         "FieldCopies", "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging",
         "ServerMetrics", "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
@@ -437,7 +439,9 @@ let cli = Folder(
       ]),
     Module(
       "ConfigurationAsCode",
-      imports: ["AccessPolicy", "Client", "EngineAPI", "FieldCopies", "HCL", "HTTPClientAPI", "PluginAPI"], tests: []),
+      imports: [
+        "AccessPolicy", "ApplicationNotes", "Client", "EngineAPI", "FieldCopies", "HCL", "HTTPClientAPI", "PluginAPI",
+      ], tests: []),
     Module(
       "ConfigurationCommands",
       imports: [

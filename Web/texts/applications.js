@@ -179,6 +179,12 @@ export const applications = {
     forbidden: 'You may not see its leases. That needs list and sudo on sys/leases/detailed/.',
   },
 
+  missing: {
+    title: 'Nobody has entered these values, which the application declares:',
+    /** @param {string} key @param {string} secret */
+    value: (key, secret) => `${key} in ${secret}`,
+  },
+
   cluster: {
     title: 'Secrets and pods in Kubernetes',
     forbidden: 'You may not see the state of the cluster. That needs read and sudo on sys/kubernetes/status.',

@@ -6,7 +6,7 @@ internal import Primitives
 struct AppExplainCommand: Command {
   let words = ["app", "explain"]
   let synopsis = "Show what an application's declaration leads to"
-  let usage = "NAME [FOLDER | FILE...]"
+  let usage = "NAME [FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Lists the objects and secrets of an application, and who gets its policies. That needs no server.
     With a token, it also asks the server who has access, as "policy who-can" does, and what the
@@ -45,13 +45,20 @@ extension DeclaredConfiguration {
   /// - Parameter path: the name, after the path of its `namespace` block.
   func application(at path: String) -> (Application, DeclaredConfiguration)? {
     for part in tree {
-      if let app = part.applications.first(where: { part.namespace + $0.name == path }) { return (app, part) }
+      if let app = part.applications.first(where: { [$0.name, $0.label].map { part.namespace + $0 }.contains(path) }) {
+        return (app, part)
+      }
     }
     return nil
   }
 
+  /// The names of the `app` blocks, by the namespace and the name that objects and secrets have of them.
+  var applicationLabels: StringMap<String> {
+    StringMap(tree.flatMap { part in part.applications.map { (part.namespace + $0.name, $0.label) } }) { $1 }
+  }
+
   func unknownApplication(_ name: String) -> CommandFailure {
-    let names = tree.flatMap { part in part.applications.map { part.namespace + $0.name } }.sorted().joined(
+    let names = tree.flatMap { part in part.applications.map { part.namespace + $0.label } }.sorted().joined(
       separator: ", ")
     return .local("No application is named \"\(name)\". Declared are: \(names.isEmpty ? "none" : names)")
   }

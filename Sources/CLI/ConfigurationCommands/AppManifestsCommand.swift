@@ -21,6 +21,10 @@ struct AppManifestsCommand: Command {
     When a Secret changes, the operator restarts the workloads whose pods have taken it at their start.
     Name others with -restart. "coffer kubernetes check" tells whether those exist.
 
+    With -delivery=external-secrets, it prints ExternalSecrets with their store and generators, which
+    write the same Secrets. These name their server: set -server unless Coffer is the release "coffer"
+    in the namespace "coffer", with TLS.
+
     With -delivery=injector, it prints the ServiceAccount, and the annotations with which an agent
     writes the secrets into files in /vault/secrets.
     """
@@ -28,7 +32,9 @@ struct AppManifestsCommand: Command {
   let argumentKinds: [ArgumentKind] = [.word([]), .file]
   let sharedFlags: SharedFlags = []
   private let delivery = Flag<String>(
-    "delivery", default: "operator", "Who delivers the secrets: operator or injector.")
+    "delivery", default: "operator", "Who delivers the secrets: operator, external-secrets or injector.")
+  private let server = Flag<String>(
+    "server", default: "https://coffer.coffer.svc:8200", "For external-secrets: the server's address in the cluster.")
   private let namespace = Flag<String>("namespace", "The namespace. By default, all that the application names.")
   private let account = Flag<String>(
     "service-account", "The ServiceAccount. By default, the first that the application names.")
@@ -40,12 +46,23 @@ struct AppManifestsCommand: Command {
     """)
   private let restartsOutdated = Flag<Bool>(
     "restart-outdated", default: true, "Let the operator restart the workloads whose pods have old values.")
-  var flags: [any AnyFlag] { [ConfigurationFolder.variable, delivery, namespace, account, restart, restartsOutdated] }
+  var flags: [any AnyFlag] {
+    [ConfigurationFolder.variable, delivery, server, namespace, account, restart, restartsOutdated]
+  }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let usesOperator = call[delivery] == "operator"
-    guard usesOperator || call[delivery] == "injector" else { throw .local("-delivery must be operator or injector") }
-    guard usesOperator || !call.isSet(restart) else { throw .local("-restart needs -delivery=operator") }
+    guard ["operator", "external-secrets", "injector"].contains(call[delivery]) else {
+      throw .local("-delivery must be operator, external-secrets or injector")
+    }
+    let usesOperator = call[delivery] != "injector"
+    let isExternal = call[delivery] == "external-secrets"
+    guard usesOperator || !call.isSet(restart) else {
+      throw .local("-restart needs -delivery=operator or external-secrets")
+    }
+    guard isExternal || !call.isSet(server) else { throw .local("-server needs -delivery=external-secrets") }
+    guard ["http://", "https://"].contains(where: call[server].hasPrefix) else {
+      throw .local("-server must begin with https:// or http://")
+    }
     var workloads: [RestartedWorkload] = []
     for text in call[restart] where !text.isEmpty {
       guard let workload = RestartedWorkload(text) else {
@@ -55,10 +72,19 @@ struct AppManifestsCommand: Command {
       if !workloads.contains(workload) { workloads.append(workload) }
     }
     let manifests = try manifests(call)
+    if isExternal, let interval = manifests.generatedLoginInterval, interval < .hours(8) {
+      call.warn(
+        "An ExternalSecret does not renew a database login, so the pods get a new one every \(interval.goDescription). "
+          + "Raise the application's database_ttl.")
+    }
     for namespace in manifests.namespaces {
-      let resources =
-        usesOperator
-        ? manifests.resources(in: namespace, restarting: workloads, restartsOutdated: call[restartsOutdated]) : []
+      var resources: [JSONValue] = []
+      if isExternal {
+        resources = manifests.externalSecrets(
+          in: namespace, server: call[server], restarting: workloads, restartsOutdated: call[restartsOutdated])
+      } else if usesOperator {
+        resources = manifests.resources(in: namespace, restarting: workloads, restartsOutdated: call[restartsOutdated])
+      }
       for object in [manifests.serviceAccount(in: namespace)] + resources {
         call.environment.writeOutput(Array(("---\n" + YAMLWriter.text(object)).utf8))
       }
@@ -66,20 +92,14 @@ struct AppManifestsCommand: Command {
     call.print("# Add this to the pod template of the application:")
     let template = YAMLWriter.text(usesOperator ? manifests.templateWithSecrets : manifests.templateWithAgent)
     for line in template.utf8.split(separator: UInt8(ascii: "\n")) { call.print("#   \(Substring(line))") }
-  }
-
-  private func declared(_ call: Invocation) throws(CommandFailure) -> DeclaredConfiguration {
-    let paths = Array(call.arguments.dropFirst())
-    guard paths.contains(where: ChartValues.isYAML) else { return try ConfigurationFolder.read(call, paths) }
-    guard paths.allSatisfy(ChartValues.isYAML) else {
-      throw .local("Name either the chart's values or .hcl files, not both")
+    if !manifests.transitKeys.isEmpty {
+      let keys = manifests.transitKeys.joined(separator: ", ")
+      call.print(PlainText.oneLine("# To use \(keys), it logs in \(manifests.login)."))
     }
-    let values = try ChartValues(paths: paths, call.environment)
-    return try ConfigurationFolder.declared(in: values.files, call, variables: values.variables, warn: call.warn)
   }
 
   private func manifests(_ call: Invocation) throws(CommandFailure) -> ApplicationManifests {
-    let declared = try declared(call)
+    let declared = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
     guard let (app, part) = declared.application(at: call.argument(0)) else {
       throw declared.unknownApplication(call.argument(0))
     }
@@ -92,7 +112,7 @@ struct AppManifestsCommand: Command {
     }
     do throws(ConfigurationFileError) {
       let manifests = try ApplicationManifests(app, in: part, namespace: call[namespace], account: call[account])
-      if call[delivery] == "operator" { try manifests.checkSecretNames(of: app, in: part) }
+      if call[delivery] != "injector" { try manifests.checkSecretNames(of: app, in: part) }
       return manifests
     } catch { throw .local("There are no manifests for \"\(app.name)\": \(error)") }
   }

@@ -7,7 +7,7 @@ internal import Primitives
 struct AppMissingCommand: Command {
   let words = ["app", "missing"]
   let synopsis = "List the values that nobody has entered yet"
-  let usage = "[FOLDER | FILE...]"
+  let usage = "[FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Compares the values that applications need with the names of those that are stored. The command
     does not read any value.
@@ -33,10 +33,11 @@ struct AppMissingCommand: Command {
           stored.merge(try SecretStore(client.entering(part.namespace)).read(part.secrets)) { $1 }
         }
       }
+      let labels = declared.applicationLabels
       missing = declared.tree.flatMap(\.secrets).flatMap { secret in
         let keys = stored[secret.title]?.keys ?? []
         return secret.entered.filter { !keys.contains($0.key) }.map {
-          MissingValue(secret: secret, value: $0)
+          MissingValue(app: labels[secret.namespace + secret.app] ?? secret.app, secret: secret, value: $0)
         }
       }
     } catch { throw error.asLocal }
@@ -45,7 +46,7 @@ struct AppMissingCommand: Command {
         .array(
           missing.map {
             [
-              "app": .string($0.secret.app), "secret": .string($0.secret.title), "key": .string($0.value.key),
+              "app": .string($0.app), "secret": .string($0.secret.title), "key": .string($0.value.key),
               "kind": .string($0.value.kind.rawValue), "description": .string($0.value.description),
             ]
           }))
@@ -53,7 +54,7 @@ struct AppMissingCommand: Command {
       output.line("Nothing is missing.")
     } else {
       let rows = missing.map {
-        [$0.secret.app, $0.secret.title, $0.value.key, $0.value.kind.rawValue, $0.value.description]
+        [$0.app, $0.secret.title, $0.value.key, $0.value.kind.rawValue, $0.value.description]
       }
       output.line(Table.text(header: ["Application", "Secret", "Key", "Kind", "Description"], rows: rows))
     }
@@ -62,6 +63,7 @@ struct AppMissingCommand: Command {
 }
 
 private struct MissingValue {
+  let app: String
   let secret: ApplicationSecret
   let value: EnteredValue
 }

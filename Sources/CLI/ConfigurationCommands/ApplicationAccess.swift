@@ -47,7 +47,7 @@ struct ApplicationAccess {
 
 extension String {
   /// The server has the names of roles in lower case.
-  fileprivate var lowercasingLastSegment: String {
+  var lowercasingLastSegment: String {
     let segments = split(separator: "/").map(String.init)
     return (segments.dropLast() + segments.suffix(1).map { $0.lowercased() }).joined(separator: "/")
   }

@@ -6,32 +6,27 @@ internal import YAML
 
 /// The configuration files and variables that the Helm chart makes of its values.
 struct ChartValues {
-  /// The chart's `preset/secret.hcl`, which is the only file of the preset that affects applications. The command
-  /// line has no chart to read it from, so a test compares the two.
-  static let presetSecrets: String = """
-    mount "secret" { type = "kv-v2" }
-
-    app_defaults { kv_mount = "secret" }
-    secret_versions {
-      mount = "secret"
-      path  = "coffer/versions"
-    }
-    """
-
   let files: [SourceFile]
-  let variables: StringMap<String>
+  /// The flags that the chart gives to `config apply`, apart from variables.
+  let flags: [String]
 
   static func isYAML(_ path: String) -> Bool { [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) } }
 
   /// Merges the files as Helm does: a later one overrides single entries, and null removes an entry.
   init(paths: [String], _ environment: CommandEnvironment) throws(CommandFailure) {
     var hasPreset = false
+    var bucket = ""
+    var prunes = false
+    var extraFlags: [String] = []
     var texts: StringMap<String> = [:]
     var variables: StringMap<String> = [:]
     for path in paths {
       for values in try Self.values(in: try ConfigurationFolder.file(environment.expanded(path), environment)) {
         hasPreset = values["preset"]?["enabled"]?.boolValue ?? hasPreset
-        if values["configuration"]?["extraArgs"]?.arrayValue?.contains(where: { $0.cell.contains("-var") }) == true {
+        bucket = values["preset"]?["snapshots"]?["bucket"].map { $0.stringValue ?? "" } ?? bucket
+        prunes = values["configuration"]?["prune"]?.boolValue ?? prunes
+        extraFlags = values["configuration"]?["extraArgs"]?.arrayValue?.map(\.cell) ?? extraFlags
+        if extraFlags.contains(where: { $0.contains("-var") }) {
           throw .local(
             "Error reading \(path): move the variables of configuration.extraArgs to configuration.variables")
         }
@@ -46,10 +41,16 @@ struct ChartValues {
         }
       }
     }
-    if texts.isEmpty { throw .local("There is no configuration.files in \(paths.joined(separator: ", "))") }
-    if hasPreset, texts["preset-secret.hcl"] == nil { texts["preset-secret.hcl"] = Self.presetSecrets }
-    files = texts.keys.sorted().map { SourceFile(path: $0, text: texts[$0] ?? "") }
-    self.variables = variables
+    let preset = hasPreset ? PresetFiles.all(hasSnapshots: !bucket.isEmpty).filter { texts[$0.path] == nil } : []
+    // The chart's watch takes no other files.
+    let own = texts.filter { ConfigurationFolder.isFile($0.key) }.map { SourceFile(path: $0.key, text: $0.value) }
+    files = (preset + own).sorted { $0.path < $1.path }.map { file in
+      var file = file
+      file.variables = variables
+      return file
+    }
+    if files.isEmpty { throw .local("There is no configuration.files in \(paths.joined(separator: ", "))") }
+    flags = (prunes ? ["-prune"] : []) + extraFlags
   }
 
   /// The documents of a file. Of a resource of Flux, k3s or Argo CD, only the values in it.
@@ -76,7 +77,9 @@ struct ChartValues {
         }
       }
     } catch { throw .local("Error reading \(file.path): \(error)") }
-    if let name = parameters.first(where: { $0.hasPrefix("configuration.") || $0 == "preset.enabled" }) {
+    if let name = parameters.first(where: {
+      $0.hasPrefix("configuration.") || ["preset.enabled", "preset.snapshots.bucket"].contains($0)
+    }) {
       throw .local("Error reading \(file.path): move the parameter \(name) into the values")
     }
     return found

@@ -6,7 +6,7 @@ internal import Primitives
 struct ConfigApplyCommand: Command {
   let words = ["config", "apply"]
   let synopsis = "Change the server to what files declare"
-  let usage = "[FOLDER | FILE...]"
+  let usage = "[FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Makes the changes that "config plan" shows. With -owner or -configmap, it deletes the policies and
     login roles that these files declared before, and declare no longer. Without an owner, it names
@@ -15,7 +15,8 @@ struct ConfigApplyCommand: Command {
     Other objects that the files do not declare stay, unless -prune is set. Namespaces, mounts, audit
     devices, keys and policies of emergency accesses are deleted only if -allow-destroy names them.
 
-    Applications get their generated values once; values that exist never change.
+    Applications get their generated values once. Values that exist never change, and one that was
+    moved or deleted is an error.
 
     Secrets are sent when an object is created. To send one again, raise the "version" of its object.
     A rotation sends its new value to the objects that refer to it. If it could not, this command does.

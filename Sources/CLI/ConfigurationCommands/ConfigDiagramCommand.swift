@@ -5,7 +5,7 @@ internal import Primitives
 struct ConfigDiagramCommand: Command {
   let words = ["config", "diagram"]
   let synopsis = "Draw the mounts and who uses them"
-  let usage = "[FOLDER | FILE...]"
+  let usage = "[FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Prints a Mermaid flowchart, which GitHub, GitLab and Gitea draw in Markdown files. Needs no
     server.

@@ -5,7 +5,7 @@ internal import Primitives
 struct ConfigDriftCommand: Command {
   let words = ["config", "drift"]
   let synopsis = "Check whether the server differs from files"
-  let usage = "[FOLDER | FILE...]"
+  let usage = "[FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Reports changes that somebody made on the server, also objects that the files do not declare, of
     the kinds that they contain.

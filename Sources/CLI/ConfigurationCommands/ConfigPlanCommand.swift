@@ -4,7 +4,7 @@ internal import Primitives
 struct ConfigPlanCommand: Command {
   let words = ["config", "plan"]
   let synopsis = "Show what apply would change"
-  let usage = "[FOLDER | FILE...]"
+  let usage = "[FOLDER | FILE... | VALUES.yaml...]"
   let details = """
     Compares files with the server and changes nothing. Without arguments, the command reads the
     .hcl files of the current folder and of the folders below it. docs/start/configuration-as-code.md
@@ -13,6 +13,7 @@ struct ConfigPlanCommand: Command {
 
         $ coffer config plan
         $ coffer config plan -var env=sandbox infrastructure/
+        $ coffer config plan -owner=coffer-configuration values.yaml
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]

@@ -9,7 +9,7 @@ internal import Primitives
 struct ConfigRotateCommand: Command {
   let words: [String] = ["config", "rotate"]
   let synopsis: String = "Run a declared rotation now"
-  let usage: String = "NAME [FOLDER | FILE...]"
+  let usage: String = "NAME [FOLDER | FILE... | VALUES.yaml...]"
   let details: String = """
     Finishes an interrupted run of the block rotation "NAME", and then replaces its key, unless that
     run has published a password or a key with copies. The command waits for the grace period. In a

@@ -21,6 +21,7 @@ package enum ConfigurationFolder {
   ) throws(CommandFailure) -> DeclaredConfiguration {
     let declared = try read(call, call.arguments)
     try warnAboutOtherOwners(declared, call)
+    try warnAboutFlagsOfChart(call, comparison)
     let owner = call[WatchFlags.watch] ? try Ownership(call) : try Ownership.given(call)
     try call.showPolicy { policy in
       let rights = ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges)
@@ -32,10 +33,16 @@ package enum ConfigurationFolder {
     return declared
   }
 
-  /// - Parameter paths: folders and files. None means the current folder.
+  /// - Parameter paths: folders and files, or the values of the Helm chart. None means the current folder.
   package static func files(
     _ paths: [String], _ environment: CommandEnvironment
   ) throws(CommandFailure) -> [SourceFile] {
+    if paths.contains(where: ChartValues.isYAML) {
+      guard paths.allSatisfy(ChartValues.isYAML) else {
+        throw .local("Name either the chart's values or .hcl files, not both")
+      }
+      return try ChartValues(paths: paths, environment).files
+    }
     var files: [SourceFile] = []
     for path in paths.isEmpty ? ["."] : paths {
       let path = environment.expanded(path)
@@ -46,11 +53,10 @@ package enum ConfigurationFolder {
     return files
   }
 
-  /// - Parameter variables: the flag `-var` overrides them.
   static func declared(
-    in files: [SourceFile], _ call: Invocation, variables: StringMap<String> = [:], warn: (String) -> Void
+    in files: [SourceFile], _ call: Invocation, warn: (String) -> Void
   ) throws(CommandFailure) -> DeclaredConfiguration {
-    let variables = variables.merging(StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }) { $1 }
+    let variables = StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }
     let declared: DeclaredConfiguration
     do throws(ConfigurationFileError) { declared = try DeclaredConfiguration(files, variables: variables) } catch {
       throw .local("Error reading the configuration: \(error)")
@@ -72,6 +78,20 @@ package enum ConfigurationFolder {
       }
     }
   }
+
+  /// A plan without them would differ from what the chart does.
+  private static func warnAboutFlagsOfChart(_ call: Invocation, _ comparison: Comparison) throws(CommandFailure) {
+    guard call.arguments.contains(where: ChartValues.isYAML) else { return }
+    let given =
+      (comparison.deletesUndeclared ? ["-prune"] : []) + (comparison.fillsPlaceholders ? ["-placeholders"] : [])
+      + comparison.destroyable.map { "-allow-destroy=" + $0 } + comparison.adopting.map { "-take-over=" + $0 }
+    let missing = try ChartValues(paths: call.arguments, call.environment).flags.filter { !given.contains($0) }
+    if missing.isEmpty { return }
+    call.warn(PlainText.oneLine("The chart applies these files with further flags: " + missing.joined(separator: " ")))
+  }
+
+  /// Whether an argument cannot be the name of an application.
+  static func isPath(_ text: String) -> Bool { text.contains(".") || text.hasSuffix("/") }
 
   static func isFile(_ path: String) -> Bool { path.lowercased().hasSuffix(".hcl") }
 

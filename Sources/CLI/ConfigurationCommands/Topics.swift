@@ -13,7 +13,7 @@ extension CommandTopic {
 
   package static var app: CommandTopic {
     CommandTopic("app", "Show the applications that files declare") {
-      [AppExplainCommand(), AppMissingCommand(), AppManifestsCommand()]
+      [AppStatusCommand(), AppExplainCommand(), AppMissingCommand(), AppManifestsCommand()]
     }
   }
 }

@@ -28,6 +28,7 @@
   FILE("parts/applications/deliveries.js") \
   FILE("parts/applications/live-tokens.js") \
   FILE("parts/applications/logins.js") \
+  FILE("parts/applications/missing-values.js") \
   FILE("parts/applications/remainder.js") \
   FILE("parts/applications/removal.js") \
   FILE("parts/applications/revocation.js") \

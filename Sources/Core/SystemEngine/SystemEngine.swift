@@ -52,6 +52,7 @@ package struct SystemEngine: Engine {
     problemRoutes,
     acceptanceRoutes,
     ownerRoutes.map(\.inEveryNamespace),
+    [MissingValuesRoute.route],
     wrappingRoutes,
     shareRoutes,
     [ValueSearchRoute.route],

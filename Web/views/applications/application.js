@@ -7,6 +7,7 @@ import { refresh } from '../../lib/router.js';
 import { admitted } from '../../parts/applications/admitted.js';
 import { deliveries } from '../../parts/applications/deliveries.js';
 import { leases, logins } from '../../parts/applications/logins.js';
+import { missingValues } from '../../parts/applications/missing-values.js';
 import { removeRoleAccess, revokeRoleTokens } from '../../parts/applications/removal.js';
 import { mayRevoke } from '../../parts/applications/revocation.js';
 import { isApplication, readReport, reportPath, roleAt } from '../../parts/applications/roles.js';
@@ -84,6 +85,7 @@ export function render({ data }) {
         mayChange && linkButton(t.page.edit, href(`access/logins/${role.path.slice('auth/'.length)}`)),
       ],
     },
+    policies && missingValues(policies),
     section(t.admitted.title, admitted(role, stored)),
     section(
       t.logins.title,

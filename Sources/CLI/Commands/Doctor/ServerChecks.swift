@@ -40,13 +40,14 @@ struct ServerChecks {
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
     let namespaces = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
+    let values = MissingValues.findings(client)
     if client.addressesTenant() {
       let server = DoctorFinding(
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
         advice: "coffer doctor -namespace=root")
       let problems = check("engines", ListedProblems.namespacePath) { ListedProblems.findings(in: $0) }
-      return [findings, warnings, [server], problems, leases(), mounts(), policies(), tokenRoles(), namespaces].flatMap
-      { $0 }
+      return [findings, warnings, [server], problems, leases(), mounts(), policies(), tokenRoles(), values, namespaces]
+        .flatMap { $0 }
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
     // Without the right to ask, the list has the results of the server's regular checks.
@@ -62,10 +63,12 @@ struct ServerChecks {
     let setUp = (auditDevices() + cluster() + snapshots()).filter { finding in
       finding.severity != .ok || !isUnread && !listed.contains { $0.check == finding.check }
     }
-    return [findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), keys(), rights(), namespaces]
-      .flatMap { $0 }
-      // The server cannot know which version is installed here, so it could not accept that warning.
-      .map { isUnread || $0.check == "version" ? $0 : $0.identified(acceptances: acceptances) }
+    return [
+      findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), keys(), rights(), values, namespaces,
+    ]
+    .flatMap { $0 }
+    // The server cannot know which version is installed here, so it could not accept that warning.
+    .map { isUnread || $0.check == "version" ? $0 : $0.identified(acceptances: acceptances) }
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.

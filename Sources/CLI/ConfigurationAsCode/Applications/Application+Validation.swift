@@ -4,7 +4,7 @@ internal import Primitives
 /// Finds fields that would have no effect, or lead to roles with which nobody could log in.
 extension Application {
   /// A reason to refuse the declaration.
-  var validationError: String? { valueError ?? roleError ?? bindingError }
+  var validationError: String? { valueError ?? roleError ?? bindingError ?? databaseError ?? policyError }
 
   /// Warnings about settings that may be intended, and about errors that leave the application's other parts working.
   var warnings: [String] { [grantsWarning, kubernetesWarning, namespaceRisk, pipelineWarning].compactMap { $0 } }
@@ -31,6 +31,20 @@ extension Application {
     guard createsRole, sharesRoleWith.isEmpty, database.isEmpty || !grants.contains(name) else { return nil }
     return "\"create_role\" has no effect, because no login gets the role. Set \"database\" and add \"\(name)\" to "
       + "\"grants\", or set \"share_role_with\""
+  }
+
+  private var databaseError: String? {
+    if staticRoles.contains(where: \.database.isEmpty) {
+      return "a static role needs \"database\", here or in its block"
+    }
+    if database.isEmpty, databaseTTL ?? databaseMaxTTL != nil {
+      return "\"database_ttl\" and \"database_max_ttl\" need \"database\""
+    }
+    return loginLifetime.ttl > loginLifetime.max ? "\"database_ttl\" cannot be above \"database_max_ttl\"" : nil
+  }
+
+  private var policyError: String? {
+    policies.isEmpty || !serviceAccounts.isEmpty ? nil : "\"policies\" are for pods, so they need \"service_accounts\""
   }
 
   /// Pipelines of other branches could log in.

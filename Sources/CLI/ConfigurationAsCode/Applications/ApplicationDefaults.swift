@@ -8,6 +8,8 @@ package struct ApplicationDefaults: Sendable {
     "kv_mount": "kvv2", "kv_path": "{app}/config", "shared_path": "{app}/{name}",
     "policy": "{app}", "ops_policy": "{app}-ops",
     "database_mount": "postgres", "database_role": "{app}", "postgresql_role": "{app}_role",
+    "static_role": "{app}-{name}", "pki_mount": "pki", "certificate_role": "{app}-{name}",
+    "transit_mount": "transit", "transit_key": "{app}-{name}",
     "kubernetes_mount": "kubernetes", "kubernetes_role": "{app}", "kubernetes_audience": "vault",
     "pipeline_mount": "jwt", "pipeline_role": "gitea_cicd_{app}", "pipeline_kind": "gitea",
     "pipeline_issuer": "", "pipeline_audience": "", "token_ttl": "1h",

@@ -12,10 +12,14 @@ struct ApplicationExpansion {
   init(_ apps: [Application], _ defaults: ApplicationDefaults) throws(ConfigurationFileError) {
     self.defaults = defaults
     var byName: StringMap<Application> = [:]
+    // Other blocks can name an application either way, so no label may be the name of another one.
+    var positions: StringMap<FilePosition> = [:]
     for app in apps {
-      if let other = byName[app.name] {
-        throw ConfigurationFileError(
-          "the application \"\(app.name)\" is already declared in \(other.position)", at: app.position)
+      for name in [app.name, app.label].withoutDuplicates() {
+        if let other = positions[name] {
+          throw ConfigurationFileError("the application \"\(name)\" is already declared in \(other)", at: app.position)
+        }
+        positions[name] = app.position
       }
       byName[app.name] = app
     }
@@ -42,7 +46,7 @@ struct ApplicationExpansion {
     if !app.database.isEmpty { objects.append(try databaseRole(app)) }
     if !app.serviceAccounts.isEmpty { objects.append(try kubernetesRole(app)) }
     if !app.repository.isEmpty { objects.append(try pipelineRole(app)) }
-    return objects
+    return objects + (try resourceObjects(app))
   }
 
   func secrets(_ app: Application) -> [ApplicationSecret] {
@@ -127,7 +131,7 @@ struct ApplicationExpansion {
 
   private func value(_ setting: String, _ app: Application) -> String { defaults.value(setting, app.name) }
 
-  private func object(
+  func object(
     _ kind: String, mount: String = "", name: String, _ fields: JSONObject, _ app: Application
   ) throws(ConfigurationFileError) -> ConfigurationObject {
     guard let kind = ObjectKinds.named(kind) else { throw ConfigurationFileError("unknown kind \(kind)") }
@@ -148,13 +152,15 @@ struct ApplicationExpansion {
     if !app.database.isEmpty { paths.append("\(value("database_mount", app))/creds/\(value("database_role", app))") }
     paths += try sharedSecrets(readBy: app).map { "\($0.mount)/data/\($0.path)" }
     // Variables in app_defaults come here, too.
-    if let path = (paths + folders(app).map(\.address)).first(where: Variables.hasPolicySyntax) {
+    let resources = try resourceObjects(app).map(\.path)
+    if let path = (paths + folders(app).map(\.address) + resources).first(where: Variables.hasPolicySyntax) {
       throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be the path of a secret", at: app.position)
     }
     let below = folders(app).flatMap {
       [("\($0.mount)/data/\($0.path)/*", ["read"]), ("\($0.mount)/metadata/\($0.path)/*", ["list"])]
     }
-    return Self.policy(paths.map { ($0, ["read"]) } + below, PolicyHeading.reader.text(app.name))
+    return Self.policy(
+      paths.map { ($0, ["read"]) } + below + defaults.resourceRules(app), PolicyHeading.reader.text(app.name))
   }
 
   private func opsPolicy(_ app: Application) -> String {
@@ -215,8 +221,8 @@ struct ApplicationExpansion {
     return try object(
       "database_role", mount: value("database_mount", app), name: value("database_role", app),
       [
-        "db_name": .string(app.database), "creation_statements": .strings(statements), "default_ttl": "1h",
-        "max_ttl": "24h",
+        "db_name": .string(app.database), "creation_statements": .strings(statements),
+        "default_ttl": .int(app.loginLifetime.ttl.seconds), "max_ttl": .int(app.loginLifetime.max.seconds),
       ], app)
   }
 
@@ -226,7 +232,8 @@ struct ApplicationExpansion {
       [
         "bound_service_account_names": .strings(app.serviceAccounts),
         "bound_service_account_namespaces": .strings(app.namespaces),
-        "audience": .string(value("kubernetes_audience", app)), "token_policies": .strings([value("policy", app)]),
+        "audience": .string(value("kubernetes_audience", app)),
+        "token_policies": .strings(([value("policy", app)] + app.policies).withoutDuplicates()),
         "token_ttl": .string(value("token_ttl", app)),
       ], app)
   }

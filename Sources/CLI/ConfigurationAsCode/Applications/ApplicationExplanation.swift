@@ -7,7 +7,7 @@ extension DeclaredConfiguration {
   package func explanation(of name: String) -> [String]? {
     guard let app = applications.first(where: { $0.name == name }) else { return nil }
     let objects = self.objects.filter { $0.app == name }
-    var lines = ["Application \"\(name)\", declared in \(app.position)", "", "Objects"]
+    var lines = ["Application \"\(app.label)\", declared in \(app.position)", "", "Objects"]
     lines += objects.map { "  \($0.title)" }
     lines += ["", "Secrets"]
     for secret in secrets where secret.app == name {
@@ -28,16 +28,19 @@ extension DeclaredConfiguration {
       lines += all.map { "    \($0.description)" }
       if all.isEmpty { lines.append("    nobody") }
     }
+    if !app.policies.isEmpty { lines += ["", "Further policies of its pods"] + app.policies.map { "  \($0)" } }
     let shares = app.shares.map { "  \($0.name), with \($0.with.joined(separator: ", "))" }
     if !shares.isEmpty { lines += ["", "Shared paths"] + shares }
     if !app.reads.isEmpty { lines += ["", "Read from other applications"] + app.reads.map { "  \($0)" } }
     return lines
   }
 
-  /// The API paths of an application's secrets and database logins, relative to its namespace.
+  /// The API paths of an application's secrets, database logins, certificates and keys, relative to its namespace.
   package func credentialPaths(of name: String) -> [String] {
-    secrets.filter { $0.app == name }.map { "\($0.mount)/data/\($0.path)" }
+    let rules = applications.filter { $0.name == name }.flatMap(defaults.resourceRules)
+    return secrets.filter { $0.app == name }.map { "\($0.mount)/data/\($0.path)" }
       + objects.filter { $0.app == name && $0.kind.name == "database_role" }.map { "\($0.mount)/creds/\($0.name)" }
+      + rules.map(\.0).filter { !$0.contains("+") }
   }
 
   /// The folders of an application, as `coffer kv` takes them in its namespace.

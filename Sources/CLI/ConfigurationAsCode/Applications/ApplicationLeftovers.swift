@@ -43,17 +43,25 @@ extension DeclaredConfiguration {
     [("kubernetes_role", "kubernetes", "policy"), ("jwt_role", "pipeline", "ops_policy")]
       .compactMap { kind, setting, policy in
         ObjectKinds.named(kind).map {
-          ConfigurationObject(
+          var role = ConfigurationObject(
             $0, mount: defaults.value(setting + "_mount", app), name: defaults.value(setting + "_role", app),
             fields: ["token_policies": .strings([defaults.value(policy, app)])])
+          role.app = app
+          return role
         }
       }
   }
 
   /// People also write roles with these names for an application's policies.
   private func isGenerated(_ role: ConfigurationObject, like model: ConfigurationObject) -> Bool {
-    role.canonical("token_policies") == model.canonical("token_policies")
-      && (role.kind.name != "jwt_role" || role.fields["bound_claims"]?["iss"] != nil)
+    let policies = role.canonical("token_policies")
+    let own = model.canonical("token_policies")
+    guard role.kind.name == "kubernetes_role" else {
+      return policies == own && role.fields["bound_claims"]?["iss"] != nil
+    }
+    // An application's further policies give access even without its own.
+    let hasOwn = own?.arrayValue?.allSatisfy { policies?.arrayValue?.contains($0) == true } == true
+    return policies == own || hasOwn && role.text("audience") == defaults.value("kubernetes_audience", model.app)
   }
 
   private static func ifAllowed<Value>(_ read: () throws(APIError) -> Value?) throws(APIError) -> Value? {

@@ -4,21 +4,14 @@ internal import Primitives
 
 /// The objects of Kubernetes with which the pods of an application get its secrets.
 package struct ApplicationManifests {
-  /// A secret that the application's policy can read.
-  private struct Source {
-    /// The end of the names of its resource and its file.
-    let label: String
-    let mount: String
-    let path: String
-    var isDatabase = false
-  }
-
   package let namespaces: [String]
-  private let account: String
+  let account: String
   /// The application's name as Kubernetes accepts it.
-  private let name: String
-  private let role: ConfigurationObject
-  private let sources: [Source]
+  let name: String
+  let role: ConfigurationObject
+  let sources: [ManifestSource]
+  /// The API paths of its transit keys, which pods use by themselves.
+  package let transitKeys: [String]
 
   /// - Parameters:
   ///   - namespace: empty for all that the application names.
@@ -33,7 +26,8 @@ package struct ApplicationManifests {
     name = Self.objectName(app.name)
     namespaces = try Self.choose(namespace, among: app.namespaces, flag: "namespace")
     self.account = try Self.choose(account, among: app.serviceAccounts, flag: "service-account").first ?? ""
-    sources = Self.sources(app, declared.defaults)
+    sources = ManifestSource.all(of: app, declared.defaults)
+    transitKeys = declared.objects.filter { $0.app == app.name && $0.kind.name == "transit_key" }.map(\.path)
     var labels: StringSet = []
     if let repeated = sources.first(where: { !labels.insert($0.label).inserted }) {
       throw ConfigurationFileError("two of its secrets would have the name \"\(repeated.label)\"", at: app.position)
@@ -56,36 +50,6 @@ package struct ApplicationManifests {
     return names
   }
 
-  private static func sources(_ app: Application, _ defaults: ApplicationDefaults) -> [Source] {
-    func shared(_ owner: String, _ name: String, label: String) -> Source {
-      Source(
-        label: objectName(label), mount: defaults.value("kv_mount", owner),
-        path: defaults.value("shared_path", owner, name: name))
-    }
-    var sources = app.shares.map { shared(app.name, $0.name, label: $0.name) }
-    for path in app.reads {
-      let parts = path.utf8.split(separator: UInt8(ascii: "/"), maxSplits: 1).map { String(Substring($0)) }
-      if let owner = parts.first, let name = parts.last { sources.append(shared(owner, name, label: path)) }
-    }
-    if !app.database.isEmpty {
-      sources.append(
-        Source(
-          label: "database", mount: defaults.value("database_mount", app.name),
-          path: "creds/" + defaults.value("database_role", app.name), isDatabase: true))
-    }
-    // Pods would wait for a secret that nobody writes.
-    let mount = defaults.value("kv_mount", app.name)
-    if (sources.isEmpty && app.secrets.isEmpty) || !app.values.keys.isEmpty {
-      sources.insert(Source(label: "config", mount: mount, path: defaults.value("kv_path", app.name)), at: 0)
-    }
-    let names = app.secrets.map { objectName(String($0.path.split(separator: "/").last ?? "")) }
-    let taken = sources.map(\.label) + names
-    return sources
-      + zip(app.secrets, names).map { secret, name in
-        Source(label: taken.count { $0 == name } == 1 ? name : objectName(secret.path), mount: mount, path: secret.path)
-      }
-  }
-
   /// Lower-case letters, digits, and dots and dashes between them.
   static func objectName(_ text: String) -> String {
     func isWord(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte) || byte.isASCIIDigit }
@@ -95,11 +59,11 @@ package struct ApplicationManifests {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  private var audience: JSONValue { role.fields["audience"] ?? "" }
+  var audience: JSONValue { role.fields["audience"] ?? "" }
 
-  private func secretName(_ source: Source) -> JSONValue { .string(Self.secretName(source, of: name)) }
+  func secretName(_ source: ManifestSource) -> JSONValue { .string(Self.secretName(source, of: name)) }
 
-  private static func secretName(_ source: Source, of app: String) -> String {
+  private static func secretName(_ source: ManifestSource, of app: String) -> String {
     source.label == "config" ? objectName(app) : "\(objectName(app))-\(source.label)"
   }
 
@@ -109,7 +73,7 @@ package struct ApplicationManifests {
   {
     let own = StringSet(sources.map { Self.secretName($0, of: name) })
     for other in declared.applications where other.name != app.name && !other.serviceAccounts.isEmpty {
-      let names = Self.sources(other, declared.defaults).map { Self.secretName($0, of: other.name) }
+      let names = ManifestSource.all(of: other, declared.defaults).map { Self.secretName($0, of: other.name) }
       guard let secret = names.first(where: own.contains),
         let namespace = namespaces.first(where: { name in other.namespaces.contains { Glob.matches($0, name) } })
       else { continue }
@@ -126,6 +90,21 @@ package struct ApplicationManifests {
     ]
   }
 
+  static func object(
+    _ version: String, _ kind: String, _ name: JSONValue, in namespace: String, annotations: JSONObject = [:],
+    _ spec: JSONObject
+  ) -> JSONValue {
+    var metadata: JSONObject = ["name": name, "namespace": .string(namespace)]
+    if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
+    return [
+      "apiVersion": .string(version), "kind": .string(kind), "metadata": .object(metadata), "spec": .object(spec),
+    ]
+  }
+
+  static func annotations(restartsOutdated: Bool) -> JSONObject {
+    restartsOutdated ? ["coffer.dev/rollout-restart": "true"] : [:]
+  }
+
   // MARK: For the operator
 
   /// - Parameters:
@@ -134,66 +113,102 @@ package struct ApplicationManifests {
   package func resources(
     in namespace: String, restarting workloads: [RestartedWorkload], restartsOutdated: Bool
   ) -> [JSONValue] {
-    func resource(_ kind: JSONValue, _ name: JSONValue, _ spec: JSONObject) -> JSONValue {
-      var metadata: JSONObject = ["name": name, "namespace": .string(namespace)]
-      if restartsOutdated, kind != "VaultAuth" { metadata["annotations"] = ["coffer.dev/rollout-restart": "true"] }
-      return [
-        "apiVersion": "secrets.hashicorp.com/v1beta1", "kind": kind, "metadata": .object(metadata),
-        "spec": .object(spec),
-      ]
-    }
+    let version = "secrets.hashicorp.com/v1beta1"
     var login: JSONObject = [
       "method": "kubernetes", "mount": .string(role.mount),
       "kubernetes": ["role": .string(role.name), "serviceAccount": .string(account), "audiences": [audience]],
     ]
     if !role.namespace.isEmpty { login["namespace"] = .string(role.namespace.trimming("/")) }
     let secrets = sources.map { source -> JSONValue in
-      var spec: JSONObject = [
-        "vaultAuthRef": .string(name), "mount": .string(source.mount), "path": .string(source.path),
-        // With `envFrom`, `_raw` would put all values into one more variable.
-        "destination": ["name": secretName(source), "create": true, "transformation": ["excludeRaw": true]],
+      // With `envFrom`, `_raw` would put all values into one more variable.
+      var destination: JSONObject = [
+        "name": secretName(source), "create": true, "transformation": ["excludeRaw": true],
       ]
+      var spec: JSONObject = ["vaultAuthRef": .string(name), "mount": .string(source.mount)]
+      if source.isCertificate { destination["type"] = "kubernetes.io/tls" } else { spec["path"] = .string(source.path) }
+      spec["destination"] = .object(destination)
       if !workloads.isEmpty { spec["rolloutRestartTargets"] = .array(workloads.map(\.json)) }
-      if source.isDatabase { return resource("VaultDynamicSecret", secretName(source), spec) }
-      spec["type"] = "kv-v2"
-      spec["refreshAfter"] = "5m"
-      return resource("VaultStaticSecret", secretName(source), spec)
+      var kind = "VaultDynamicSecret"
+      switch source.kind {
+      case .databaseLogin: break
+      case .staticLogin: spec["allowStaticCreds"] = true
+      case .stored:
+        kind = "VaultStaticSecret"
+        spec["type"] = "kv-v2"
+        spec["refreshAfter"] = "5m"
+      case .certificate(let certificate, let role):
+        kind = "VaultPKISecret"
+        spec["role"] = .string(role)
+        spec["commonName"] = certificate.domains.first.map(JSONValue.string)
+        if certificate.domains.count > 1 { spec["altNames"] = .strings(Array(certificate.domains.dropFirst())) }
+        spec["expiryOffset"] = .string("\(certificate.ttl.seconds / 3)s")
+      }
+      return Self.object(
+        version, kind, secretName(source), in: namespace,
+        annotations: Self.annotations(restartsOutdated: restartsOutdated), spec)
     }
-    return [resource("VaultAuth", .string(name), login)] + secrets
+    return [Self.object(version, "VaultAuth", .string(name), in: namespace, login)] + secrets
   }
 
-  /// What a pod template needs to get the Secrets of `resources` as environment variables.
+  /// What a pod template needs to get the Secrets: certificates as files, and the others as environment variables.
   package var templateWithSecrets: JSONValue {
-    let references = sources.map { source -> JSONValue in
+    let references = sources.filter { !$0.isCertificate }.map { source -> JSONValue in
       var reference: JSONObject = ["secretRef": ["name": secretName(source)]]
-      if source.isDatabase { reference["prefix"] = "DATABASE_" }
+      reference["prefix"] = source.prefix.map(JSONValue.string)
       return .object(reference)
     }
-    return [
-      "spec": [
-        "serviceAccountName": .string(account), "containers": [["name": .string(name), "envFrom": .array(references)]],
-      ]
-    ]
+    let certificates = sources.filter(\.isCertificate)
+    var container: JSONObject = ["name": .string(name)]
+    if !references.isEmpty { container["envFrom"] = .array(references) }
+    if !certificates.isEmpty {
+      container["volumeMounts"] = .array(
+        certificates.map {
+          ["name": .string($0.label), "mountPath": .string("/etc/tls/" + $0.label), "readOnly": true]
+        })
+    }
+    var spec: JSONObject = ["serviceAccountName": .string(account), "containers": [.object(container)]]
+    if !certificates.isEmpty {
+      spec["volumes"] = .array(
+        certificates.map { ["name": .string($0.label), "secret": ["secretName": secretName($0)]] })
+    }
+    return ["spec": .object(spec)]
+  }
+
+  /// How pods log in by themselves, as for transit keys.
+  package var login: String {
+    "at auth/\(role.mount)/login as \(role.name), with a token for the audience \(audience.stringValue ?? "")"
   }
 
   // MARK: For the injector
 
-  /// What a pod template needs to get each secret as a file in JSON.
+  /// What a pod template needs to get each secret as a file: in JSON, or for a certificate with its key in PEM.
   package var templateWithAgent: JSONValue {
     var annotations = JSONObject()
     func annotate(_ name: String, _ value: JSONValue) { annotations["vault.hashicorp.com/\(name)"] = value }
+    func quoted(_ text: String) -> String { JSONText(JSONValue.string(text)).string }
     annotate("agent-inject", "true")
     annotate("auth-path", .string("auth/\(role.mount)"))
     if !role.namespace.isEmpty { annotate("namespace", .string(role.namespace.trimming("/"))) }
     annotate("role", .string(role.name))
     annotate("agent-service-account-token-audience", audience)
     for source in sources {
-      let path = source.isDatabase ? "\(source.mount)/\(source.path)" : "\(source.mount)/data/\(source.path)"
-      let values = source.isDatabase ? ".Data" : ".Data.data"
-      annotate("agent-inject-secret-\(source.label).json", .string(path))
-      annotate(
-        "agent-inject-template-\(source.label).json",
-        .string("{{ with secret \(JSONText(JSONValue.string(path)).string) }}{{ \(values) | toJSON }}{{ end }}"))
+      let path = "\(source.mount)/\(source.isStored ? "data/" : "")\(source.path)"
+      let (request, content): (String, String) =
+        switch source.kind {
+        case .stored: ("secret \(quoted(path))", "{{ .Data.data | toJSON }}")
+        case .databaseLogin: ("secret \(quoted(path))", "{{ .Data | toJSON }}")
+        // Its `ttl` would change the file at each read.
+        case .staticLogin: ("secret \(quoted(path))", #"{{ sprig_pick .Data "username" "password" | toJSON }}"#)
+        case .certificate(let certificate, _):
+          (
+            "pkiCert "
+              + ([path] + certificate.parameters.map { "\($0.name)=\($0.value)" }).map(quoted).joined(separator: " "),
+            "{{ .Key }}{{ .Cert }}{{ .CA }}"
+          )
+        }
+      let file = source.label + (source.isCertificate ? ".pem" : ".json")
+      annotate("agent-inject-secret-\(file)", .string(path))
+      annotate("agent-inject-template-\(file)", .string("{{ with \(request) }}\(content){{ end }}"))
     }
     return ["metadata": ["annotations": .object(annotations)], "spec": ["serviceAccountName": .string(account)]]
   }

@@ -5,6 +5,10 @@ internal import Primitives
 
 /// Reads `app` and `app_defaults` blocks.
 struct ApplicationReader {
+  static let nameRule: String = "has lower-case letters, digits, \"-\" and \"_\", and begins with a letter"
+  private static let blockNames: String =
+    "certificate, copy, generate, rotation, secret, share, static_role, transit_key and value"
+
   let blocks: BlockReader
 
   func defaults(
@@ -24,23 +28,31 @@ struct ApplicationReader {
     guard case .block(let labels, let body) = item.content, labels.count == 1 else {
       throw ConfigurationFileError("expected app \"NAME\" { … }", at: position)
     }
-    let name = labels[0]
+    var name = labels[0]
     guard Self.isName(name) else {
-      throw ConfigurationFileError(
-        "the name of an application has lower-case letters, digits, \"-\" and \"_\", and begins with a letter",
-        at: position)
+      throw ConfigurationFileError("the name of an application \(Self.nameRule)", at: position)
     }
     if let repeated = body.duplicateAttribute {
       throw ConfigurationFileError(
         "\"\(repeated.key)\" is repeated", at: FilePosition(file: position.file, line: repeated.line))
     }
-    var app = Application(name, at: position)
-    for item in body.items {
+    for item in body.items where item.key == "slug" {
+      try located(item, position) { () throws(ConfigurationFileError) in
+        name = try text(try blocks.json(item))
+        guard Self.isName(name) else { throw ConfigurationFileError("\"slug\" \(Self.nameRule)") }
+      }
+    }
+    var app = Application(name, label: labels[0], at: position)
+    for item in body.items where item.key != "slug" {
       if item.key == "rotation" {
         app.rotations.append(try rotation(item, app: name, at: FilePosition(file: position.file, line: item.line)))
         continue
       }
       try located(item, position) { () throws(ConfigurationFileError) in try add(item, to: &app) }
+    }
+    app.resolveLabels([app.label: app.name])
+    for index in app.staticRoles.indices where app.staticRoles[index].database.isEmpty {
+      app.staticRoles[index].database = app.database
     }
     if let validationError = app.validationError { throw ConfigurationFileError(validationError, at: position) }
     return app
@@ -51,13 +63,13 @@ struct ApplicationReader {
       switch item.key {
       case "secret": app.secrets.append(try secret(labels, body))
       case "share":
-        let settings = try settings(item)
-        try check(settings, ["with"])
+        let settings = try settings(item, known: ["with"])
         app.shares.append((try name(of: item), try texts(settings["with"] ?? .null)))
       case "generate", "value", "copy": try addValue(item, to: &app.values)
-      default:
-        throw ConfigurationFileError(
-          "an application has no block \"\(item.key)\". It has copy, generate, rotation, secret, share and value")
+      case "certificate": app.certificates.append(try certificate(item))
+      case "static_role": app.staticRoles.append(try staticRole(item))
+      case "transit_key": app.transitKeys.append(try transitKey(item))
+      default: throw ConfigurationFileError("an application has no block \"\(item.key)\". It has \(Self.blockNames)")
       }
       return
     }
@@ -69,6 +81,9 @@ struct ApplicationReader {
     case "branch": app.branch = try text(value)
     case "environment": app.environment = try text(value)
     case "database": app.database = try text(value)
+    case "database_ttl": app.databaseTTL = try duration(value, of: item.key)
+    case "database_max_ttl": app.databaseMaxTTL = try duration(value, of: item.key)
+    case "policies": app.policies = try policyNames(value)
     case "grants": app.grants = try texts(value)
     case "create_role": app.createsRole = try flag(value)
     case "share_role_with": app.sharesRoleWith = try texts(value)
@@ -76,9 +91,9 @@ struct ApplicationReader {
     case "folders": app.folders = try texts(value).map(folder)
     default:
       throw ConfigurationFileError(
-        "an application has no field \"\(item.key)\". It has branch, create_role, database, environment, folders, "
-          + "grants, namespaces, reads, repository, service_accounts and share_role_with, and the blocks copy, generate, "
-          + "rotation, secret, share and value"
+        "an application has no field \"\(item.key)\". It has branch, create_role, database, database_max_ttl, "
+          + "database_ttl, environment, folders, grants, namespaces, policies, reads, repository, service_accounts, "
+          + "share_role_with and slug, and the blocks \(Self.blockNames)"
       )
     }
   }
@@ -108,10 +123,9 @@ struct ApplicationReader {
   }
 
   private func addValue(_ item: HCLItem, to values: inout SecretValues) throws(ConfigurationFileError) {
-    let settings = try settings(item)
     switch item.key {
     case "generate":
-      try check(settings, ["format", "length"])
+      let settings = try settings(item, known: ["format", "length"])
       let text = settings["format"]?.stringValue ?? "password"
       guard let format = GeneratedValue.Format(rawValue: text) else {
         throw ConfigurationFileError("\"format\" must be password, hex, base64 or uuid")
@@ -120,7 +134,7 @@ struct ApplicationReader {
       guard (16...1024).contains(length) else { throw ConfigurationFileError("\"length\" must be from 16 to 1024") }
       values.generated.append(GeneratedValue(key: try name(of: item), format: format, length: Int(length)))
     case "value":
-      try check(settings, ["description", "kind"])
+      let settings = try settings(item, known: ["description", "kind"])
       guard let kind = EnteredValue.Kind(rawValue: settings["kind"]?.stringValue ?? "text") else {
         throw ConfigurationFileError(
           "\"kind\" must be text, number, port, url, email, hostname, boolean or json")
@@ -128,7 +142,7 @@ struct ApplicationReader {
       values.entered.append(
         EnteredValue(key: try name(of: item), description: settings["description"]?.stringValue ?? "", kind: kind))
     case "copy":
-      try check(settings, ["from"])
+      let settings = try settings(item, known: ["from"])
       guard let source = settings["from"]?.stringValue.flatMap({ FieldAddress($0) }),
         !source.secret.containsByte(where: { "*+".utf8.contains($0) })
       else { throw ConfigurationFileError("\"from\" must be PATH#FIELD, such as secret/shared/smtp#password") }
@@ -137,17 +151,17 @@ struct ApplicationReader {
     }
   }
 
-  private func settings(_ item: HCLItem) throws(ConfigurationFileError) -> JSONObject {
+  func settings(_ item: HCLItem, known: [String]) throws(ConfigurationFileError) -> JSONObject {
     guard case .block(_, let body) = item.content else { return [:] }
+    if let repeated = body.duplicateAttribute { throw ConfigurationFileError("\"\(repeated.key)\" is repeated") }
     var settings = JSONObject()
-    for item in body.items { settings[item.key] = try blocks.json(item) }
-    return settings
-  }
-
-  private func check(_ settings: JSONObject, _ known: StringSet) throws(ConfigurationFileError) {
-    if let unknown = settings.names.first(where: { !known.contains($0) }) {
-      throw ConfigurationFileError("there is no field \"\(unknown)\" here")
+    for item in body.items {
+      guard known.contains(item.key) else {
+        throw ConfigurationFileError("there is no field \"\(item.key)\" here, only \(known.joined(separator: ", "))")
+      }
+      settings[item.key] = try blocks.json(item)
     }
+    return settings
   }
 
   func text(_ value: JSONValue) throws(ConfigurationFileError) -> String {

@@ -22,5 +22,6 @@ package struct RestartedWorkload: Sendable, Equatable {
     self.kind = kind
   }
 
+  var reference: String { "\(kind)/\(name)" }
   var json: JSONValue { ["kind": .string(kind), "name": .string(name)] }
 }

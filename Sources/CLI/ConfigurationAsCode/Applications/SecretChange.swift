@@ -1,3 +1,4 @@
+internal import ApplicationNotes
 package import FieldCopies
 internal import JSONText
 package import Primitives
@@ -68,7 +69,11 @@ extension EnteredValue.Kind {
 
 extension Comparison {
   /// The values that have to be generated or filled with placeholders.
-  package func secretChanges(_ declared: DeclaredConfiguration, _ server: ServerState) -> [SecretChange] {
+  /// - Parameter ended: the policies of the applications that the files no longer declare.
+  package func secretChanges(
+    _ declared: DeclaredConfiguration, _ server: ServerState, ended: [ConfigurationObject] = []
+  ) -> [SecretChange] {
+    let histories = StringMap(ValueHistory.all(in: declared, server, ended: ended).map { ($0.policy.app, $0) }) { $1 }
     var mountTypes = server.mountTypes
     for object in declared.objects where object.kind.name == "mount" { mountTypes[object.path] = object.type }
     return declared.secrets.compactMap { secret in
@@ -78,20 +83,42 @@ extension Comparison {
       if generated.isEmpty && entered.isEmpty { return nil }
       var change = SecretChange(
         secret: secret, generated: generated, placeholders: entered, version: stored.version)
+      let origin = generated.compactMap {
+        histories[secret.app]?.origin(of: .init(secret: secret.address, key: $0.key))
+      }
       if mountTypes["sys/mounts/\(secret.mount)"] != ConfigurationObject.versionedKV {
         change.refusal = "there is no KV engine of version 2 at \"\(secret.mount)\". Declare it, too"
-      } else if stored.isDeleted {
-        change.refusal =
-          "its newest version is deleted. Restore it with \"coffer kv undelete -versions=\(stored.version) "
-          + "\(secret.title)\", or delete the secret with \"coffer kv metadata delete \(secret.title)\""
-      } else if let newest = stored.versionsWithLostValues.last {
-        // Data that was encrypted with the old value would become unreadable.
-        let versions = stored.versionsWithLostValues.map { "\($0)" }.joined(separator: ",")
-        change.refusal =
-          "a write has removed a generated value that version \(newest) still has. Add it again with \"coffer kv "
-          + "patch\". For a new value, run \"coffer kv delete -versions=\(versions) \(secret.title)\""
+      } else {
+        change.refusal = Self.refusal(toAddTo: secret, stored, origin: origin.first)
       }
       return change
     }
+  }
+
+  /// Data that was encrypted with an earlier value would become unreadable.
+  /// - Parameter origin: where one of the values to generate has been.
+  private static func refusal(
+    toAddTo secret: ApplicationSecret, _ stored: StoredSecret, origin: ApplicationNotes.Value?
+  )
+    -> String?
+  {
+    let anew = "For a new value, write one yourself"
+    if stored.isDeleted {
+      return "its newest version is deleted. Restore it with \"coffer kv undelete -versions=\(stored.version) "
+        + "\(secret.title)\""
+        + (origin == nil ? ", or delete the secret with \"coffer kv metadata delete \(secret.title)\"" : ". \(anew)")
+    }
+    if let newest = stored.versionsWithLostValues.last {
+      return "a write has removed a generated value that version \(newest) still has. Add it again with \"coffer kv "
+        + "patch\". \(anew)"
+    }
+    guard let origin else { return nil }
+    guard origin.secret != secret.address else {
+      return "its value \"\(origin.key)\" was generated once, and has been moved or deleted. Bring it back, if "
+        + "necessary from a snapshot. To rename an application, set its \"slug\" instead of moving its secret. \(anew)"
+    }
+    let old = secret.namespace + origin.secret
+    return "its value \"\(origin.key)\" was generated once, in \(old). If you have renamed the application, set its "
+      + "\"slug\" to the old name. Otherwise run \"coffer kv mv \(old) \(secret.title)\". \(anew)"
   }
 }

@@ -9,9 +9,29 @@ struct Adoption {
   /// By their paths.
   let existing: StringMap<ConfigurationObject>
 
+  private static let resourceKinds: StringSet = ["pki_role", "database_static_role", "transit_key"]
+
+  /// The object that the change would overwrite, or would let the application use, although that has not made it.
+  func foreignObject(of change: Change) -> ConfigurationObject? {
+    let object = change.object
+    if Self.resourceKinds.contains(object.kind.name) { return isForeign(object) ? object : nil }
+    if isAdoption(change) { return object }
+    // A key that is like the declared one needs no change of its own.
+    guard object.isReaderPolicy else { return nil }
+    return declared.first { $0.app == object.app && Self.resourceKinds.contains($0.kind.name) && isForeign($0) }
+  }
+
+  /// A role or key is the application's own once its policy names it.
+  private func isForeign(_ object: ConfigurationObject) -> Bool {
+    guard !object.app.isEmpty, existing[object.path] != nil else { return false }
+    let policy = declared.first { $0.app == object.app && $0.isReaderPolicy }.flatMap { existing[$0.path] }
+    guard let policy, PolicyHeading.application(of: policy) == object.app else { return true }
+    return !policy.usedObjects.contains { $0.path == object.path }
+  }
+
   /// Whether the change overwrites an object that its application has not made. An object of the application that
   /// somebody has changed by hand is still its own.
-  func isAdoption(_ change: Change) -> Bool {
+  private func isAdoption(_ change: Change) -> Bool {
     let object = change.object
     guard !object.app.isEmpty, change.previous != nil else { return false }
     func text(_ policy: ConfigurationObject?) -> String { policy?.fields["policy"]?.stringValue ?? "" }
@@ -26,7 +46,12 @@ struct Adoption {
     case "database_role":
       let rule = HCLText.quoted("\(object.mount)/creds/\(object.name)")
       return changed.contains("creation_statements") && !policies.contains { text(existing[$0.path]).contains(rule) }
-    default: return changed.contains("token_policies") && changed.contains { $0.hasPrefix("bound_") }
+    default:
+      let names = object.fields["token_policies"]?.arrayValue ?? []
+      let hadOwn = names.first.map { change.previous?.fields["token_policies"]?.arrayValue?.contains($0) == true }
+      // Its further policies can change together with its ServiceAccounts.
+      if names.count > 1, hadOwn == true { return false }
+      return changed.contains("token_policies") && changed.contains { $0.hasPrefix("bound_") }
     }
   }
 }

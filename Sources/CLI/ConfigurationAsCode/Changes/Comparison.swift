@@ -64,7 +64,8 @@ package struct Comparison: Sendable {
     let adoption = Adoption(declared: declared, existing: existing)
     let plugins = DeclaredPlugins(declared: declared, existing: server.objects)
     var changes: [Change] = []
-    for object in ObjectOrder.sorted(declared).map(plugins.completed) {
+    for object in ObjectOrder.sorted(declared).map({ plugins.completed($0).keepingNotes(of: existing[$0.path]) })
+    where !object.isOutline {
       let recorded = server.secretVersions[object.path] ?? 1
       let previous = existing[plugins.storedPath(of: object)]
       guard var change = change(of: object, from: previous, secretVersion: recorded, plugins) else { continue }
@@ -78,9 +79,9 @@ package struct Comparison: Sendable {
       change.refusal =
         change.refusal
         ?? change.contradiction(mountType: object.ownerPath.flatMap { mountTypes[$0] }, among: engineTypes)
-      if change.refusal == nil, !adopting.contains(object.app), adoption.isAdoption(change) {
+      if change.refusal == nil, !adopting.contains(object.app), let foreign = adoption.foreignObject(of: change) {
         change.refusal =
-          "the application \"\(object.app)\" has not made this object. "
+          "the application \"\(object.app)\" has not made \(foreign.path == object.path ? "this object" : foreign.title). "
           + "Allow this with -take-over=\(object.namespace)\(object.app)"
       }
       changes.append(change)

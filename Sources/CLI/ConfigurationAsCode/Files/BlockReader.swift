@@ -22,8 +22,9 @@ struct BlockReader {
 
   func object(_ item: HCLItem, at position: FilePosition) throws(ConfigurationFileError) -> ConfigurationObject {
     guard let kind = ObjectKinds.named(item.key) else {
+      let others = ["app", "app_defaults", "app_permissions", "rotation", "secret_versions"]
       throw ConfigurationFileError(
-        "unknown block \"\(item.key)\". Known are \(Self.list(ObjectKinds.all.map(\.name)))", at: position)
+        "unknown block \"\(item.key)\". Known are \(Self.list(ObjectKinds.all.map(\.name) + others))", at: position)
     }
     guard case .block(let labels, let body) = item.content else {
       throw ConfigurationFileError("\"\(item.key)\" must be a block", at: position)

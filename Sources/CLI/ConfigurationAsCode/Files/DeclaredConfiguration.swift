@@ -6,14 +6,17 @@ package import Primitives
 package struct SourceFile: Sendable, Equatable {
   package let path: String
   package let text: String
+  /// Whether its blocks only name objects that are declared elsewhere.
+  let isOutline: Bool
+  /// Values that come with the file, as from a Helm chart. They override the defaults in all files.
+  package var variables: StringMap<String> = [:]
 
-  package init(path: String, text: String) {
+  package init(path: String, text: String, isOutline: Bool = false) {
     self.path = path
+    self.isOutline = isOutline
     // Editors of Windows must not change what is stored on the server.
     self.text = text.withLineFeeds
   }
-
-  package static func == (a: SourceFile, b: SourceFile) -> Bool { a.path == b.path && a.text == b.text }
 
   /// The name without folders and `.hcl`. The policy in the file has this name.
   var stem: String {
@@ -32,6 +35,7 @@ package struct DeclaredConfiguration: Sendable {
   /// Where the versions of secrets are stored that were sent.
   package private(set) var versionStore: VersionStore?
   private(set) var defaults = ApplicationDefaults()
+  private var permissions: [ApplicationPermissions] = []
   /// As for `ConfigurationObject`.
   package private(set) var namespace: String = ""
   /// The contents of the `namespace` blocks.
@@ -46,10 +50,14 @@ package struct DeclaredConfiguration: Sendable {
   /// Parts of declarations that cannot work, each with its position.
   package var warnings: [String] {
     tree.flatMap { part in
-      part.applications.flatMap { app in
-        let misplaced = app.mountWarning(part.defaults.value("kv_mount", app.name))
-        return (app.warnings + [misplaced].compactMap(\.self)).map { "\(app.position): \($0)" }
+      let unused = part.permissions.filter { !part.applications.contains(where: $0.isFor) }.map {
+        "\($0.position): no application is named \"\($0.app)\". A later one of that name would get these permissions"
       }
+      return unused
+        + part.applications.flatMap { app in
+          let misplaced = app.mountWarning(part.defaults.value("kv_mount", app.name))
+          return (app.warnings + [misplaced].compactMap(\.self)).map { "\(app.position): \($0)" }
+        }
     }
   }
 
@@ -72,6 +80,7 @@ package struct DeclaredConfiguration: Sendable {
       }
       bodies.append((file, body))
     }
+    let variables = files.reduce(variables) { $0.merging($1.variables) { given, _ in given } }
     try Self.check(variables, declared: names, bodies.map(\.file))
     values.values.merge(variables) { $1 }
     let reader = BlockReader(variables: values)
@@ -81,9 +90,11 @@ package struct DeclaredConfiguration: Sendable {
         objects.append(try reader.policy(file))
         continue
       }
+      let first = objects.count
       for item in body.items where item.key != "variable" {
         try add(PlacedBlock(item: item, file: file.path), reader, &children)
       }
+      for index in objects.indices.dropFirst(first) { objects[index].isOutline = file.isOutline }
     }
     try complete(reader, children)
   }
@@ -111,6 +122,7 @@ package struct DeclaredConfiguration: Sendable {
       if versionStore != nil { throw ConfigurationFileError("secret_versions is declared twice", at: position) }
       versionStore = try reader.versionStore(item, at: position)
     case "app_defaults": try ApplicationReader(blocks: reader).defaults(item, &defaults, at: position)
+    case "app_permissions": permissions.append(try ApplicationReader(blocks: reader).permissions(item, at: position))
     case "rotation": rotations.append(try ApplicationReader(blocks: reader).rotation(item, at: position))
     case "app": applications.append(try ApplicationReader(blocks: reader).application(item, at: position))
     default: objects.append(try reader.object(item, at: position))
@@ -126,8 +138,11 @@ package struct DeclaredConfiguration: Sendable {
       objects.append(object)
       children.append(try DeclaredConfiguration(namespace: namespace + object.name + "/", blocks, reader))
     }
+    let names = StringMap(applications.map { ($0.label, $0.name) }) { $1 }
+    for index in applications.indices { applications[index].resolveLabels(names) }
     let expansion = try ApplicationExpansion(applications, defaults)
     for app in applications {
+      try ApplicationPermissions.check(app, against: permissions)
       for object in try expansion.objects(app) {
         try reader.check(object)
         objects.append(object)

@@ -19,6 +19,8 @@ package struct ConfigurationObject: Sendable {
   package var position: FilePosition?
   /// The application from whose declaration the object comes; empty for others.
   package var app = ""
+  /// Whether the files tell only that it exists. It is neither changed nor deleted.
+  package var isOutline: Bool = false
   /// Below the namespace of the command, such as `a/b/`. Empty for that one itself.
   package var namespace: String = ""
   /// The IDs that the server has given to a group and to its alias. Empty for other objects.

@@ -2,6 +2,7 @@ internal import Client
 internal import CommandFramework
 internal import ConfigurationAsCode
 internal import FieldCopies
+internal import JSONText
 internal import Primitives
 
 /// Makes the changes of a comparison, and confirms them with the server.
@@ -53,6 +54,7 @@ struct ChangeRun {
       }
     }
     addValues(environment.random)
+    noteValues()
     reportGeneratedValues()
     for change in postponed { make(change, writers) }
     if !isServerAway { complete(writers) }
@@ -133,6 +135,28 @@ struct ChangeRun {
       } catch {
         fail(title, "Error adding values to \(title): \(error)")
         if !error.isFromServer { isServerAway = true }
+      }
+    }
+  }
+
+  /// It comes after the values, so that a run which could not add them leaves them to the next one.
+  private mutating func noteValues() {
+    let unmade = StringSet(comparison.changes.map(\.object.completePath)).subtracting(
+      StringSet(made.map(\.object.completePath)))
+    for part in comparison.namespaces {
+      var client = part.client
+      client.warn = { _ in }
+      for history in ValueHistory.all(in: part.declared, part.state, ended: comparison.endedPolicies) {
+        let policy = history.policy
+        guard !isServerAway, !unmade.contains(policy.completePath), let text = history.policyText(after: madeSecrets)
+        else { continue }
+        do throws(APIError) {
+          try client.accepted(APIRequest("POST", policy.path, body: ["policy": .string(text)]))
+        } catch {
+          warnings.append(
+            "Cannot note the values of the application in \(policy.title) (\(error.summary)), so one that gets lost "
+              + "would be generated again")
+        }
       }
     }
   }

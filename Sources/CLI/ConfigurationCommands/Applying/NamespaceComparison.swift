@@ -23,13 +23,18 @@ struct NamespaceComparison {
     self.declared = declared
     self.exists = exists
     self.client = client.entering(declared.namespace)
-    self.options = options.inside(declared.namespace)
+    var own = options.inside(declared.namespace)
+    own.adopting = own.adopting.union(declared.applications.filter { own.adopting.contains($0.label) }.map(\.name))
+    self.options = own
     if exists { try read(ServerReader(client, namespace: declared.namespace)) }
     try compare(warn)
     if options.keepsPoliciesOfLogins { try keepPoliciesOfLogins(warn) }
   }
 
-  var secretChanges: [SecretChange] { options.secretChanges(declared, state) }
+  /// - Parameter ended: the policies of the applications that the files no longer declare.
+  func secretChanges(ended: [ConfigurationObject]) -> [SecretChange] {
+    options.secretChanges(declared, state, ended: ended)
+  }
 
   private mutating func read(_ reader: ServerReader) throws(APIError) {
     let kinds = options.kinds(for: declared)

@@ -15,7 +15,10 @@ package struct ServerComparison {
   private let skipped: SkippedNamespaces
   /// Of all namespaces, in the order in which they must be made.
   let changes: [Change]
-  let secretChanges: [SecretChange]
+  private(set) var secretChanges: [SecretChange]
+  /// The policies of the applications that the files no longer declare, and what else these have left.
+  private(set) var endedPolicies: [ConfigurationObject] = []
+  private(set) var remainingData: [RemainingData] = []
   /// Nil for a comparison that does not ask what was removed from the files.
   private(set) var removal: Removal?
   /// Only for commands. A watch leaves them to `CopyWatch`.
@@ -51,7 +54,7 @@ package struct ServerComparison {
     self.namespaces = namespaces
     let all = namespaces.flatMap(\.changes)
     changes = declared.children.isEmpty ? all : all.filter { !Self.isLate($0) } + all.filter(Self.isLate)
-    secretChanges = namespaces.flatMap(\.secretChanges)
+    secretChanges = namespaces.flatMap { $0.secretChanges(ended: []) }
   }
 
   /// Quotas can name the mounts of tenants, and what is deleted may be needed until its successor exists.
@@ -74,6 +77,12 @@ package struct ServerComparison {
 
   mutating func planRemoval(owner: Ownership?, _ call: Invocation, warn: (String) -> Void) {
     removal = Removal(after: self, owner: owner, files: FileSelection(call), warn: warn)
+    let deleted = allChanges.filter { $0.action == .delete }.map(\.object)
+    let ended = declared.policiesOfRemovedApplications(among: deleted + (removal?.leftovers ?? []))
+    if ended.isEmpty { return }
+    endedPolicies = ended
+    secretChanges = namespaces.flatMap { $0.secretChanges(ended: ended) }
+    remainingData = RemainingData.all(of: ended, declared, deleted: StringSet(deleted.map(\.completePath)), client)
   }
 
   /// With the deletions of what was removed from the files.
@@ -153,6 +162,7 @@ package struct ServerComparison {
     }
     for change in allChanges { for line in ChangeText.lines(change) { output.line(line) } }
     printSecrets(output)
+    for line in remainingData.lines { output.line(line) }
     if isEmpty { return output.line("No changes.") }
     for line in access?.lines ?? [] { output.line(line) }
     let values = secretChanges.reduce(0) { $0 + $1.keys.count }
@@ -183,6 +193,7 @@ package struct ServerComparison {
     if !endedCopies.isEmpty {
       json["ended_copies"] = .strings(endedCopies.map { $0.namespace + $0.copy.target.description })
     }
+    if !remainingData.isEmpty { json["remaining_data"] = .array(remainingData.map(\.json)) }
     if !rotationChanges.isEmpty { json["rotations"] = .array(rotationChanges.map(\.json)) }
     return .object(json)
   }

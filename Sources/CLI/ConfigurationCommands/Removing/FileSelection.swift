@@ -3,7 +3,7 @@ internal import Primitives
 
 /// How a command names its files. That decides whether an object that they lack counts as removed.
 enum FileSelection: Equatable {
-  /// Also a ConfigMap.
+  /// Also a ConfigMap, and the chart's values.
   case folders
   /// Single files that leave out none of those beside them, as with `*.hcl`.
   case allFiles
@@ -25,7 +25,9 @@ enum FileSelection: Equatable {
     let paths = call.arguments.map { call.environment.expanded($0) }
     let named = paths.filter(ConfigurationFolder.isFile)
     guard !named.isEmpty else {
-      let folders = call.isSet(WatchFlags.configMap) ? [] : paths.isEmpty ? ["."] : paths
+      let folders =
+        call.isSet(WatchFlags.configMap) || paths.contains(where: ChartValues.isYAML)
+        ? [] : paths.isEmpty ? ["."] : paths
       self = folders.compactMap { Self.unreadableFolder(in: $0, files) }.first.map { .unreadable($0) } ?? .folders
       return
     }

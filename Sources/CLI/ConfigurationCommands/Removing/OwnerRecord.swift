@@ -23,9 +23,10 @@ struct OwnerRecord {
   init(_ declared: DeclaredConfiguration, _ owner: Ownership) {
     source = owner.source
     var folders: StringSet = []
+    let labels = declared.applicationLabels
     for object in declared.tree.flatMap(\.objects) {
       objects[object.recordedPath] = .string(object.position?.description ?? "")
-      if !object.app.isEmpty { applications[object.recordedPath] = .string(object.app) }
+      applications[object.recordedPath] = labels[object.namespace + object.app].map(JSONValue.string)
       if owner.prunes, object.kind.hasName, !object.kind.holdsData {
         folders.insert((object.namespace + object.kind.path(mount: object.mount, name: "")).lowercased())
       }

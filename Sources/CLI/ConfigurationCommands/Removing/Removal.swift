@@ -14,6 +14,8 @@ final class Removal {
   private(set) var changes: [Change] = []
   /// Why access stays that may have to end. The other changes are made anyway.
   private(set) var failures: [ChangeRun.Failure] = []
+  /// Without an owner: what removed applications have left.
+  private(set) var leftovers: [ConfigurationObject] = []
   let owner: Ownership?
   /// What the run records before its first change. Nil if it must leave the record alone.
   private(set) var record: OwnerRecord?
@@ -128,7 +130,9 @@ final class Removal {
       for part in comparison.namespaces where part.exists {
         for object in try part.declared.leftovers(in: part.state, comparison.client)
         where !known.contains(object.recordedPath) && !isPruned(object.recordedPath) {
-          if try otherOwner(of: object) == nil { titles.append("\(object.title) of the application \"\(object.app)\"") }
+          guard try otherOwner(of: object) == nil else { continue }
+          titles.append("\(object.title) of the application \"\(object.app)\"")
+          if owner?.isExplicit != true { leftovers.append(object) }
         }
       }
     } catch {

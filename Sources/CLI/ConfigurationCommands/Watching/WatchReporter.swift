@@ -1,3 +1,4 @@
+internal import ConfigurationAsCode
 internal import KubernetesClient
 internal import Primitives
 internal import ServerLogging
@@ -41,6 +42,10 @@ struct WatchReporter {
     for (index, report) in reports.enumerated() {
       let (level, reason, message) = Self.describe(report)
       tell(level, reason, message, isEvent: index < Self.maxEventsPerRun)
+    }
+    if !outcome.remainingData.isEmpty {
+      let lines = outcome.remainingData.lines.map { $0.trimmingWhitespace() }.filter { !$0.isEmpty }
+      tell(.info, "DataRemains", lines.joined(separator: " | "))
     }
   }
 

@@ -45,6 +45,7 @@ struct WatchRun {
     for warning in run.warnings { warn(warning) }
     outcome.made = run.made.map(Self.item) + run.madeSecrets.map(Self.item)
     outcome.failures = run.failures
+    if run.made.contains(where: { $0.action == .delete }) { outcome.remainingData = comparison.remainingData }
     outcome.secretsWithCopies = comparison.declared.secretsWithCopies
     if let text = comparison.omission { outcome.failures.append(.init(subject: "namespaces", text: text)) }
     let done = StringSet(outcome.made.map(\.title))

@@ -13,6 +13,8 @@ struct WatchOutcome {
   /// The changes that are left. Nil if the files could not be compared with the server.
   var pending: [String]?
   var undeclared: [String] = []
+  /// Of the applications that the run has removed.
+  var remainingData: [RemainingData] = []
   /// Nil like `pending`.
   var declared: DeclaredConfiguration?
   /// Nil if the files were refused.

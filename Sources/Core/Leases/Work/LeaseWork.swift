@@ -2,6 +2,9 @@ internal import Primitives
 internal import Tokens
 
 /// Decides which lease work is due and which worker does it. A state machine without a clock or threads.
+///
+/// A worker stays with a mount for as long as its engine takes. Every mount can get one, and there is always a spare
+/// worker, so no number of mounts that hang delays another.
 struct LeaseWork: Sendable {
   enum Task: Equatable {
     case revoke(String)
@@ -20,14 +23,20 @@ struct LeaseWork: Sendable {
   }
 
   private struct MountSlots {
+    /// The top-level namespace that the mount is in or below. Nil for a mount of the root.
+    var tenant: String?
     var running = 0
     var waiting: ArraySlice<String> = []
   }
 
-  /// The maximum number of workers for the leases of one mount. It prevents a mount that hangs from blocking all
-  /// workers.
+  /// The maximum number of workers for the leases of one mount.
   static let workersPerMount = 4
+  /// The number of workers that stay while they have nothing to do.
   static let workers = 8
+  /// While this many workers are with mounts, no mount gets a second one.
+  static let crowd: Int = 32
+  /// While a tenant has this many, its further mounts share one, so that it cannot use up the threads of the system.
+  static let workersPerTenant: Int = 64
   static let countingPeriod = TimeSpan.minutes(10)
   private static let retryAfter = TimeSpan.seconds(5)
   private static let immediately = Timestamp(nanoseconds: .min)
@@ -44,6 +53,9 @@ struct LeaseWork: Sendable {
   private var irrevocableNotBefore = immediately
   private var countNotBefore = immediately
   private var mounts: StringMap<MountSlots> = [:]
+  /// The number of workers that are with mounts, in all and by tenant.
+  private var busy: Int = 0
+  private var busyByTenant: StringMap<Int> = [:]
   private var claimed: StringSet = []
   /// The number of running threads.
   var threads = 0
@@ -160,11 +172,18 @@ struct LeaseWork: Sendable {
   mutating func claim(_ id: String) -> Bool { claimed.insert(id).inserted }
   mutating func release(_ id: String) { claimed.remove(id) }
 
+  /// The name under which the leases of a mount get their workers now.
+  func group(ofMount name: String, tenant: String?) -> String {
+    guard let tenant, mounts[name] == nil, busyByTenant[tenant] ?? 0 >= Self.workersPerTenant else { return name }
+    return "tenant " + tenant
+  }
+
   /// Claims the lease for a worker and takes one of the mount's slots. If this returns false, the lease is scheduled
   /// again automatically.
-  mutating func claim(_ id: String, mount name: String, _ now: Timestamp) -> Bool {
-    var mount = mounts[name] ?? MountSlots()
-    if mount.running >= Self.workersPerMount {
+  mutating func claim(_ id: String, mount name: String, tenant: String? = nil, _ now: Timestamp) -> Bool {
+    var mount = mounts[name] ?? MountSlots(tenant: tenant)
+    let share = tenant.flatMap { busyByTenant[$0] } ?? mount.running
+    if mount.running > 0, share >= Self.workersPerMount || busy >= Self.crowd {
       // While the map refers to the list, too, appending would copy all of it.
       mounts[name] = nil
       mount.waiting.append(id)
@@ -176,6 +195,7 @@ struct LeaseWork: Sendable {
       return false
     }
     mount.running += 1
+    countBusy(1, tenant: mount.tenant)
     mounts[name] = mount
     return true
   }
@@ -193,6 +213,30 @@ struct LeaseWork: Sendable {
       queue.schedule(next, at: now + .seconds(1))
     }
     mount.running -= 1
+    countBusy(-1, tenant: mount.tenant)
     return nil
+  }
+
+  private mutating func countBusy(_ change: Int, tenant: String?) {
+    busy += change
+    guard let tenant else { return }
+    let count = (busyByTenant[tenant] ?? 0) + change
+    busyByTenant[tenant] = count > 0 ? count : nil
+  }
+
+  // MARK: Threads
+
+  /// Counts another thread if all are with mounts. The caller then starts it.
+  mutating func claimSpareThread() -> Bool {
+    guard !isStopping, threads > 0, threads <= busy else { return false }
+    threads += 1
+    return true
+  }
+
+  /// Counts a thread less if enough others are free. The caller then ends.
+  mutating func retireThread() -> Bool {
+    guard threads - busy > Self.workers else { return false }
+    threads -= 1
+    return true
   }
 }

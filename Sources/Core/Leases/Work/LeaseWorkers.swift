@@ -8,26 +8,24 @@ extension LeaseStore {
   /// Returns immediately. The workers read only leases that expire within about an hour. Call this at most once before
   /// `stop`.
   package func start() {
-    work.update { $0.isStopping = false }
-    for _ in 0..<LeaseWork.workers {
-      work.update { $0.threads += 1 }
-      let thread = BackgroundThread { [self] in
-        run()
-        work.update { $0.threads -= 1 }
-      }
-      guard let thread else {
-        work.update { $0.threads -= 1 }
-        dependencies.log("fewer workers revoke leases, because the system cannot create more threads", [])
-        break
-      }
-      thread.detach()
+    work.update { work in
+      work.isStopping = false
+      work.threads += LeaseWork.workers
     }
+    for _ in 0..<LeaseWork.workers { startThread() }
   }
 
-  /// Returns when all workers have ended, or after 10 seconds if an engine hangs.
-  package func stop() {
+  /// The caller has counted it.
+  private func startThread() {
+    guard BackgroundThread({ [self] in run() })?.detach() == nil else { return }
+    work.update { $0.threads -= 1 }
+    dependencies.log("fewer workers revoke leases, because the system cannot create more threads", [])
+  }
+
+  /// Returns when all workers have ended, or after `limit` if an engine hangs.
+  package func stop(atMost limit: TimeSpan = .seconds(10)) {
     work.update { $0.isStopping = true }
-    _ = work.wait(atMost: .seconds(10)) { $0.threads == 0 ? true : nil }
+    _ = work.wait(atMost: limit) { $0.threads == 0 ? true : nil }
   }
 
   /// Lets the workers plan again after a step of the clock.
@@ -42,9 +40,10 @@ extension LeaseStore {
         return (step, work.wakeUps)
       }
       switch step {
-      case .stop: return
+      case .stop: return work.update { $0.threads -= 1 }
       case .task(let task): perform(task, now: now)
       case .sleep(let until):
+        if work.withLock({ $0.retireThread() }) { return }
         let pause = max(TimeSpan.zero, until - dependencies.clock.now())
         _ = work.wait(atMost: pause) { $0.isStopping || $0.wakeUps != seen ? true : nil }
       }
@@ -75,9 +74,15 @@ extension LeaseStore {
 
   /// Revokes a lease, and then the leases of the same mount that waited for a worker.
   private func revokeDue(_ id: String, now: Timestamp) {
-    guard let mount = retryingOnError(id, now, { try read(id).map { workerGroup(of: $0.lease) } }) ?? nil,
-      work.withLock({ $0.claim(id, mount: mount, now) })
-    else { return }
+    guard let lease = retryingOnError(id, now, { try read(id)?.lease }) ?? nil else { return }
+    let tenant = lease.namespaceID.isRoot ? nil : dependencies.namespacePath(lease.namespaceID)?.names.first ?? ""
+    let name = lease.mountAccessor + lease.namespaceID.suffix
+    let claimed = work.withLock { work -> (mount: String, needsThread: Bool)? in
+      let mount = work.group(ofMount: name, tenant: tenant)
+      return work.claim(id, mount: mount, tenant: tenant, now) ? (mount, work.claimSpareThread()) : nil
+    }
+    guard let (mount, needsThread) = claimed else { return }
+    if needsThread { startThread() }
     var id = id
     while true {
       let now = dependencies.clock.now()
@@ -86,11 +91,6 @@ extension LeaseStore {
       guard let next = work.update({ $0.release(id, mount: mount, now) }) else { return }
       id = next
     }
-  }
-
-  /// All mounts in and below a top-level namespace count as one, so that a tenant cannot occupy every worker.
-  private func workerGroup(of lease: Lease) -> String {
-    lease.namespaceID.isRoot ? mountPath(of: lease) : dependencies.namespacePath(lease.namespaceID)?.names.first ?? ""
   }
 
   private func revokeClaimedIfDue(_ id: String, now: Timestamp) throws {

@@ -40,6 +40,39 @@ import Tokens
   #expect(done == 21)
 }
 
+@Test func anyNumberOfHangingMountsLeavesASpareWorker() {
+  var work = LeaseWork()
+  let now = Timestamp(seconds: 1_800_000_000)
+  work.threads = LeaseWork.workers
+  var running: [(id: String, mount: String)] = []
+  for mount in (0..<200).map({ "mount-\($0)" }) {
+    for id in (0..<6).map({ "\(mount)/\($0)" }) where work.claim(id, mount: mount, now) {
+      running.append((id, mount))
+      _ = work.claimSpareThread()
+      #expect(work.threads > running.count)
+    }
+    #expect(running.last?.mount == mount)
+  }
+  #expect(running.count < 200 + LeaseWork.crowd)
+  while let (id, mount) = running.popLast() {
+    if let next = work.release(id, mount: mount, now) { running.append((next, mount)) }
+  }
+  while work.retireThread() {}
+  #expect(work.threads == LeaseWork.workers)
+}
+
+@Test func eachMountOfATenantGetsAWorkerUpToALimit() {
+  var work = LeaseWork()
+  let now = Timestamp(seconds: 1_800_000_000)
+  func claim(_ mount: String, _ tenant: String) -> Bool {
+    let group = work.group(ofMount: mount, tenant: tenant)
+    return work.claim(mount + "/lease", mount: group, tenant: tenant, now)
+  }
+  let claimed = (0..<200).count { claim("mount-\($0)", "a") }
+  let servesOtherTenant = claim("other", "b")
+  #expect(claimed == LeaseWork.workersPerTenant + 1 && servesOtherTenant)
+}
+
 /// Leases that wait for a slot are processed even if other callers revoke the ones before them.
 @Test func waitingLeasesContinueAfterAClaimConflict() {
   var work = LeaseWork()

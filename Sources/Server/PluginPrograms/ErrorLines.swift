@@ -8,10 +8,12 @@ struct ErrorLines {
   private static let period: TimeSpan = .seconds(10)
   private static let rememberedLines: Int = 5
   private static let maxRememberedBytes: Int = 200
+  /// Such lines can contain secrets, so no error message has them.
+  private static let debuggingMarks: [String] = ["[DEBUG]", "[TRACE]", #""@level":"debug""#, #""@level":"trace""#]
 
   private let log: @Sendable (String) -> Void
   private var line: [UInt8] = []
-  private var lastLines: [[UInt8]] = []
+  private var lastLines: [String] = []
   private var periodEnd: Deadline = Deadline(after: period)
   private var loggedCount: Int = 0
   private var droppedCount: Int = 0
@@ -19,7 +21,7 @@ struct ErrorLines {
   init(log: @escaping @Sendable (String) -> Void) { self.log = log }
 
   /// The last lines, shortened, for an error message.
-  var summary: String { lastLines.map(Self.text).joined(separator: " | ") }
+  var summary: String { lastLines.joined(separator: " | ") }
 
   mutating func add(_ bytes: UnsafeRawBufferPointer) {
     startPeriodIfDue()
@@ -49,8 +51,11 @@ struct ErrorLines {
 
   private mutating func endLine() {
     guard !line.isEmpty else { return }
-    if lastLines.count == Self.rememberedLines { lastLines.removeFirst() }
-    lastLines.append(Array(line.prefix(Self.maxRememberedBytes)))
+    let text = Self.text(Array(line.prefix(Self.maxRememberedBytes)))
+    if !Self.debuggingMarks.contains(where: { text.contains($0) }) {
+      if lastLines.count == Self.rememberedLines { lastLines.removeFirst() }
+      lastLines.append(text)
+    }
     if loggedCount < Self.maxLinesPerPeriod {
       loggedCount += 1
       log(Self.text(line))
@@ -61,7 +66,10 @@ struct ErrorLines {
   }
 
   private mutating func reportDropped() {
-    if droppedCount > 0 { log("\(droppedCount) lines were left out, because the plugin writes too many") }
+    if droppedCount > 0 {
+      // In the form of the SDK's entries, because plain lines are only for debugging.
+      log(#"{"@level":"info","@message":"\#(droppedCount) lines were left out, because the plugin writes too many"}"#)
+    }
     droppedCount = 0
   }
 

@@ -5,9 +5,9 @@ internal import Primitives
 /// Where a path leads now. Landlock's rules belong to inodes, so locations are compared by those, too, which sees
 /// through bind mounts and hard links.
 struct FileLocation {
-  private struct Inode: Equatable {
-    let device: dev_t
-    let number: ino_t
+  struct Inode: Equatable, Sendable {
+    private let device: dev_t
+    private let number: ino_t
 
     init?(_ path: String) {
       guard let status = File.status(path) else { return nil }
@@ -23,7 +23,7 @@ struct FileLocation {
   let path: String
   private let inode: Inode?
   /// Of the file and each folder above it.
-  private let lineage: [Inode]
+  let lineage: [Inode]
 
   /// The file need not exist: its location is where it would be created.
   init(_ path: String) {

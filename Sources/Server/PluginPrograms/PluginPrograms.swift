@@ -86,7 +86,9 @@ package final class PluginPrograms: Sendable {
     let request = SandboxRequest(
       program: try directory.open(command, sha256: sha256), arguments: arguments, variables: variables, folder: folder,
       readable: readable, landlockVersion: landlockVersion)
-    return try RunningProgram(request, endedPrograms: endedPrograms, log: log, onExit: onExit)
+    let granted = landlockVersion > 0 ? GrantedFiles(readable, listed: settings.readablePaths) : nil
+    return try RunningProgram(
+      request, granted: granted, endedPrograms: endedPrograms, log: log, onExit: onExit)
   }
 
   /// Whether the peer of a Unix socket is a plugin, or cannot be told from one.

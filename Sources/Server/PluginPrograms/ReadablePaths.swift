@@ -9,7 +9,7 @@ struct ReadablePaths {
     "/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/local/lib", "/etc/ld.so.cache",
     "/etc/resolv.conf", "/etc/hosts", "/etc/host.conf", "/etc/nsswitch.conf", "/etc/gai.conf", "/etc/services",
     "/etc/protocols",
-    // A rule for a file ends when the file is replaced, which the resolvers that own these folders do.
+    // The resolvers that own these folders often replace their files, which would otherwise need a new process.
     "/run/systemd/resolve", "/run/resolvconf",
     "/etc/ssl/certs", "/etc/ssl/cert.pem", "/etc/ssl/ca-bundle.pem", "/etc/pki/tls/certs", "/etc/pki/ca-trust",
     "/etc/ca-certificates", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates",

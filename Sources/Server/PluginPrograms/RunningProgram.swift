@@ -5,10 +5,12 @@ package final class RunningProgram: Sendable {
   package let id: Int32
   private let program: ProgramFile
   private let watcher: ProgramWatcher
+  /// Nil without Landlock.
+  private let granted: GrantedFiles?
 
   init(
-    _ request: SandboxRequest, endedPrograms: EndedPrograms, log: @escaping @Sendable (String) -> Void,
-    onExit: @escaping @Sendable (String) -> Void
+    _ request: SandboxRequest, granted: GrantedFiles?, endedPrograms: EndedPrograms,
+    log: @escaping @Sendable (String) -> Void, onExit: @escaping @Sendable (String) -> Void
   ) throws(PluginStartError) {
     let watcher = ProgramWatcher(endedPrograms: endedPrograms)
     guard let thread = BackgroundThread({ watcher.run(request, log: log, onExit: onExit) }) else {
@@ -25,6 +27,7 @@ package final class RunningProgram: Sendable {
     id = try start.get()
     program = request.program
     self.watcher = watcher
+    self.granted = granted
   }
 
   deinit { kill() }
@@ -39,6 +42,9 @@ package final class RunningProgram: Sendable {
 
   /// Hashes the executed file again, because it could be overwritten in place between the first check and the exec.
   package func verifyUnchanged() throws(PluginStartError) { try program.verify() }
+
+  /// See `GrantedFiles.replacedPath`.
+  package func replacedPath(isThorough: Bool) -> String? { granted?.replacedPath(isThorough: isThorough) }
 
   /// False if the process still runs at the deadline.
   package func waitForExit(until deadline: Deadline) -> Bool {

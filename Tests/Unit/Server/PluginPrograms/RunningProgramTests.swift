@@ -50,7 +50,8 @@ import TimeFixture
     var errorLines = ErrorLines { line in lines.withLock { $0.append(line) } }
     Array(String(repeating: "x\n", count: 250).utf8).withUnsafeBytes { errorLines.add($0) }
     errorLines.finish()
-    #expect(lines.withLock { $0.dropFirst(200) } == ["50 lines were left out, because the plugin writes too many"])
+    let notice = #"{"@level":"info","@message":"50 lines were left out, because the plugin writes too many"}"#
+    #expect(lines.withLock { $0.dropFirst(200) } == [notice])
   }
 
   @Test func aFileThatWasOverwrittenInPlaceIsNoticed() throws {

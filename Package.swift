@@ -308,7 +308,10 @@ let server = Folder(
       tests: ["ClusterFixture"]),
     Module(
       "PluginHost",
-      imports: ["Cryptography", "EngineAPI", "GRPC", "PluginAPI", "PluginPrograms", "Protobuf", "StorageAPI", "X509"],
+      imports: [
+        "Cryptography", "EngineAPI", "GRPC", "PluginAPI", "PluginPrograms", "Protobuf", "ServerLogging", "StorageAPI",
+        "X509",
+      ],
       tests: ["EngineFixture"]),
     Module("PluginPrograms", imports: ["Cryptography", "CSandbox"], tests: ["CheckoutFixture", "ChildPrograms"]),
     Module(

@@ -63,6 +63,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case restrictionIneffective = "restriction_ineffective"
   case pluginFailing = "plugin_failing"
   case revocationUnconfirmed = "revocation_unconfirmed"
+  case requestInterrupted = "request_interrupted"
   case checkInconclusive = "check_inconclusive"
   case accountLeftover = "account_leftover"
   case sessionsOpen = "sessions_open"

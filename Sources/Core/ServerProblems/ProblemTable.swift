@@ -300,6 +300,12 @@ extension ProblemKind {
         .warning, group: "engines", summary: "migrated secrets of a plugin may have outlived their leases",
         remedy: "check in the other system that they are gone, and reload the mount's plugin",
         runbook: "a-plugin-that-does-not-work", end: "the mount's plugin was reloaded")
+    case .requestInterrupted:
+      ProblemDefinition(
+        .warning, group: "engines", summary: "a request to a plugin was interrupted",
+        remedy: "look in the other system for a credential from that time: delete one without a lease, and rotate "
+          + "a changed one again; then call `sys/problems/check` with this ID",
+        runbook: "an-interrupted-request-to-a-plugin", end: "the warning was cleared")
     case .roleFailing:
       ProblemDefinition(
         .failure, [.pages, .acceptableFailure], group: "engines", summary: "a role can no longer issue credentials",

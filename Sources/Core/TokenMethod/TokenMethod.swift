@@ -224,8 +224,10 @@ struct TokenEndpoints: Engine {
       throw EngineError.invalid("failed to renew entry: the auth method that issued the token no longer exists")
     }
     do {
+      var granted = entry.login
+      granted.token = LoginGrant.Token(accessor: entry.accessor, entityID: entry.entityID, issued: entry.issueTime)
       let login = try call.active.state.withOutboundSlot(in: namespace) {
-        try mount.engine.renewLogin(entry.login, for: call)
+        try mount.engine.renewLogin(granted, for: call)
       }
       if !login.aliasName.isEmpty, let entity = namespace.identity.entity(ofTokens: entry.entityID) {
         try namespace.identity.updateExternalGroups(

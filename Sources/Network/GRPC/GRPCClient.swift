@@ -27,9 +27,12 @@ package final class GRPCClient: Sendable {
   package var isOpen: Bool { connection.satisfies { $0.acceptsCalls } }
 
   /// Blocks until the reply has arrived.
-  /// - Parameter method: such as `/pb.Backend/Setup`.
+  /// - Parameters:
+  ///   - method: such as `/pb.Backend/Setup`.
+  ///   - ifSlow: runs on the calling thread if there is no reply after that time.
   package func call(
-    _ method: String, _ request: [UInt8], headers: [(name: String, value: String)] = [], until end: Deadline
+    _ method: String, _ request: [UInt8], headers: [(name: String, value: String)] = [], until end: Deadline,
+    ifSlow: (after: TimeSpan, run: () -> Void)? = nil
   ) throws(GRPCError) -> [UInt8] {
     guard !end.hasPassed else { throw .timeout }
     let headers = Self.headers(for: method) + [("grpc-timeout", Self.timeoutText(end.remaining))] + headers
@@ -37,6 +40,7 @@ package final class GRPCClient: Sendable {
     let id = try connection.submit { session throws(GRPCError) in
       try session.start(.unary(outcome), headers: headers, request: request)
     }
+    if let ifSlow, outcome.wait(atMost: min(ifSlow.after, end.remaining), until: { $0 }) == nil { ifSlow.run() }
     let result = withExtendedLifetime(self) { outcome.wait(atMost: end.remaining) { $0 } }
     switch result {
     case .success(let reply): return reply

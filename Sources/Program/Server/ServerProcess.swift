@@ -68,7 +68,7 @@ struct ServerProcess {
     }
     composition.tracer = tracer
     composition.pluginHost = pluginPrograms.map {
-      ProgramHost(programs: $0, serverVersion: Version.number, random: .system)
+      ProgramHost(programs: $0, serverVersion: Version.number, random: .system, log: log.logger("core").named("mount"))
     }
     composition.migrationSource = opened.migrationSource
     composition.misreadKeys = { try $0.type == Transit.type.name ? Transit.misreadKeys(in: $1) : [] }
@@ -76,6 +76,7 @@ struct ServerProcess {
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)
     var settings = plan.settings
+    settings.longestRequest = plan.listeners.map(\.behaviour.maxRequestDuration).max() ?? settings.longestRequest
     if let pluginPrograms { settings.outputRefusal = { pluginPrograms.refusal(of: $0) } }
     let node = try Node(composition, settings: settings)
     pluginPrograms?.protectOutputs(of: node)
@@ -145,6 +146,9 @@ struct ServerProcess {
         maintenance.stop()
         // Clients that stream the log would otherwise stay connected until the timeout.
         log.endListeners()
+        // Only the leader can store what its plugins have done. The rest of the time is for backups and the handover.
+        let reserved = min(TimeSpan(nanoseconds: plan.shutdownTimeout.nanoseconds / 4), .seconds(5))
+        node.lifecycle.pausePlugins(atMost: TimeSpan(nanoseconds: end.remaining.nanoseconds - reserved.nanoseconds))
         node.lifecycle.saveUnsavedChanges(atMost: TimeSpan(nanoseconds: end.remaining.nanoseconds / 4))
         // Kubernetes Services go on sending clients here until they have noticed the end of the pod and the new leader.
         let available = TimeSpan(nanoseconds: end.remaining.nanoseconds / 4 * 3)
@@ -153,7 +157,7 @@ struct ServerProcess {
         labels?.stop()
         server.stop(grace: end.remaining)
         tracer?.stop()
-        node.lifecycle.seal()
+        node.lifecycle.seal(atMost: min(max(end.remaining, .seconds(1)), Lifecycle.sealLimit))
         opened.store.close()
         pid?.remove()
         return

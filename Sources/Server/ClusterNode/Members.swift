@@ -60,6 +60,10 @@ extension ClusterNode {
     guard let status = store.clusterStatus, status.leader == status.id, status.configuration.voters.count > 1 else {
       return
     }
+    // Only the leader can store what its plugins have done.
+    let lifecycle = node?.lifecycle
+    lifecycle?.pausePlugins()
+    defer { lifecycle?.resumePlugins() }
     try stepDown(within: Self.changeTimeout)
     // A leader also steps down when it loses its majority.
     guard waitForStatus({ $0.leader != nil && $0.leader != $0.id }) else {

@@ -25,6 +25,8 @@ package struct ResolvedRequest: Sendable {
     rules = behaviour
   }
 
+  package var maxDuration: TimeSpan { rules.maxRequestDuration }
+
   /// Everything except the body, as the value of one header field. So no HTTP library on the way parses or normalises
   /// the path and the client's fields.
   package var envelope: String {

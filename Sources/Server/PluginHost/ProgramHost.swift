@@ -2,6 +2,7 @@ package import EngineAPI
 package import PluginAPI
 package import PluginPrograms
 package import Primitives
+package import ServerLogging
 
 /// Runs plugins as programs in a sandbox, and speaks the protocol of Vault's SDK with them.
 package struct ProgramHost: PluginHost {
@@ -9,12 +10,16 @@ package struct ProgramHost: PluginHost {
   /// Plugins read it to find out what the server can do.
   let serverVersion: String
   let random: RandomSource
+  private let logger: Logger
 
-  package init(programs: PluginPrograms, serverVersion: String, random: RandomSource) {
+  package init(programs: PluginPrograms, serverVersion: String, random: RandomSource, log: Logger) {
     self.programs = programs
     self.serverVersion = serverVersion
     self.random = random
+    logger = log
   }
+
+  func log(of context: MountContext) -> PluginLog { PluginLog(logger: logger, mountPath: context.path) }
 
   package func obstacle(to entry: PluginEntry) -> String? {
     do throws(PluginFailure) { try check(entry) } catch { return error.description }

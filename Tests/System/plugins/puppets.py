@@ -169,7 +169,8 @@ class Site:
 class Puppet:
     """An entry of the catalog, a mount with the same name, and all that its processes have reported.
 
-    `orders` has, by the name of a call, what the service responds. puppet/service.go lists the fields.
+    `orders` has, by the name of a call, what the service responds. puppet/service.go lists the fields. `delays` has
+    the seconds that it takes for that.
     """
 
     numbers = itertools.count()
@@ -182,7 +183,7 @@ class Puppet:
         self.catalog_path = f"{CATALOG}/{kind}/{self.name}"
         self.variable = f"PUPPET_SERVICE={site.service.url}/{self.name}"
         self.entry = {"command": "puppet", "sha256": site.checksum, "args": [kind], "env": [self.variable]}
-        self.orders, self.reports, self.gates = {}, [], {}
+        self.orders, self.reports, self.gates, self.delays = {}, [], {}, {}
         site.service.puppets[self.name] = self
 
     def receive(self, report):
@@ -190,6 +191,7 @@ class Puppet:
         if report["call"] == "start":
             report["parent"] = status_of(report["pid"])[1]
         self.reports.append(report | {"time": time.monotonic()})
+        time.sleep(self.delays.get(report["call"], 0))
         if gate:
             gate.wait()
         return orders
@@ -296,3 +298,9 @@ class Puppet:
     def problems(self):
         """Their kinds."""
         return [each["kind"] for each in self.root.read("sys/problems")["problems"] if self.name in json.dumps(each)]
+
+    def interruptions(self):
+        """The paths of the requests that are reported as interrupted."""
+        prefix = f"request_interrupted:{self.path}/"
+        ids = [each["id"] for each in self.root.read("sys/problems")["problems"]]
+        return [each.removeprefix(prefix) for each in ids if each.startswith(prefix)]

@@ -31,6 +31,10 @@ class TestConnections:
         fields = {"port": 5, "hosts": ["a", "b"], "options": {"tls": True}}
         assert shared.calls("connect")[0]["config"] == fields | {"username": "admin", "password": "first password"}
 
+    def test_its_fields_are_not_called_ignored(self, shared):
+        answer = shared.try_to_connect("own", region="eu")
+        assert (answer.status, answer.headers.get("x-coffer-warning")) == (204, None)
+
     def test_what_the_plugin_adds_is_stored(self, shared):
         assert shared.read("config/main")["connection_details"]["flavour"] == "default"
 

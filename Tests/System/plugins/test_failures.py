@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import itertools
+import json
 import os
 import signal
 import socket
@@ -244,6 +245,17 @@ class TestHangs:
             revoke(root, lease, sync=False)
             neighbour.await_call("revoke", data=lease["data"])
 
+    def test_many_mounts_with_hung_revocations_delay_no_other(self, root, puppet, neighbour):
+        puppet.register()
+        with puppet.hanging("revoke"):
+            for number in range(10):
+                root.write(f"sys/mounts/hung-{number}", type=puppet.name)
+                for _ in range(5):
+                    revoke(root, root.request("GET", f"hung-{number}/credentials/a"), sync=False)
+            neighbour.await_call("revoke", data=neighbour.issue(ttl=1)["data"])
+            # None of the hung calls has had to end for that.
+            assert "hung-" not in json.dumps(root.read("sys/leases?type=retrying"))
+
     def test_a_plugin_that_hangs_in_its_cleanup_is_killed(self, root, puppet):
         pid = puppet.enable().pid()
         with puppet.hanging("cleanup"):
@@ -300,6 +312,13 @@ class TestMisbehaviour:
 
     def test_a_flood_of_output_blocks_nothing(self, puppet):
         assert puppet.enable().answer("POST", "flood").status == 204
+
+    def test_plain_output_is_only_for_debugging(self, node, puppet):
+        pid = puppet.enable().pid()
+        puppet.write("flood")
+        puppet.root.request("DELETE", puppet.mount_path)
+        await_end(pid)
+        assert "~~~~" not in node.log_tail(10000)
 
     @pytest.mark.parametrize(
         "line",

@@ -6,6 +6,7 @@ import time
 import pytest
 
 from harness.client import Client
+from harness.waiting import eventually
 
 from .puppets import SECOND, LateClock, error_of, has_lease, holder, revoke
 
@@ -189,6 +190,19 @@ class TestLogins:
         expected = {"internal_data": {"a": [1]}, "token_policies": ["b", "default"], "metadata": {"c": "d"}}
         assert expected.items() <= report["auth"].items()
         assert (report["path"], report["auth"]["alias"]["name"]) == ("login", "ada")
+
+    def test_a_renewal_names_the_token_and_its_entity(self, node, method):
+        auth = method.log_in()
+        client = self.client(node, auth)
+        created = client.read("auth/token/lookup-self")["creation_time"]
+        eventually(lambda: time.time() >= created + 1, "a second has passed")
+        client.write("auth/token/renew-self")
+        report = method.calls("renew")[-1]
+        found = (report["auth"]["accessor"], report["auth"]["entity_id"], report["issued"])
+        assert found == (auth["accessor"], auth["entity_id"], created)
+
+    def test_data_comes_with_the_token(self, method):
+        assert method.try_to_log_in(data={"a": "b"}).json["data"] == {"a": "b"}
 
     def test_a_renewal_has_no_token(self, node, method):
         client = self.client(node, method.log_in())

@@ -15,8 +15,8 @@ from harness.program import Silence
 from harness.releases import MARKS, OVERRIDES_SEALS, program_of, replace_program
 from harness.waiting import eventually
 
-from .failover import Load, leader_of
-from .puppets import LateClock, await_end, error_of, revoke, root_of
+from .failover import Load, SlowWork, leader_of
+from .puppets import LateClock, await_end, error_of, has_lease, revoke, root_of
 
 # The first test of a program waits for its compiler.
 pytestmark = MARKS
@@ -240,7 +240,7 @@ class TestOtherSDKs:
 
 
 class TestRequestWithoutEnd:
-    """The process still answers gRPC, so the server waits its 90 seconds."""
+    """The process still answers gRPC, so the server waits until a call has used up its time."""
 
     @pytest.fixture(scope="class")
     def hung(self, site, node):
@@ -248,14 +248,15 @@ class TestRequestWithoutEnd:
         puppet.process = puppet.pid()
         # The hanging start keeps the next process from ending the problem before it is seen.
         with puppet.hanging("start"), puppet.hanging("read"), puppet.hanging("rollback"):
-            puppet.response, puppet.kinds = puppet.answer("GET", "process"), puppet.problems()
+            puppet.response = puppet.answer("GET", "process")
+            puppet.await_problem()
         return puppet
 
     def test_the_request_gets_503(self, hung):
         assert hung.response.status == 503
 
-    def test_there_was_a_problem(self, hung):
-        assert "plugin_failing" in hung.kinds
+    def test_the_request_is_reported(self, hung):
+        assert "process" in hung.interruptions()
 
     def test_the_process_is_replaced(self, hung):
         await_end(hung.process)
@@ -283,6 +284,29 @@ class TestFailovers:
 
     def test_each_secret_can_be_revoked(self, load):
         assert load.secrets_left_by_revoking_all() == set()
+
+
+def test_slow_work_survives_twenty_step_downs_and_a_rolling_restart(own_site):
+    SlowWork(own_site, own_site.start_three()).check_with(step_downs=20)
+
+
+class TestSlowPlugins:
+    """Time is the subject: each call outlasts a limit."""
+
+    def test_a_secret_is_revoked_if_it_comes_after_90_seconds(self, puppet):
+        puppet.enable().delays["issue"] = 96
+        assert puppet.answer("GET", "credentials/late").status == 503
+        puppet.await_call("revoke", data={"password": puppet.await_call("issue")["password"]})
+
+    def test_a_longer_duration_holds_for_plugins_and_on_standbys(self, own_site):
+        nodes = own_site.servers.start_three(extra=own_site.settings + 'default_max_request_duration = "300s"')
+        puppet = own_site.puppet(nodes[1]).enable()
+        puppet.delays["issue"] = 103
+        assert has_lease(puppet.root, puppet.issue())
+
+    def test_a_slow_initialisation_is_accepted(self, puppet):
+        puppet.register().delays["initialize"] = 24
+        assert puppet.try_to_mount().status == 204
 
 
 class TestEarlierRelease:

@@ -201,6 +201,11 @@ class TestResponses:
         headers = engine.answer("POST", "respond", {"response": response}).headers
         assert (headers.get("x-allowed"), headers.get("x-other")) == ("1", None)
 
+    def test_they_also_pass_with_an_error(self, engine):
+        response = {"headers": {"X-Allowed": ["1"], "X-Other": ["2"]}}
+        answer = engine.answer("POST", "respond", {"response": response, "error": "status 418"})
+        assert (answer.status, answer.headers.get("x-allowed"), answer.headers.get("x-other")) == (418, "1", None)
+
     def test_a_header_cannot_add_another(self, engine):
         response = {"data": {"a": 1}, "headers": {"X-Allowed": ["1\r\nX-Added: 2"]}}
         assert "x-added" not in engine.answer("POST", "respond", {"response": response}).headers

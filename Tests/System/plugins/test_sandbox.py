@@ -74,8 +74,17 @@ class TestProcess:
         assert self.start_of(filtered)["uid"] != 0
 
     def test_it_has_only_its_own_variables(self, filtered):
-        names = set(self.start_of(filtered)["environment"])
-        assert {name for name in names if not name.startswith(("VAULT_", "PLUGIN_"))} == {"PUPPET_SERVICE", "TMPDIR"}
+        names, own = set(self.start_of(filtered)["environment"]), {"PUPPET_SERVICE", "TMPDIR", "HOME", "USER"}
+        assert {name for name in names if not name.startswith(("VAULT_", "PLUGIN_"))} == own
+
+    def test_its_home_is_its_own_folder(self, filtered):
+        environment = self.start_of(filtered)["environment"]
+        assert environment["HOME"] == environment["TMPDIR"]
+
+    def test_a_registered_home_stays(self, site, filtered):
+        puppet = site.puppet(filtered.server)
+        puppet.register(env=[puppet.variable, "HOME=/home"])
+        assert puppet.calls("start")[0]["environment"]["HOME"] == "/home"
 
     def test_it_inherits_no_descriptor_and_no_file_as_its_output(self, filtered):
         assert self.start_of(filtered)["inherited"] == {"0": False, "1": False, "2": False}
@@ -97,6 +106,14 @@ class TestProcess:
 
     def test_it_can_read_a_path_of_the_setting(self, confined):
         assert confined.inside("read", confined.readable) == ""
+
+    def test_it_can_read_a_file_that_has_replaced_one_of_the_setting(self, own_site):
+        file = own_site.top / "token"
+        file.write_text("first")
+        puppet = own_site.puppet(own_site.start(f'plugin_readable_paths = ["{file}"]')).enable()
+        file.with_suffix(".new").write_text("renewed")
+        file.with_suffix(".new").rename(file)
+        assert puppet.write("attempt", way="read", path=str(file))["outcome"] == ""
 
     @pytest.mark.parametrize("way", ["write", *TRUNCATIONS])
     def test_it_cannot_change_a_path_of_the_setting(self, confined, way):

@@ -35,7 +35,7 @@ package protocol ClusterControl: AnyObject, Sendable {
   func setUnsealed(_ isUnsealed: Bool)
   /// Makes this node the leader while it is still sealed, because only the leader can store another seal.
   func leadSealed() throws(EngineError)
-  /// Lets another node lead. Returns when that has happened.
+  /// Lets the running calls of plugins finish, and then another node lead. Returns when that has happened.
   func stepDown() throws(EngineError)
   /// Does nothing if there is no such node.
   func remove(_ name: String) throws(EngineError)

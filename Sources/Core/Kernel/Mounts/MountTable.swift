@@ -208,6 +208,8 @@ package final class MountTable: Sendable {
 
   /// Makes all engines release resources outside of the storage.
   func close() {
+    // Plugins that hang then use up their time side by side.
+    for mount in mounts { mount.engine.external?.beginClosing() }
     for mount in mounts { mount.engine.close() }
   }
 
@@ -245,6 +247,7 @@ package final class MountTable: Sendable {
     context.isPaused = dependencies.isPaused
     context.delaysTimedWork = dependencies.delaysTimedWork
     context.verifiesCredentials = dependencies.verifiesCredentials
+    context.pluginCalls = dependencies.pluginCalls
     if type(entry.type, entry.mountClass)?.type.databasePlugins.isEmpty == false {
       context.databases = plugins?.databases(for: context)
     }

@@ -64,7 +64,8 @@ package final class Namespace: Sendable {
         lastRestore: { claims.lastRestore },
         withholdsWork: { claims.withholdsWork }, isPaused: { claims.isPaused },
         delaysTimedWork: { claims.delaysTimedWork },
-        verifiesCredentials: context.settings.verifiesCredentials, mountsChanged: { events.bus.recheckAll() }))
+        verifiesCredentials: context.settings.verifiesCredentials, pluginCalls: context.pluginCalls,
+        mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()
     policies = PolicyStore(
       of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)

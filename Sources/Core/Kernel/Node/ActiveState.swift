@@ -195,13 +195,21 @@ package final class ActiveState: Sendable {
     rootNamespace.policies.cache.compiled.trim(above: 500)
   }
 
-  func stop(leaving remaining: Int, atMost limit: TimeSpan) {
+  func refuseRequests() {
+    gate.refuse()
     events.bus.close(.sealed)
+  }
+
+  /// - Parameters:
+  ///   - limit: for the running requests.
+  ///   - end: shortens the waits for background work.
+  func stop(leaving remaining: Int, atMost limit: TimeSpan, until end: Deadline = .never) {
+    refuseRequests()
     gate.close(leaving: remaining, atMost: limit)
-    leases.stop()
-    mountChecks.stop(atMost: .seconds(1))
-    mountWork.stop()
-    snapshotScheduler.stop()
+    leases.stop(atMost: min(.seconds(10), end.remaining))
+    mountChecks.stop(atMost: min(.seconds(1), end.remaining))
+    mountWork.stop(atMost: min(.seconds(10), end.remaining))
+    snapshotScheduler.stop(until: end)
     for namespace in namespaces.loaded { namespace.mounts.close() }
     tokens.stopExpiry()
     audit.close()

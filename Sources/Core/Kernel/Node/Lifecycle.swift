@@ -6,6 +6,8 @@ internal import ServerMetrics
 
 /// Whether the node is sealed, a standby or active, and the changes between these states.
 package final class Lifecycle: NodePart {
+  package static let sealLimit: TimeSpan = .seconds(10)
+
   let context: NodeContext
   private let followers: StandbyFollowers
   private let pending: PendingUnsealing
@@ -104,14 +106,32 @@ package final class Lifecycle: NodePart {
     watcher.withLock { $0 }?.unsealed()
   }
 
+  // MARK: Planned stops
+
+  /// Lets plugins begin nothing new until `resumePlugins`, and waits for their running work, within its own limit.
+  /// Other mounts go on serving.
+  package func pausePlugins(atMost limit: TimeSpan? = nil) {
+    let calls = context.pluginCalls
+    if calls.pause(waitingUntil: Deadline(after: min(limit ?? calls.limit, calls.limit))) { return }
+    log.warn("a plugin has not finished its work in time")
+  }
+
+  package func resumePlugins() { context.pluginCalls.resume() }
+
   // MARK: Sealing
 
   /// Refuses new requests, waits for the running ones, and deletes all keys from memory. Does nothing on a sealed node.
-  /// - Parameter remaining: the number of requests that this does not wait for, such as the request to seal the node.
-  package func seal(leaving remaining: Int = 0) {
-    saveUnsavedChanges(atMost: .seconds(3))
+  /// - Parameters:
+  ///   - remaining: the number of requests that this does not wait for, such as the request to seal the node.
+  ///   - limit: for all waits together.
+  package func seal(leaving remaining: Int = 0, atMost limit: TimeSpan = sealLimit) {
+    let end = Deadline(after: limit)
+    state?.refuseRequests()
+    context.pluginCalls.pause(waitingUntil: Deadline(after: .zero))
+    defer { context.pluginCalls.resume() }
+    saveUnsavedChanges(atMost: min(.seconds(3), limit))
     mutex.withLock { _ in
-      sealNow(leaving: remaining)
+      sealNow(leaving: remaining, until: end)
       pending.retry.withLock { $0 = nil }
     }
   }
@@ -120,8 +140,8 @@ package final class Lifecycle: NodePart {
   package func saveUnsavedChanges(atMost limit: TimeSpan) { state?.snapshotScheduler.saveUnsavedChanges(atMost: limit) }
 
   /// The caller must hold `mutex`.
-  func sealNow(leaving remaining: Int) {
-    if let state { close(state, leaving: remaining) }
+  func sealNow(leaving remaining: Int, until end: Deadline = .never) {
+    if let state { close(state, leaving: remaining, until: end) }
     if standby != nil {
       followers.closeReads()
       setStandby(nil)
@@ -141,9 +161,18 @@ package final class Lifecycle: NodePart {
   }
 
   /// The caller must hold `mutex`.
-  func close(_ state: ActiveState, leaving remaining: Int, atMost limit: TimeSpan = .seconds(30)) {
+  /// - Parameters:
+  ///   - limit: for requests and plugins.
+  ///   - end: also for background work.
+  func close(
+    _ state: ActiveState, leaving remaining: Int, atMost limit: TimeSpan = .seconds(30), until end: Deadline = .never
+  ) {
     active.withLock { $0 = nil }
-    state.stop(leaving: remaining, atMost: limit)
+    state.refuseRequests()
+    let requestsEnd = min(Deadline(after: limit), end)
+    context.pluginCalls.pause(waitingUntil: requestsEnd)
+    state.stop(leaving: remaining, atMost: requestsEnd.remaining, until: end)
+    context.pluginCalls.resume()
     activeBarrier.withLock { $0 = nil }
     ceremonies.withLock { $0 = Ceremonies() }
     composition.metrics.gauge("vault.core.active").set(0)

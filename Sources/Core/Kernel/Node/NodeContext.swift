@@ -1,4 +1,5 @@
 internal import Barrier
+internal import EngineAPI
 internal import Primitives
 internal import ServerLogging
 
@@ -10,6 +11,7 @@ final class NodeContext: Sendable {
   let log: Logger
   let time: NodeTime
   let changes: StoreChanges
+  let pluginCalls: PluginCalls
   /// Set from the restore of a snapshot on this node until its next unsealing.
   let restore: Locked<RestoreCircumstances?> = Locked(nil)
   /// Whether the cluster has had an active leader since this node was unsealed. It tells a failover from a start.
@@ -27,6 +29,9 @@ final class NodeContext: Sendable {
     log = composition.log.logger("core")
     timings = BarrierTimings(composition.metrics, hasLog: composition.storageStatus != nil)
     changes = StoreChanges(composition)
+    pluginCalls = PluginCalls(longestRequest: settings.longestRequest) { [cluster = composition.cluster] in
+      cluster?.isLeading != false
+    }
   }
 
   var sealedBarrier: SealedBarrier {

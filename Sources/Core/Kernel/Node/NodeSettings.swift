@@ -18,6 +18,8 @@ package struct NodeSettings: Sendable {
   package var clusterName = ""
   package var defaultLeaseTTL = TimeSpan.hours(768)
   package var maxLeaseTTL = TimeSpan.hours(768)
+  /// The longest `max_request_duration` of the listeners.
+  package var longestRequest: TimeSpan = .seconds(90)
   /// What the mounts of tenants may call.
   package var namespaceNetworks: AllowedNetworks = .default
   /// Enables `sys/raw`.

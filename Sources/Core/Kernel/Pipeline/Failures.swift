@@ -56,6 +56,7 @@ package enum Failures {
       response.contentType = body.contentType
       response.body = .bytes(body.bytes)
     }
+    response.headers += error.headers
     if let seconds = error.retryAfterSeconds { response.headers.append(("Retry-After", String(seconds))) }
     if let field = error.field { response.headers.append(("X-Coffer-Field", field)) }
     return response

@@ -12,7 +12,7 @@ extension Exchange {
     // With ThreadSanitizer, the compiler crashes on a change of a `consuming` parameter.
     var reply = consume reply
     guard let request = reply.lease else { return try finish(reply, hasNewLease: false) }
-    let lease = try register(request)
+    let lease = try register(request, madeBy: reply.pluginOperation)
     reply.warnings = lease.warnings + reply.warnings
     reply.leaseID = lease.lease.id
     reply.isRenewable = lease.lease.renewable
@@ -24,7 +24,9 @@ extension Exchange {
   }
 
   /// - Throws: if the lease could not be stored or the client must not get the secret. The secret is revoked then.
-  private func register(_ secret: LeaseRequest) throws -> (lease: Lease, warnings: [String]) {
+  private func register(
+    _ secret: LeaseRequest, madeBy pluginOperation: (any PluginOperation)?
+  ) throws -> (lease: Lease, warnings: [String]) {
     guard let mount else { throw Failures.internalError }
     let now = request.received
     let made: (lease: Lease, warnings: [String])
@@ -39,13 +41,17 @@ extension Exchange {
       if let reservation { state.leaseCounts.settle(reservation, id: made.lease.id) }
     } catch {
       if let reservation { state.leaseCounts.settle(reservation, id: nil) }
-      do { try mount.engine.revoke(secret) } catch {
+      do {
+        try mount.engine.revoke(secret)
+        pluginOperation?.settle()
+      } catch {
         node.log.error(
           "cannot store the lease of a new secret, and cannot revoke the secret; revoke it manually",
           [("path", path), ("kind", secret.kind)])
       }
       throw error
     }
+    pluginOperation?.settle()
     if isLastUse {
       // If this fails, a worker retries it.
       _ = try? state.leases.revoke(made.lease.id, now: now)
@@ -68,6 +74,7 @@ extension Exchange {
     var reply = consume reply
     var issued: IssuedToken?
     var hasNewEntity = false
+    var loginData: JSONText?
     let engineTTL = reply.wrapTTL
     func shortened(_ ttl: TimeSpan?) -> TimeSpan? { engineTTL.map { min($0, ttl ?? $0) } ?? ttl }
     var wrapping = (ttl: shortened(grantedWrapTTL), asJWT: request.wrapsAsJWT, path: path)
@@ -102,12 +109,14 @@ extension Exchange {
       } else {
         issued = try issue(login)
         hasNewEntity = login.hasNewEntity
+        loginData = grant.responseData
         wrapping.ttl = login.wrapTTL
       }
     case .resumed(let pending):
       guard let login = pending as? Login else { throw Failures.internalError }
       issued = try issue(login)
       hasNewEntity = login.hasNewEntity
+      loginData = login.grant.responseData
       wrapping.ttl = request.wrapTTL
       if wrapping.ttl == nil { wrapping = (login.wrapTTL, login.wrapsAsJWT, login.path) }
     case .data, .auth: break
@@ -133,6 +142,7 @@ extension Exchange {
     case .data(let data): envelope.data = data
     case .auth(let response):
       envelope.auth = response.authObject
+      envelope.data = loginData
       responseToken = response as? IssuedToken
     default: break
     }

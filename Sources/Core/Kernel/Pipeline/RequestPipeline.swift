@@ -88,6 +88,8 @@ final class Exchange {
   private(set) var loginAttempt: LoginAttempt?
   /// What the engine has told the audit log about a write.
   private(set) var auditedChanges: JSONText?
+  /// See `Reply.usesAllFields`.
+  private(set) var usesAllFields: Bool = false
 
   var token: TokenEntry? { cachedToken?.entry }
 
@@ -583,7 +585,10 @@ final class Exchange {
     let reply: Reply
     if operation.isWrite, !traits.contains(.nonBlocking) { resets = ResetFields(request) }
     do { reply = try perform().warning(of: resets) } catch let need as ApprovalNeeded { return try hold(need) }
+    let pluginOperation = reply.pluginOperation
+    defer { pluginOperation?.end() }
     auditedChanges = reply.auditedChanges
+    usesAllFields = reply.usesAllFields
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {
       return try finish(consume reply)
     }

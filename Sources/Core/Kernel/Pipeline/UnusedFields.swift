@@ -47,7 +47,7 @@ extension Exchange {
     for field in fields.members {
       if captures[field.name] != nil {
         replaced.append(field.name)
-      } else if !known.contains(field.name) {
+      } else if !known.contains(field.name), !usesAllFields {
         unknown.append(field.name)
       }
     }
@@ -71,7 +71,7 @@ extension Exchange {
   /// For responses that have no place for warnings. Many clients repeat the path's name in the body, which is not a
   /// loss.
   var unusedFieldHeaders: [(name: String, value: String)] {
-    guard operation.isWrite || operation == .patch, let route,
+    guard operation.isWrite || operation == .patch, let route, !usesAllFields,
       fields.members.contains(where: { !route.fieldNames.contains($0.name) && captures[$0.name] == nil })
     else { return [] }
     return unusedFieldWarnings(as: Self.plain).prefix(1).map { (WireResponse.warningHeader, $0) }

@@ -95,6 +95,7 @@ extension ProblemKind {
       case .expiring: .credentialExpiring
       case .plugin: .pluginFailing
       case .unconfirmed: .revocationUnconfirmed
+      case .interrupted: .requestInterrupted
       case .contradiction: .restrictionIneffective
       case .omitted: .problemsOmitted
       }

@@ -30,6 +30,8 @@ extension LeaseStore {
         throw EngineError.invalid(
           "failed to renew entry: the mount of the lease does not exist, or its engine is not available")
       }
+      let pluginCall = mount.engine.external?.beginCall()
+      defer { pluginCall?.end() }
       let granted: LeaseRequest
       do { granted = try mount.engine.renew(stored.lease.request, increment) } catch {
         if (error as? EngineError)?.code == .secretIsGone { try endClaimed(id, now: now) }

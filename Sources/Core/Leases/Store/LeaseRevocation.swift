@@ -174,8 +174,11 @@ extension LeaseStore {
     var warning: String?
     let start = WallClock.monotonicNanoseconds()
     defer { meters.revocation.observe(since: start) }
+    let mount = dependencies.mount(stored.lease.mountAccessor, stored.lease.id)
+    let pluginCall = mount?.engine.external?.beginCall()
+    defer { pluginCall?.end() }
     do {
-      guard let mount = dependencies.mount(stored.lease.mountAccessor, stored.lease.id) else {
+      guard let mount else {
         throw EngineError.invalid("the mount of the lease does not exist, or its engine is not available")
       }
       warning = try mount.engine.revoke(stored.lease.request)

@@ -7,8 +7,8 @@ internal import ServerProblems
 private enum Fields {
   static let id: Field<String> = .string(
     "id",
-    "The ID of a `connection_failed`, `probe_failed`, `credential_refused`, `credential_outdated` or "
-      + "`check_inconclusive`.")
+    "The ID of a `connection_failed`, `probe_failed`, `credential_refused`, `credential_outdated`, "
+      + "`check_inconclusive` or `request_interrupted`.")
   static let name: Field<String> = .string("name", "The name of the watch.")
   static let interval: Field<TimeSpan> = .duration("interval", "How often the watch reports: from 1s to 24h.")
   static let error: Field<String> = .string("error", "Why its files are not applied. Empty if they are.")
@@ -29,7 +29,8 @@ extension SystemEngine {
       summary: "Repeat the check of one problem, or try the seals and the snapshot folders",
       help: """
         The list of problems then has the result. With an `id`, it sends a refused password once more, and the response \
-        has a warning if the problem lasts. Namespaces below the root need an `id`.
+        has a warning if the problem lasts. With that of a `request_interrupted`, it clears the warning. Namespaces below \
+        the root need an `id`.
         """, [.update: { try check($1) }]),
     Route(
       "problems/test", traits: .keepsConfiguration, outbound: [.update],

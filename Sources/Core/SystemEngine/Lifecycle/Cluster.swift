@@ -7,7 +7,7 @@ extension SystemEngine {
   static let clusterRoutes: [Route<SystemEngine>] = [
     Route(
       "step-down", traits: [.sudo, .alwaysAdmitted, .errorsWithoutMessage], summary: "Let another node lead",
-      [.update: { try stepDown($1) }]),
+      help: "The leader first lets the running calls of plugins finish.", [.update: { try stepDown($1) }]),
     Route(
       "replication/status", traits: [.unauthenticated, .unaudited], summary: "The replication status. Always disabled",
       [.read: { _, _ in .data(["mode": "disabled"]) }]),

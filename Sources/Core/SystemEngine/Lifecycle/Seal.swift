@@ -24,7 +24,8 @@ extension SystemEngine {
       summary: "Submit one share of the unseal key", [.update: { try unseal($1) }]),
     Route(
       "seal", traits: [.sudo, .alwaysAdmitted, .errorsWithoutMessage], summary: "Seal the node",
-      [.update: { try seal($1) }]),
+      help: "It refuses new requests at once, and waits up to 10 seconds for running ones.", [.update: { try seal($1) }]
+    ),
     // On a sealed node, the request succeeds without a token, because the node cannot check tokens.
     Route(
       "seal", traits: [.unauthenticated, .beforeUnseal, .aboutNode, .errorsWithoutMessage, .returnsNodeState],

@@ -88,9 +88,11 @@ struct DatabaseMount: Engine {
   private static let pauseAfterFailure = TimeSpan.seconds(15)
 
   func problems() throws -> [EngineProblem] {
-    try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems() + pluginProblems
+    try rotations.problems(in: storage) + restored.problems + creations.problems + sessionProblems() + pluginProblems()
       + savingProblems() + rotations.conflicts.problems { try AccountOwners(self).conflicts }
   }
+
+  func dismiss(_ problem: EngineProblem) throws -> Bool { try context.databases?.dismiss(problem) ?? false }
 
   func close() {
     databases.closeAll()

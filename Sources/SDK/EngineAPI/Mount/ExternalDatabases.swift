@@ -16,6 +16,16 @@ package protocol ExternalDatabases: Sendable {
   /// The process starts with the first call, and ends with the last reference to the result.
   func open(_ settings: ExternalDatabaseSettings) -> any ExternalDatabase
 
+  /// Stores that a request is about to create a user.
+  /// - Throws: 503 during a planned stop.
+  func beginCreation(path: String) throws -> any PluginOperation
+
+  /// Those of the creations that were interrupted.
+  func problems() throws -> [EngineProblem]
+
+  /// See `Engine.dismiss`.
+  func dismiss(_ problem: EngineProblem) throws -> Bool
+
   /// Ends all processes of the mount.
   func close()
 }

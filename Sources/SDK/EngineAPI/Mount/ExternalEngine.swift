@@ -17,4 +17,10 @@ package protocol ExternalEngine: Sendable {
 
   /// Lets the plugin undo its unfinished work, before the mount is moved or removed.
   func rollBack()
+
+  /// Makes a planned stop wait while the kernel stores the result of a renewal or a revocation.
+  func beginCall() -> PluginCalls.Ticket?
+
+  /// Begins to end the process, without waiting for that.
+  func beginClosing()
 }

@@ -78,6 +78,7 @@ package struct MountContext: Sendable {
   package var verifiesCredentials: Bool = false
   /// For an engine with `databasePlugins`. Nil where no plugins run, such as below the root namespace.
   package var databases: (any ExternalDatabases)?
+  package var pluginCalls: PluginCalls = PluginCalls()
 
   package init(
     path: @escaping @Sendable () -> String, accessor: String, uuid: String, type: String, storage: StorageView,

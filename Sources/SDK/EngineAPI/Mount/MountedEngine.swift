@@ -85,7 +85,9 @@ package final class MountedEngine: Sendable {
   package func check(_ now: Timestamp) throws -> Timestamp? { try probes?.check(now: now) }
 
   /// Repeats the check that has found a problem. Returns false if no check can end it.
-  package func checkAgain(_ problem: EngineProblem) throws -> Bool { try probes?.checkAgain(problem) ?? false }
+  package func checkAgain(_ problem: EngineProblem) throws -> Bool {
+    try handlers.erased.dismiss(problem) || probes?.checkAgain(problem) == true
+  }
 
   package func problems() throws -> [EngineProblem] {
     let own = try handlers.problems()

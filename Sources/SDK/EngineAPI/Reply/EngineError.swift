@@ -11,6 +11,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package var code: Code?
   /// The delay in seconds after which the client may retry (`Retry-After`, RFC 9110); nil for no such header.
   package var retryAfterSeconds: Int?
+  package var headers: [(name: String, value: String)] = []
   /// The declared name of the one field that is wrong, for forms.
   package private(set) var field: String?
 

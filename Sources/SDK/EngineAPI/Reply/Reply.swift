@@ -51,6 +51,10 @@ package struct Reply: Sendable {
   package var event: ChangeEvent?
   /// What a write has changed, for the audit log only. It is not hashed, so it must contain no secret.
   package var auditedChanges: JSONText?
+  /// The kernel ends it once it has stored what the response needs, and settles it if the response has a lease.
+  package var pluginOperation: (any PluginOperation)?
+  /// The request's fields have gone to a plugin, so none counts as ignored.
+  package var usesAllFields: Bool = false
   /// Set by `filtered()`.
   package internal(set) var isFiltered: Bool = false
 
@@ -172,6 +176,18 @@ package protocol PendingLogin: Sendable {}
 
 /// A login that an auth method accepted. The kernel creates the entity and the token.
 package struct LoginGrant: Sendable, Equatable {
+  package struct Token: Sendable, Equatable {
+    package let accessor: String
+    package let entityID: String
+    package let issued: Timestamp
+
+    package init(accessor: String, entityID: String, issued: Timestamp) {
+      self.accessor = accessor
+      self.entityID = entityID
+      self.issued = issued
+    }
+  }
+
   /// The name by which this auth method identifies the user, for the entity's alias. Empty for no alias.
   package var aliasName: String
   /// The same name in another letter case belongs to somebody else, so it must not find this alias.
@@ -198,6 +214,10 @@ package struct LoginGrant: Sendable, Equatable {
   package var role: String?
   /// Data that the auth method gets back when the token is renewed.
   package var internalData: JSONObject = [:]
+  /// The `data` of the response that has the token.
+  package var responseData: JSONText?
+  /// The kernel sets it when it renews the login's token.
+  package var token: Token?
 
   package init(aliasName: String, displayName: String, policies: [String]) {
     self.aliasName = aliasName

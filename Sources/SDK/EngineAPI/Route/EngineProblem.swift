@@ -30,6 +30,8 @@ package struct EngineProblem: Sendable, Equatable {
     case plugin
     /// A plugin has revoked secrets without all the data that it had stored for that.
     case unconfirmed
+    /// A request to a plugin has ended without a known result.
+    case interrupted
     /// A stored setting restricts nothing, because of another one.
     case contradiction
     /// The mount has more problems than it lists.

@@ -248,6 +248,9 @@ package protocol Engine: Sendable {
   /// What has failed in the background, and is not repaired yet. It must call no other system.
   func problems() throws -> [EngineProblem]
 
+  /// Ends a problem that only a person can look into. Returns false for any other.
+  func dismiss(_ problem: EngineProblem) throws -> Bool
+
   /// The kernel calls this when the mount is disabled or the node is sealed. The engine releases resources outside of
   /// the storage, such as connections. After this, only calls that are already running continue.
   func close()
@@ -269,5 +272,6 @@ extension Engine {
   package func work(now: Timestamp) throws -> Timestamp? { nil }
   package var workChangesOtherSystems: Bool { false }
   package func problems() throws -> [EngineProblem] { [] }
+  package func dismiss(_ problem: EngineProblem) throws -> Bool { false }
   package func close() {}
 }

@@ -91,7 +91,7 @@ extension ClusterNode: RequestForwarder {
     defer { forwardedRequests.withLock { $0 -= 1 } }
     // A crowd's handshakes share the processor. With one short limit, all would fail and begin again.
     outbound.limits.connect = others < Self.crowd ? .seconds(1) : .seconds(20)
-    outbound.limits.total = Self.responseTimeout
+    outbound.limits.total = max(Self.responseTimeout, resolved.maxDuration)
     outbound.limits.responseBytes = 256 << 20
     let isReplaced = hasBeenReplaced(leader.id)
     outbound.isObsolete = { [client = resolved.followedClient] in isReplaced() || client?.hasLeft == true }

@@ -18,7 +18,11 @@ struct ClientReply {
 
   /// - Parameter lease: that of the response's secret.
   func reply(with lease: LeaseRequest?) throws -> Reply {
-    guard let response = try result.checked() else { return .none }
+    if var failure = result.failure {
+      failure.headers = try limited(result.response.map(allowedHeaders) ?? [])
+      throw failure
+    }
+    guard let response = result.response else { return .none }
     if call.operation == .help { return Reply(.plain(JSONText(result.data ?? [:]))) }
     let auth = try response.message(2)
     guard auth == nil || route == .login else { throw EngineError.misbehaviour("only a login can create a token") }
@@ -28,7 +32,9 @@ struct ClientReply {
       guard auth == nil, lease == nil else { throw EngineError.misbehaviour("it has no place for its token or lease") }
       reply = other
     } else if let auth {
-      reply = Reply(.login(try PluginLogin.grant(auth, path: call.path)))
+      var grant = try PluginLogin.grant(auth, path: call.path)
+      grant.responseData = result.data.map { JSONText($0) }
+      reply = Reply(.login(grant))
     } else if call.operation == .list, lease == nil, result.data?["keys"] == .array([]) {
       return .none
     } else {
@@ -36,12 +42,16 @@ struct ClientReply {
     }
     reply.lease = lease
     if reply.status == nil { reply.warnings = response.texts(5) }
-    reply.headers += try allowedHeaders(of: response)
+    reply.headers = try limited(reply.headers + allowedHeaders(of: response))
     if let ttl = try response.message(6)?.duration(1), ttl > .zero { reply.wrapTTL = min(ttl, settings.maxTTL) }
-    guard reply.headers.reduce(0, { $0 + $1.value.utf8.count + 64 }) <= Self.maximumHeaderBytes else {
+    return reply
+  }
+
+  private func limited(_ headers: [(name: String, value: String)]) throws -> [(name: String, value: String)] {
+    guard headers.reduce(0, { $0 + $1.value.utf8.count + 64 }) <= Self.maximumHeaderBytes else {
       throw EngineError.misbehaviour("its headers are too large")
     }
-    return reply
+    return headers
   }
 
   private func redirect(to location: String) throws(EngineError) -> Reply? {

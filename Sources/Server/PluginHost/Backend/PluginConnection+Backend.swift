@@ -6,7 +6,7 @@ internal import Protobuf
 extension PluginConnection {
   /// Creates the backend in the process.
   /// - Parameter uuid: identifies the mount for as long as it exists.
-  func setUp(uuid: String, options: StringMap<String>) throws(PluginFailure) {
+  func setUp(uuid: String, options: StringMap<String>, atMost limit: TimeSpan = startLimit) throws(PluginFailure) {
     var options = options
     options["plugin_name"] = entry.name
     options["plugin_type"] = entry.type.rawValue
@@ -17,7 +17,7 @@ extension PluginConnection {
       $0.text(3, uuid)
     }
     let reason = "its set-up fails"
-    let error = try Self.step(reason) { try ProtobufMessage(call("/pb.Backend/Setup", request)).text(1) }
+    let error = try Self.step(reason) { try ProtobufMessage(call("/pb.Backend/Setup", request, atMost: limit)).text(1) }
     guard error.isEmpty else { throw PluginFailure(reason, detail: error) }
   }
 

@@ -4,6 +4,7 @@ internal import JSONText
 internal import PluginAPI
 internal import Primitives
 internal import Protobuf
+internal import ServerLogging
 
 /// The engine of a mount whose secrets engine or auth method is a plugin.
 struct PluginEngine: Engine, ExternalEngine {
@@ -20,9 +21,11 @@ struct PluginEngine: Engine, ExternalEngine {
 
   init(_ mount: PluginMount) {
     self.mount = mount
-    supervisor = Supervisor(withholdsWork: mount.context.withholdsWork, log: mount.context.log) {
-      watcher throws(PluginFailure) in try mount.start(watcher)
-    }
+    supervisor = Supervisor(
+      Supervisor.Surroundings(
+        calls: mount.context.pluginCalls, withholdsWork: mount.context.withholdsWork, log: mount.log),
+      check: { () throws(PluginFailure) in try mount.check() },
+      start: { watcher throws(PluginFailure) in try mount.start(watcher) })
   }
 
   private var context: MountContext { mount.context }
@@ -40,24 +43,71 @@ struct PluginEngine: Engine, ExternalEngine {
   private static let rotatingSegments: StringSet = ["rotate", "rotate-role", "rotate-root", "check-in"]
 
   func handle(_ call: Call, on route: PluginRoute) throws -> Reply {
-    if context.isPaused(), call.operation.isWrite,
-      call.path.split(separator: "/").contains(where: { Self.rotatingSegments.contains(String($0)) })
-    {
-      try context.refuseWhilePaused()
+    let segments = call.path.split(separator: "/")
+    let rotates = segments.contains { Self.rotatingSegments.contains(String($0)) }
+    if context.isPaused(), call.operation.isWrite, rotates { try context.refuseWhilePaused() }
+    let request = try BackendRequest(call, isOpen: route.isOpen)
+    let operation = try mount.journal.begin(call.path)
+    // A client without a token gets no lease, and must cause neither writes nor problems.
+    let mayChange = !route.isOpen && call.operation != .list && call.operation != .help
+    if !mayChange {
+      operation.settle()
+    } else if call.operation.isWrite || rotates || segments.contains(where: { $0.hasPrefix("cred") }) {
+      // Other requests get their entry when they turn out to be slow, because two commits cost more than most reads.
+      try operation.storeOrEnd()
     }
-    let result = try translatingErrors(for: call) {
-      try BackendResult(send("/pb.Backend/HandleRequest", call, on: route, subject: call.path))
+    do {
+      let result = try translatingErrors(for: call) {
+        try perform(operation, mayIssue: mayChange, isJournaled: mayChange) { try message(request, call, on: route) }
+      }
+      var reply = try reply(to: call, on: route, with: result, operation)
+      reply.pluginOperation = operation
+      return reply
+    } catch {
+      operation.end()
+      throw error
     }
+  }
+
+  /// Settles the operation if the plugin has not got it, or has reported a failure.
+  private func perform(
+    _ operation: JournaledRequest, mayIssue: Bool, isJournaled: Bool, message: () throws -> ProtobufWriter
+  ) throws -> BackendResult {
+    var isSent = false
+    let store: () -> Void = { try? operation.store() }
+    do {
+      return try BackendResult(
+        supervisor.call(
+          "/pb.Backend/HandleRequest", mayIssue: mayIssue, ifSlow: isJournaled ? store : nil,
+          request: {
+            let request = try message()
+            isSent = true
+            return request
+          }))
+    } catch {
+      if !isSent || (error as? GRPCStatus).map({ $0.code != .resourceExhausted }) == true { operation.settle() }
+      throw error
+    }
+  }
+
+  private func reply(
+    to call: Call, on route: PluginRoute, with result: BackendResult, _ operation: JournaledRequest
+  ) throws -> Reply {
     let secret = PluginSecretRecord(path: call.path, internalData: [:], response: [:])
     let lease = try translatingErrors { try secret.lease(after: result) }
+    if lease == nil { operation.settle() }
     do {
       return try translatingErrors {
         try ClientReply(result: result, call: call, route: route, settings: context.settings()).reply(with: lease)
       }
     } catch {
       // The secret exists, but gets no lease.
-      if let lease, (try? revoke(lease)) == nil {
-        context.log("cannot revoke a secret that its client did not get; revoke it manually", ["request": call.path])
+      guard let lease else { throw error }
+      if (try? revoke(lease)) == nil {
+        mount.log.write(
+          .error, "cannot revoke a secret that its client did not get; revoke it manually", ["request": call.path])
+      } else {
+        operation.settle()
       }
       throw error
     }
@@ -81,15 +131,15 @@ struct PluginEngine: Engine, ExternalEngine {
     return (resolved?["role"] ?? call.fields["role"])?.stringValue ?? ""
   }
 
-  private func send(
-    _ method: String, _ call: Call, operation: String? = nil, on route: PluginRoute, subject: String? = nil
-  ) throws -> [UInt8] {
+  private func send(_ method: String, _ call: Call, operation: String? = nil, on route: PluginRoute) throws -> [UInt8] {
     let request = try BackendRequest(call, operation: operation, isOpen: route.isOpen)
-    return try supervisor.call(method, subject: subject) {
-      // The request was authorised by the paths of the previous start.
-      guard self.route(for: call.path) == route else { throw EngineError.busy("the plugin has changed; try again") }
-      return request.message(in: context)
-    }
+    return try supervisor.call(method, request: { try message(request, call, on: route) })
+  }
+
+  private func message(_ request: BackendRequest, _ call: Call, on route: PluginRoute) throws -> ProtobufWriter {
+    // The request was authorised by the paths of the previous start.
+    guard self.route(for: call.path) == route else { throw EngineError.busy("the plugin has changed; try again") }
+    return request.message(in: context)
   }
 
   /// For what the kernel runs on a request's fiber.
@@ -117,8 +167,11 @@ struct PluginEngine: Engine, ExternalEngine {
   // MARK: Leases and tokens
 
   private func ask(_ request: BackendRequest, client: Call? = nil) throws -> BackendResult {
-    try BackendResult(supervisor.call("/pb.Backend/HandleRequest") { request.message(in: context, client: client) })
+    try BackendResult(
+      supervisor.call("/pb.Backend/HandleRequest", request: { request.message(in: context, client: client) }))
   }
+
+  func beginCall() -> PluginCalls.Ticket? { context.pluginCalls.beginCall() }
 
   func revoke(_ lease: LeaseRequest) throws {
     let request = secret(of: lease).request("revoke", for: lease, now: context.clock.now())
@@ -175,11 +228,7 @@ struct PluginEngine: Engine, ExternalEngine {
   }
 
   func reload() throws {
-    do throws(PluginFailure) {
-      // A running process is kept if its replacement cannot be started.
-      try mount.check()
-      try supervisor.reload()
-    } catch { throw error.refusal }
+    do throws(PluginFailure) { try supervisor.reload() } catch { throw error.refusal }
     try unconfirmed.clear()
     if let failure = mount.initializationFailure { throw EngineError.invalid("the plugin runs, but \(failure)") }
   }
@@ -209,17 +258,31 @@ struct PluginEngine: Engine, ExternalEngine {
     }
     if wasRunning { return }
     defer { rollbacks.withLock { $0.isRunning = false } }
-    if mount.initializationFailure != nil { mount.initialize { try supervisor.call($0) { ProtobufWriter() } } }
+    guard let operation = try? mount.journal.begin(RequestJournal.backgroundWork) else { return }
+    defer { operation.end() }
+    if mount.initializationFailure != nil {
+      mount.initialize { try supervisor.call($0, request: { ProtobufWriter() }) }
+    }
     do throws(EngineError) {
-      let result = try translatingErrors { try ask(BackendRequest("rollback", path: "")) }
+      let result = try translatingErrors {
+        try perform(operation, mayIssue: false, isJournaled: true) {
+          BackendRequest("rollback", path: "").message(in: context)
+        }
+      }
+      operation.settle()
       if result.error?.kind != .unsupportedOperation { _ = try result.checked() }
-    } catch { context.log("the periodic work of a plugin has failed", ["error": error.description]) }
+    } catch { mount.log.write(.warn, "the periodic work of a plugin has failed", ["error": error.description]) }
   }
 
   func problems() throws -> [EngineProblem] {
     let failure = supervisor.failure ?? mount.initializationFailure
-    return try (failure.map { [EngineProblem(.plugin, of: "", error: $0.description)] } ?? []) + unconfirmed.problems()
+    let own = failure.map { [EngineProblem(.plugin, of: "", error: $0.description)] } ?? []
+    return try own + unconfirmed.problems() + mount.journal.problems()
   }
+
+  func dismiss(_ problem: EngineProblem) throws -> Bool { try mount.journal.dismiss(problem) }
+
+  func beginClosing() { supervisor.beginClosing() }
 
   func close() { supervisor.close() }
 }

@@ -40,13 +40,16 @@ enum PluginLogin {
     let kept = PluginLoginRecord(stored: login.internalData)
     let auth = ProtobufWriter { auth in
       auth.leaseTerms(
-        ttl: login.ttl, maxTTL: login.maxTTL, isRenewable: login.renewable, increment: increment, issued: now)
+        ttl: login.ttl, maxTTL: login.maxTTL, isRenewable: login.renewable, increment: increment,
+        issued: login.token?.issued ?? now)
       auth.bytes(2, JSONText(kept.internalData).bytes)
       auth.text(3, login.displayName)
       auth.texts(4, login.policies)
       auth.map(5, login.metadata)
+      auth.text(7, login.token?.accessor ?? "")
       auth.int(8, login.period.nanoseconds)
       auth.int(9, login.numberOfUses)
+      auth.text(10, login.token?.entityID ?? "")
       if !kept.alias.isEmpty {
         auth.message(11) { alias in
           alias.text(3, kept.alias)

@@ -19,6 +19,8 @@ final class PluginMount: Sendable {
 
   let mountClass: MountClass
   let context: MountContext
+  let log: PluginLog
+  let journal: RequestJournal
   private let services: PluginServices
   private let host: ProgramHost
   private let facts: Locked<Facts> = Locked(Facts())
@@ -28,6 +30,8 @@ final class PluginMount: Sendable {
     self.context = context
     self.services = services
     self.host = host
+    log = host.log(of: context)
+    journal = RequestJournal(context, log: log)
   }
 
   /// The entry with which the plugin was started last. Nil if a start has failed since.
@@ -51,12 +55,13 @@ final class PluginMount: Sendable {
     facts.withLock { $0.entry = nil }
     let entry = try entry()
     let callbacks = HostCallbacks(
-      storage: context.storage.view(services.dataFolder),
+      storage: context.storage.view(services.dataFolder), journal: journal,
       system: SystemView(serverVersion: host.serverVersion, mount: (context, services)))
     let connection = try PluginConnection(entry, host, watcher: watcher) { method, request throws(GRPCStatus) in
       try callbacks.respond(to: method, request)
     }
-    try connection.setUp(uuid: services.uuid, options: context.settings().options)
+    let limit = context.pluginCalls.limit
+    try connection.setUp(uuid: services.uuid, options: context.settings().options, atMost: limit)
     try connection.checkType()
     let paths = try PluginConnection.step("it does not name its special paths") {
       try SpecialPaths(ProtobufMessage(connection.call("/pb.Backend/SpecialPaths")))
@@ -64,8 +69,10 @@ final class PluginMount: Sendable {
     try PluginConnection.step("the server cannot store its special paths") {
       if paths != self.paths { try context.storage.put(Self.pathsKey, paths.stored) }
     }
+    let ticket = context.pluginCalls.beginCall()
     // A plugin that cannot initialise still runs, or nobody could correct its configuration.
-    initialize { try connection.call($0) }
+    initialize { try connection.call($0, atMost: limit) }
+    ticket?.end()
     guard connection.isOpen else { throw initializationFailure ?? PluginFailure("it ended while it started") }
     facts.withLock { facts in
       facts.entry = entry

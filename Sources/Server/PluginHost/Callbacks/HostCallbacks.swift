@@ -9,9 +9,9 @@ struct HostCallbacks: Sendable {
   private let storage: PluginStorage
   private let system: SystemView
 
-  /// - Parameter storage: nil in a trial run.
-  init(storage: StorageView?, system: SystemView) {
-    self.storage = PluginStorage(view: storage)
+  /// Storage and journal are nil in a trial run.
+  init(storage: StorageView?, journal: RequestJournal? = nil, system: SystemView) {
+    self.storage = PluginStorage(view: storage, journal: journal)
     self.system = system
   }
 

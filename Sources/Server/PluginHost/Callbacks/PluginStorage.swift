@@ -7,6 +7,7 @@ internal import StorageAPI
 struct PluginStorage: Sendable {
   /// Without one, nothing is found and nothing can be written.
   let view: StorageView?
+  var journal: RequestJournal?
 
   /// Nil for a method of another service.
   func respond(to method: String, _ request: ProtobufMessage) throws -> ProtobufWriter? {
@@ -34,7 +35,12 @@ struct PluginStorage: Sendable {
       return reply(errorField: 1) { _ in
         let key = try Self.checked(entry?.text(1) ?? "")
         guard !key.isEmpty, !key.hasSuffix("/") else { throw EngineError.invalid("a key must not name a folder") }
-        try writable().put(key, Array(entry?.bytes(2) ?? []))
+        let view = try writable()
+        do throws(StoreError) { try view.put(key, Array(entry?.bytes(2) ?? [])) } catch {
+          // That is the fault of the value, and its client learns of it.
+          if error != .tooLarge { journal?.noteRefusedWrite(error) }
+          throw error
+        }
       }
     case "/pb.Storage/Delete": return reply(errorField: 1) { _ in try writable().delete(Self.checked(request.text(1))) }
     // An empty reply means false.

@@ -23,7 +23,7 @@ final class PluginDatabase: ExternalDatabase {
     displayName: String, role: String, password: SecretBytes, expiration: Timestamp, statements: [String],
     rollbackStatements: [String]
   ) throws(ExternalDatabaseError) -> String {
-    let reply = try call("NewUser", subject: "creds/" + role, hiding: password) { request in
+    let reply = try call("NewUser", mayIssue: true, hiding: password) { request in
       request.message(1) { subject in
         subject.text(1, displayName)
         subject.text(2, role)
@@ -68,17 +68,19 @@ final class PluginDatabase: ExternalDatabase {
 
   @discardableResult
   private func call(
-    _ method: String, subject: String? = nil, hiding password: SecretBytes? = nil,
+    _ method: String, mayIssue: Bool = false, hiding password: SecretBytes? = nil,
     _ build: (inout ProtobufWriter) -> Void
   ) throws(ExternalDatabaseError) -> [UInt8] {
     // From its first use on, the plugin comes back after a failure without a request, which ends its problem.
     supervisor.keepRunning()
     var isSent = false
     do {
-      return try supervisor.call("/dbplugin.v5.Database/" + method, subject: subject) {
-        isSent = true
-        return ProtobufWriter(build)
-      }
+      return try supervisor.call(
+        "/dbplugin.v5.Database/" + method, mayIssue: mayIssue,
+        request: {
+          isSent = true
+          return ProtobufWriter(build)
+        })
     } catch let failure as PluginFailure {
       throw ExternalDatabaseError(
         isSent ? .interrupted : .notRunning, "the plugin of this connection is not available: \(failure.reason)")

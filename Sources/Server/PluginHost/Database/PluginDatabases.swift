@@ -11,21 +11,19 @@ final class PluginDatabases: ExternalDatabases {
     weak var supervisor: Supervisor?
   }
 
-  /// A plugin may wait for a database that does not respond.
-  private static let initializationLimit: TimeSpan = .seconds(60)
-
   private let host: ProgramHost
   private let entry: PluginLookup
-  private let withholdsWork: @Sendable () -> Bool
-  private let log: Supervisor.Log
+  private let surroundings: Supervisor.Surroundings
+  private let journal: RequestJournal
   /// Nil once the mount is closed.
   private let opened: Locked<[Open]?> = Locked([])
 
   init(_ host: ProgramHost, _ context: MountContext, entry: @escaping PluginLookup) {
     self.host = host
     self.entry = entry
-    withholdsWork = context.withholdsWork
-    log = context.log
+    let log = host.log(of: context)
+    surroundings = Supervisor.Surroundings(calls: context.pluginCalls, withholdsWork: context.withholdsWork, log: log)
+    journal = RequestJournal(context, log: log)
   }
 
   func version(of name: String, requested: String) -> String? { try? entry(name, requested).versionText }
@@ -36,15 +34,16 @@ final class PluginDatabases: ExternalDatabases {
       throw ExternalDatabaseError(.notRunning, "cannot start the plugin: \(error)")
     }
     defer { connection.stop() }
-    do { return try ProtobufMessage(Self.initialize(connection, settings, verify: verify)).structure(1) } catch {
+    do { return try ProtobufMessage(initialize(connection, settings, verify: verify)).structure(1) } catch {
       throw ExternalDatabaseError(.reported, settings.redacted("\(error)"))
     }
   }
 
   func open(_ settings: ExternalDatabaseSettings) -> any ExternalDatabase {
-    let supervisor = Supervisor(withholdsWork: withholdsWork, log: log) { [self] watcher throws(PluginFailure) in
+    let check: Supervisor.Check = { [self] () throws(PluginFailure) in try host.check(catalogEntry(of: settings)) }
+    let supervisor = Supervisor(surroundings, check: check) { [self] watcher throws(PluginFailure) in
       let connection = try launch(settings, watcher)
-      do throws(GRPCError) { _ = try Self.initialize(connection, settings, verify: false) } catch {
+      do throws(GRPCError) { _ = try initialize(connection, settings, verify: false) } catch {
         throw PluginFailure("its initialisation fails", detail: settings.redacted(error.description))
       }
       return connection
@@ -57,26 +56,38 @@ final class PluginDatabases: ExternalDatabases {
     return PluginDatabase(supervisor, settings)
   }
 
+  func beginCreation(path: String) throws -> any PluginOperation {
+    let operation = try journal.begin(path)
+    try operation.storeOrEnd()
+    return operation
+  }
+
+  func problems() throws -> [EngineProblem] { try journal.problems() }
+
+  func dismiss(_ problem: EngineProblem) throws -> Bool { try journal.dismiss(problem) }
+
   func close() { for open in opened.withLock({ $0.take() }) ?? [] { open.supervisor?.close() } }
 
   private func launch(
     _ settings: ExternalDatabaseSettings, _ watcher: PluginConnection.Watcher
   ) throws(PluginFailure) -> PluginConnection {
-    let found: PluginEntry
-    do throws(EngineError) { found = try entry(settings.plugin, settings.version) } catch {
-      throw PluginFailure(error.description)
-    }
-    return try PluginConnection(found, host, watcher: watcher, callbacks: nil)
+    try PluginConnection(catalogEntry(of: settings), host, watcher: watcher, callbacks: nil)
   }
 
-  private static func initialize(
+  private func catalogEntry(of settings: ExternalDatabaseSettings) throws(PluginFailure) -> PluginEntry {
+    do throws(EngineError) { return try entry(settings.plugin, settings.version) } catch {
+      throw PluginFailure(error.description)
+    }
+  }
+
+  private func initialize(
     _ connection: PluginConnection, _ settings: ExternalDatabaseSettings, verify: Bool
   ) throws(GRPCError) -> [UInt8] {
     let request = ProtobufWriter {
       $0.structure(1, settings.configuration)
       $0.bool(2, verify)
     }
-    return try connection.call("/dbplugin.v5.Database/Initialize", request, atMost: initializationLimit)
+    return try connection.call("/dbplugin.v5.Database/Initialize", request, atMost: surroundings.calls.limit)
   }
 }
 

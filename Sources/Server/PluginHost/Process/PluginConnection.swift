@@ -19,7 +19,7 @@ final class PluginConnection: Sendable {
     var log: @Sendable (_ line: String) -> Void = { _ in }
   }
 
-  /// For the handshake, and for each call that belongs to the start.
+  /// For the handshake, and for the calls of a start that the SDK responds to itself.
   static let startLimit: TimeSpan = .seconds(20)
   /// By this number, `Setup` names the socket for calls back.
   static let brokerID: Int64 = 1
@@ -122,11 +122,16 @@ final class PluginConnection: Sendable {
 
   var isOpen: Bool { client.isOpen }
 
+  /// See `RunningProgram.replacedPath`.
+  func replacedPath(isThorough: Bool) -> String? { program.replacedPath(isThorough: isThorough) }
+
   func call(
-    _ method: String, _ request: ProtobufWriter = ProtobufWriter(), atMost limit: TimeSpan = startLimit
+    _ method: String, _ request: ProtobufWriter = ProtobufWriter(), atMost limit: TimeSpan = startLimit,
+    ifSlow: (after: TimeSpan, run: () -> Void)? = nil
   ) throws(GRPCError) -> [UInt8] {
     // Most plugins can serve several mounts, and want to know which one is meant. Here each process has one.
-    try client.call(method, request.encoded, headers: [("multiplex_id", "1")], until: Deadline(after: limit))
+    try client.call(
+      method, request.encoded, headers: [("multiplex_id", "1")], until: Deadline(after: limit), ifSlow: ifSlow)
   }
 
   /// The version that the program reports. Empty if it has none.

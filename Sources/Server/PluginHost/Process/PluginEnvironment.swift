@@ -35,7 +35,11 @@ enum PluginEnvironment {
       entry.type == .database
       ? "VAULT_DATABASE_PLUGIN=926a0820-aea2-be28-51d6-83cdf00e8edb"
       : "VAULT_BACKEND_PLUGIN=6669da05-b1c8-4f49-97d9-c8e5bed98e20"
-    return entry.environment + [
+    // A plugin cannot read /etc/passwd, and Go then needs both to tell the current user.
+    let defaults = [("HOME=", folder), ("USER=", "coffer")].filter { prefix, _ in
+      !entry.environment.contains { $0.hasPrefix(prefix) }
+    }
+    return entry.environment + defaults.map { $0.0 + $0.1 } + [
       cookie, "PLUGIN_PROTOCOL_VERSIONS=\(protocolVersion)", "VAULT_PLUGIN_AUTOMTLS_ENABLED=true",
       "VAULT_VERSION=\(serverVersion)", "PLUGIN_CLIENT_CERT=\(certificate)", "PLUGIN_UNIX_SOCKET_DIR=\(folder)",
       // Older plugins make their socket there.

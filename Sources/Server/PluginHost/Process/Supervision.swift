@@ -19,8 +19,8 @@ struct Supervision: Sendable {
   static let idleLimit: TimeSpan = .seconds(10)
   /// While calls wait and none gets a response for this long, the process may hang.
   static let silenceLimit: TimeSpan = .seconds(5)
-  /// A reload waits this long for running calls.
-  static let drainLimit: TimeSpan = .seconds(10)
+  /// Replaced files cause at most one reload in this time.
+  static let refreshPause: TimeSpan = .seconds(10)
   /// A crash is over when the next process has run for this long.
   static let recoveryTime: TimeSpan = .seconds(15)
   private static let tick: TimeSpan = .seconds(1)
@@ -33,6 +33,7 @@ struct Supervision: Sendable {
   private var calls: Int = 0
   /// Set while a reload is due: when it stops waiting for running calls.
   private var reloadAt: Timestamp?
+  private var nextRefresh: Timestamp = .init(nanoseconds: 0)
   private var hasCrashed: Bool = false
   /// No start before this time, after a failure.
   private(set) var notBefore: Timestamp = .init(nanoseconds: 0)
@@ -112,7 +113,15 @@ struct Supervision: Sendable {
   mutating func ended() { phase = .stopped }
 
   /// The next start follows without a pause.
-  mutating func reload(now: Timestamp) { reloadAt = reloadAt ?? now + Self.drainLimit }
+  /// - Parameter end: by then, the running calls have used up their time.
+  mutating func reload(waitingUntil end: Timestamp) { reloadAt = reloadAt ?? end }
+
+  /// Whether a replaced file may cause a reload now.
+  mutating func claimRefresh(now: Timestamp) -> Bool {
+    guard takesCalls, nextRefresh <= now else { return false }
+    nextRefresh = now + Self.refreshPause
+    return true
+  }
 
   private mutating func note(_ failure: PluginFailure, now: Timestamp) {
     self.failure = failure

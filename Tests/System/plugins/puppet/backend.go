@@ -94,6 +94,9 @@ func describe(request *logical.Request) facts {
 	if request.Secret != nil {
 		details["increment"], details["issued"] = request.Secret.Increment.Seconds(), request.Secret.IssueTime.Unix()
 	}
+	if request.Auth != nil {
+		details["issued"] = request.Auth.IssueTime.Unix()
+	}
 	return details
 }
 

@@ -80,12 +80,19 @@ struct SupervisionTests {
   @Test func aReloadWaitsForRunningCallsWithinALimit() {
     var machine = running()
     machine.beginCall(now: Self.at(1))
-    machine.reload(now: Self.at(1))
+    machine.reload(waitingUntil: Self.at(91))
     #expect(!machine.takesCalls)
-    #expect(machine.next(now: Self.at(2), isWithheld: false) == Self.idle)
-    #expect(machine.next(now: Self.at(11), isWithheld: false) == .stop)
+    machine.responded(now: Self.at(90))
+    #expect(machine.next(now: Self.at(90), isWithheld: false) == Self.idle)
+    #expect(machine.next(now: Self.at(91), isWithheld: false) == .stop)
     machine.ended()
-    #expect(machine.next(now: Self.at(11), isWithheld: false) == .start)
+    #expect(machine.next(now: Self.at(91), isWithheld: false) == .start)
+  }
+
+  @Test func replacedFilesCauseOneReloadInTenSeconds() {
+    var machine = running()
+    let claims = [1, 10, 11].map { machine.claimRefresh(now: Self.at($0)) }
+    #expect(claims == [true, false, true])
   }
 
   /// That start may have read the catalog before it changed.
@@ -93,7 +100,7 @@ struct SupervisionTests {
     var machine = Supervision()
     machine.waiting = 1
     _ = machine.next(now: Self.at(0), isWithheld: false)
-    machine.reload(now: Self.at(0))
+    machine.reload(waitingUntil: Self.at(90))
     machine.started(now: Self.at(1))
     #expect(machine.next(now: Self.at(1), isWithheld: false) == .stop)
   }
@@ -109,7 +116,7 @@ struct SupervisionTests {
       switch random.below(8) {
       case 0: machine.isWanted = true
       case 1: machine.waiting = Int(random.below(2))
-      case 2: machine.reload(now: now)
+      case 2: machine.reload(waitingUntil: now + .seconds(90))
       case 3: machine.lost(Self.crash, now: now)
       default: break
       }

@@ -14,9 +14,11 @@ enum ChangeUrgency: Comparable {
     StoragePaths.snapshotStatus, StoragePaths.trustedTime, StoragePaths.problems, StoragePaths.auditMemory, "raft/",
     "core/keyring-counts/",
   ]
-  /// Where secrets engines note what they issue: accounts that await their lease, certificates, and ACME's orders.
+  /// Where secrets engines note what they issue: accounts that await their lease, certificates, ACME's orders, and the
+  /// running requests of plugins.
   private static let issuingFolders: [String] = [
     "creations/", "certificates/", "acme/orders/", "acme/authorizations/", "acme/validations/", "acme/certificates/",
+    "unsettled-requests/",
   ]
 
   /// Keys alone do not tell all. Administrators also change tokens, identities and auth methods, and a KV engine can

@@ -64,13 +64,13 @@ final class ScheduleWorkers: Sendable {
   }
 
   /// Returns when all uploads have ended, or after 10 seconds if a storage hangs.
-  func stop() {
+  func stop(until end: Deadline = .never) {
     let workers = state.withLock { state in
       state.isStopping = true
       return state.workers
     }
     for name in workers.keys { remove(name) }
-    let deadline = Deadline(after: .seconds(10))
+    let deadline = min(Deadline(after: .seconds(10)), end)
     for worker in workers.values { worker.snapshots.awaitEnd(until: deadline) }
   }
 }

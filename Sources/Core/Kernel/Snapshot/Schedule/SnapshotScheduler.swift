@@ -163,10 +163,10 @@ package final class SnapshotScheduler: NodePart {
   /// Lets all schedules look at once, so that a new claim or record reaches each bucket. It does not wait.
   func noteChangeOfRole() { for each in [workers, formerWorkers] { each.wakeAll() } }
 
-  func stop() {
+  func stop(until end: Deadline = .never) {
     claims.stop()
-    workers.stop()
-    formerWorkers.stop()
+    workers.stop(until: end)
+    formerWorkers.stop(until: end)
     for name in unsaved.schedules { recent.forget(name) }
   }
 

@@ -145,13 +145,16 @@ extension DatabaseMount {
     if record.isVerified || call.fields["password"] != nil { try brake(record).clear() }
     databases.close(name)
     let event = Self.event("config-write", "config/", name)
-    let statements = type(record)?.isExternal == true ? [] : [Self.rootRotationStatements]
-    let reply = try Reply.written(statements, call, notes: takeover).reporting(event)
-    guard record.urlContainsPassword(urlFormat(record)) else { return reply }
-    let warning =
-      "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password "
-      + "information."
-    return Reply(.data(.null), warnings: reply.warnings + [warning]).reporting(event)
+    let isExternal = type(record)?.isExternal == true
+    var reply = try Reply.written(isExternal ? [] : [Self.rootRotationStatements], call, notes: takeover)
+    if record.urlContainsPassword(urlFormat(record)) {
+      let warning =
+        "Password found in connection_url, use a templated url to enable root rotation and prevent read access to "
+        + "password information."
+      reply = Reply(.data(.null), warnings: reply.warnings + [warning])
+    }
+    reply.usesAllFields = isExternal
+    return reply.reporting(event)
   }
 
   /// A connection that has the account already can still be repaired.

@@ -71,6 +71,8 @@ extension DatabaseMount {
       throw EngineError.list(
         status: 400, ["unable to rotate root credentials: connection_url holds a password instead of {{password}}"])
     }
+    let ticket = try beginRotation(on: record)
+    defer { ticket?.end() }
     let password = try newPassword(policy: "", connection: record)
     var target = RootPassword(mount: self, name: name, connection: record, index: stored.index, password: password)
     // Also if the storage fails in between.

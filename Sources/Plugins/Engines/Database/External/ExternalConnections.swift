@@ -17,7 +17,7 @@ extension DatabaseMount {
     record.pluginVersion = version
   }
 
-  /// No record can precede the creation, because the user's name is known only afterwards.
+  /// Nothing can clean up after an interrupted creation, because the user's name is known only afterwards.
   func issue(
     _ call: Call, role: RoleRecord, in connection: ConnectionRecord, by plugin: ExternalPlugin, until end: Timestamp
   ) throws -> Reply {
@@ -25,25 +25,43 @@ extension DatabaseMount {
     let password = try newPassword(policy: policy, connection: connection)
     let subject = UsernameSubject(
       displayName: call.principal?.displayName ?? "", roleName: call.capture("name"), now: call.now)
-    let username = try externalCreations.run(in: role.connection, clock: context.clock) {
-      // An earlier deletion has not seen this creation.
-      guard try connections[role.connection].exists() else {
-        throw DatabaseError(Self.connectionNotFound(role.connection))
+    let operation = try context.databases?.beginCreation(path: call.path)
+    let username: String
+    do {
+      username = try externalCreations.run(in: role.connection, clock: context.clock) {
+        // An earlier deletion has not seen this creation.
+        guard try connections[role.connection].exists() else {
+          throw DatabaseError(Self.connectionNotFound(role.connection))
+        }
+        return try plugin.createUser(for: subject, password: password, expiration: end, role: role)
       }
-      return try plugin.createUser(for: subject, password: password, expiration: end, role: role)
+    } catch {
+      let wasInterrupted = (error as? DatabaseError).map { $0.isPluginDown && $0.isOutcomeUnknown } ?? false
+      if !wasInterrupted { operation?.settle() }
+      operation?.end()
+      throw error
     }
     let user = LeasedUser(
       username: username, role: subject.roleName, connection: role.connection,
       revocationStatements: role.revocationStatements, isOwn: true)
     var reply = reply(IssuedCredential(username: username, password: password), for: user, role: role)
     reply.lease?.needsWaitingClient = true
+    reply.pluginOperation = operation
     return reply
   }
 
-  var pluginProblems: [EngineProblem] {
-    databases.all.compactMap { name, database in
+  /// Makes a planned stop wait until the new password is stored. Nil for a built-in database.
+  /// - Throws: 503 during such a stop.
+  func beginRotation(on connection: ConnectionRecord) throws(EngineError) -> PluginCalls.Ticket? {
+    guard type(connection)?.isExternal == true else { return nil }
+    return try context.pluginCalls.beginOperation()
+  }
+
+  func pluginProblems() throws -> [EngineProblem] {
+    let failures = databases.all.compactMap { name, database in
       (database as? ExternalPlugin)?.failure.map { EngineProblem(.plugin, of: "config/" + name, error: $0) }
     }
+    return try failures + (context.databases?.problems() ?? [])
   }
 }
 

@@ -59,6 +59,9 @@ extension DatabaseMount {
       }
       if unavailable.contains(connection) { return rotations.queue.withLock { $0.failed(name, at: now) } }
       try rotate(name)
+    } catch let error as EngineError where error.code == .pluginIsDown {
+      // The rotation has not begun, because another node is about to lead.
+      rotations.queue.withLock { $0.postpone(name, until: now + .seconds(1)) }
     } catch {
       var reason = "internal error"
       switch error {

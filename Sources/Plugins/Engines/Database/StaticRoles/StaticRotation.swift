@@ -43,6 +43,8 @@ extension DatabaseMount {
     {
       throw EngineError.invalid(AccountOwners.dependency(of: role.connection, on: role.username))
     }
+    let ticket = try beginRotation(on: connection)
+    defer { ticket?.end() }
     if pending?.role.username != role.username || pending?.role.connection != role.connection { pending = nil }
     var target = StaticPassword(
       mount: self, name: name, connection: connection, isNew: newRole != nil,

@@ -23,9 +23,9 @@ def root(servers):
     return Client(server, server.root)
 
 
-def connect(root, name, port):
+def connect(root, name, port, mount="db"):
     root.write(
-        f"{name}/db/config/main",
+        f"{name}/{mount}/config/main",
         plugin_name="postgresql-database-plugin",
         connection_url="postgresql://{{username}}:{{password}}@"
         + f"127.0.0.1:{port}/postgres?sslmode=disable&connect_timeout=60",
@@ -55,6 +55,32 @@ def test_work_goes_on_after_a_restart_without_any_request(root, database):
     root.server.stop()
     root.server.start()
     await_rotation(database, "unused")
+
+
+def test_silent_databases_delay_no_lease_of_another_mount_of_the_tenant(root, database):
+    def lease(mount):
+        root.write(f"team/sys/mounts/{mount}", type="database")
+        connect(root, "team", database.port, mount)
+        root.write(f"team/{mount}/roles/app", db_name="main", creation_statements='CREATE ROLE "{{name}}"')
+        return root.request("GET", f"team/{mount}/creds/app")
+
+    def revoke(lease):
+        assert (
+            root.answer("POST", "team/sys/leases/revoke", {"lease_id": lease["lease_id"], "sync": False}).status == 202
+        )
+
+    root.write("sys/namespaces/team")
+    healthy = lease("healthy")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        for mount in (f"stuck{number}" for number in range(9)):
+            stuck = lease(mount)
+            connect(root, "team", silent.getsockname()[1], mount)
+            revoke(stuck)
+        revoke(healthy)
+        query = f"SELECT rolname FROM pg_roles WHERE rolname = '{healthy['data']['username']}'"
+        eventually(lambda: not database.query(query), "the user of the healthy mount is deleted")
+        # None of the other revocations has had to fail for that.
+        assert root.read("team/sys/leases/count?type=retrying")["lease_count"] == 0
 
 
 @pytest.mark.long

@@ -5,7 +5,7 @@ internal import ServerMetrics
 internal import StorageAPI
 
 /// Updates the metrics of the process, maintains the barrier's keys and returns unused memory to the system, every ten
-/// seconds. Compares the clock with the stored time every second.
+/// seconds. Compares the clock with the stored time, and saves the uses of secrets, every second.
 final class ProcessMaintenance: Sendable {
   private static let interval = TimeSpan.seconds(10)
 
@@ -28,6 +28,7 @@ final class ProcessMaintenance: Sendable {
 
   func start() {
     keepTime()
+    saveUses()
     thread.withLock {
       $0 = BackgroundThread { [self] in
         // Opening the store has read the log, and has freed that memory again.
@@ -58,6 +59,15 @@ final class ProcessMaintenance: Sendable {
       keepsTime.update { $0 = false }
     }
     if thread == nil { node.log.error("the system cannot create a thread to watch the clock; restart the server") }
+    thread?.detach()
+  }
+
+  /// On a thread of its own, because a standby waits for the leader.
+  private func saveUses() {
+    let thread = BackgroundThread { [self] in
+      while stopped.wait(atMost: .seconds(1), until: { $0 ? true : nil }) == nil { node.useRecorder.save() }
+    }
+    if thread == nil { node.log.error("the system cannot create a thread to save uses of secrets; restart the server") }
     thread?.detach()
   }
 

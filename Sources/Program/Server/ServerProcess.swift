@@ -152,6 +152,7 @@ struct ServerProcess {
         opened.cluster?.stop(handingOverWithin: end.remaining)
         labels?.stop()
         server.stop(grace: end.remaining)
+        node.useRecorder.finish(atMost: end.remaining)
         tracer?.stop()
         node.lifecycle.seal()
         opened.store.close()

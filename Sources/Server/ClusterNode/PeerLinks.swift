@@ -101,6 +101,7 @@ extension ClusterNode {
     case ("POST", "/heartbeat"): return respondToHeartbeat(request.body, from: member)
     case ("GET", "/leader"): return describeLeader()
     case ("POST", StateHashes.path): return respondToStateHash(request.body, from: member)
+    case ("POST", Self.usesPath), ("POST", Self.savingUsesPath): return respondToUses(request)
     case ("POST", ForwardedUploads.path): return uploads.receive(request)
     case ("POST", Self.restorePermissionPath): return respondToRestorePermission(request.body)
     case ("POST", "/leave"):

@@ -6,8 +6,9 @@ internal import Primitives
 /// upgrade, the previous release can be put back until all nodes run the new one.
 package enum ProtocolVersion {
   /// Versions 4, 5 and 7 add no message. They say that a node reads namespaces and approvals (`DataFormat`) and version
-  /// 2 of the keyring (`PlaintextCheck`), and that it runs plugins (`PluginCatalog`).
-  package static let newest = 7
+  /// 2 of the keyring (`PlaintextCheck`), and that it runs plugins (`PluginCatalog`). With version 8, a node
+  /// counts the uses of secrets (`UseRecorder`).
+  package static let newest = 8
 
   /// Standbys ask the leader what is committed, and serve reads.
   static let standbyReads = 2

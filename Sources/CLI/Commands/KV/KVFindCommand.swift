@@ -41,7 +41,9 @@ struct KVFindCommand: Command {
     let searchValue = (call[value] == "-" ? try Self.input(call) : call[value]).trimmingWhitespace()
     if call.isSet(value) && searchValue.isEmpty { throw .local("The value to search for is empty") }
     if call.path(0).isEmpty { throw .local("PATH must begin with the mount of a KV engine, such as secret/") }
-    let client = try call.client()
+    var client = try call.client()
+    // Otherwise, one search would empty the list of `coffer unused`.
+    client.configuration.headers.append(("X-Coffer-Check", "true"))
     let target = try KVPath(call, client, mount: "", argument: call.argument(0))
     let folder = target.key.isEmpty ? "" : target.key + "/"
     let tree = KVTree(root: target, client: client)

@@ -69,6 +69,14 @@ package protocol ClusterControl: AnyObject, Sendable {
 
   /// Has the leader count a request that this standby serves. Nil if it exceeds the quota, or if there is no response.
   func admitOnLeader(quota: String, client: String) -> RateLimit.Decision?
+
+  // MARK: Uses of secrets
+
+  /// - Returns: whether the leader has stored the batch. See `UseRecorder`.
+  func sendUsesToLeader(_ batch: [UInt8]) -> Bool
+  /// On the leader: has each other node send its uses now.
+  /// - Returns: whether all of them are stored.
+  func collectUses() -> Bool
 }
 
 extension ClusterControl {

@@ -119,6 +119,12 @@ package final class WatchStream: MessageStream {
     guard !access.denies(path), traits.contains(.unauthenticated) || access.allowsRead(relative) else { return Place() }
     // Events name only the normal form of a path, so they do not cover a watched path that is spelled differently.
     let isCovered = traits.contains(.reportsChanges) && match?.path == found?.rest
+    // The client keeps the value instead of reading it again, so the watch is its use.
+    if isCovered, let match, let mount = found?.mount,
+      let used = mount.useLayout?.effect(of: .read, match.path, captures: match.captures)
+    {
+      state.useLedger.note(used.effect, used.name, of: mount.snapshot, in: namespace, at: state.clock.now())
+    }
     return Place(isReadable: true, mount: found?.mount.snapshot, isCovered: isCovered)
   }
 }

@@ -10,7 +10,11 @@ package enum AuthMethodLayout: Sendable {
   /// Nil for an unknown type, and for a plugin.
   package init?(_ mount: Mount) {
     guard mount.hasEngine, mount.engine.external == nil, mount.type.mountClass == .auth else { return nil }
-    switch mount.type.name {
+    self.init(type: mount.type.name)
+  }
+
+  init?(type: String) {
+    switch type {
     case "userpass": self = .userpass
     case "approle": self = .appRole
     case "kubernetes": self = .kubernetes

@@ -9,6 +9,9 @@ package final class MountSnapshot: Sendable {
   package let requestPath: String
   /// Nil in a tenant, because the number of metrics would have no limit.
   let timings: RouteTimings?
+  let useLayout: UseLayout?
+  /// Keeps the hashes of its uses apart from those of other mounts. It is odd, so its products differ for each day.
+  let useSeed: Int
   fileprivate let namespace: NamespacePath
   private let version: String
   private let auditMounts: Locked<(identified: AuditMount?, anonymous: AuditMount?)> = Locked((nil, nil))
@@ -18,6 +21,8 @@ package final class MountSnapshot: Sendable {
     self.entry = entry
     self.namespace = namespace
     self.version = version
+    useLayout = UseLayout(entry)
+    useSeed = ByteKey(entry.uuid).hashValue | 1
     let path = entry.requestPath
     requestPath = path
     timings = previous?.path == path || !namespace.isRoot ? previous : RouteTimings(path: path)

@@ -388,6 +388,7 @@ package final class MountTable: Sendable {
       var batch = WriteBatch()
       batch.delete(entry.storageKey)
       batch.writes.append(.deletePrefix(entry.storagePrefix))
+      batch.writes.append(.deletePrefix(UseRecord.folder(ofMount: entry.uuid)))
       _ = try dependencies.store.commit(batch)
       snapshot.withLock { $0.set(nil, at: entry.requestPath) }
     }

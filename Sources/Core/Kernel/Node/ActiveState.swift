@@ -36,6 +36,8 @@ package final class ActiveState: Sendable {
   package let inFlight = InFlightRequests()
   package let denials = DenialLog()
   package let latestLogins: LatestLogins
+  let useLedger: UseLedger
+  let uses: UseStore
   let deletedUsers: DeletedUsers = DeletedUsers()
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
@@ -92,6 +94,8 @@ package final class ActiveState: Sendable {
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
         checks: mountChecks, events: events, claims: claims)
     }
+    useLedger = context.useLedger
+    uses = UseStore(context: context, barrier: barrier, namespaces: namespaces, claims: claims)
     let mounts = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
@@ -167,6 +171,7 @@ package final class ActiveState: Sendable {
     try rootNamespace.policies.prepare()
     do { try history.start() } catch { context.log.warn("cannot note the state of the data", [("error", "\(error)")]) }
     try recordVersion()
+    try uses.start()
     // The process that applied the first configuration may have ended before it could do this.
     if try context.composition.store.get(StoragePaths.firstConfiguration) != nil {
       try tokens.revokeInitializationTokens()

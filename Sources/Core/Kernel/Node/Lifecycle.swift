@@ -60,6 +60,7 @@ package final class Lifecycle: NodePart {
   /// `mutex`.
   func activate(rootKey: SecretBytes) throws {
     defer { composition.cluster?.setUnsealed(!isSealed) }
+    context.useLedger.open(now: time.expiry)
     if composition.cluster?.isLeading == false {
       try becomeStandby(rootKey: rootKey)
       log.info("unsealed as a standby")

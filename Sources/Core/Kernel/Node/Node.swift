@@ -28,6 +28,7 @@ package final class Node: Sendable {
   package let clusterRole: ClusterRole
   package let timekeeper: Timekeeper
   package let problemList: ProblemList
+  package let useRecorder: UseRecorder
   package let shares: WorkerShares
   let bodies: BodyBudget
   package let profiling = Profiling()
@@ -79,6 +80,7 @@ package final class Node: Sendable {
       context: context, sealStore: sealStore, lifecycle: lifecycle, followers: followers, pending: pending,
       unsealer: unsealer, sealChange: sealChange)
     problemList = ProblemList(context: context, lifecycle: lifecycle)
+    useRecorder = UseRecorder(context: context, lifecycle: lifecycle)
     gauges = NodeGauges(context: context, lifecycle: lifecycle)
     timekeeper = Timekeeper(
       context: context, lifecycle: lifecycle, followers: followers, pending: pending, wrapping: wrapping,

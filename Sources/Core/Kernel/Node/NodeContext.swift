@@ -10,6 +10,7 @@ final class NodeContext: Sendable {
   let log: Logger
   let time: NodeTime
   let changes: StoreChanges
+  let useLedger: UseLedger
   /// Set from the restore of a snapshot on this node until its next unsealing.
   let restore: Locked<RestoreCircumstances?> = Locked(nil)
   /// Whether the cluster has had an active leader since this node was unsealed. It tells a failover from a start.
@@ -27,6 +28,7 @@ final class NodeContext: Sendable {
     log = composition.log.logger("core")
     timings = BarrierTimings(composition.metrics, hasLog: composition.storageStatus != nil)
     changes = StoreChanges(composition)
+    useLedger = UseLedger(cluster: composition.cluster)
   }
 
   var sealedBarrier: SealedBarrier {

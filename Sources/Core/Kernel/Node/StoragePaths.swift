@@ -54,12 +54,17 @@ enum StoragePaths {
   static let passwordPolicies = "sys/password-policy/"
   static let lockedUsers = "core/locked-users/"
   static let autopilot = "core/raft/autopilot"
-  /// The next five are in this folder, because standbys of all releases ignore its changes.
+  /// The next eight are in this folder, because standbys of all releases ignore its changes.
   static let trustedTime = "core/raft/time"
   static let problems: String = "core/raft/problems"
   static let watchers: String = "core/raft/watchers/"
   static let acceptedWarnings: String = "core/raft/accepted/"
   static let configurationOwners: String = "core/raft/owners/"
+  /// See `UseRecord`. Each namespace has its own.
+  static let uses: String = "core/raft/uses/"
+  static let useCounting: String = uses + "counting"
+  /// See `UseStore.start`.
+  static let countedTime: String = uses + "time"
   static let snapshotSchedules = "core/snapshots/schedules/"
   /// The settings of schedules that have left their bucket before the server could take over there.
   static let formerSchedules: String = "core/snapshots/former/"

@@ -1,6 +1,6 @@
 package import EngineAPI
 package import JSONText
-internal import Primitives
+package import Primitives
 
 extension Namespace {
   /// Asks a mount for something that the server itself needs to respond to a request.
@@ -22,7 +22,7 @@ extension Namespace {
   }
 
   /// Asks without a request, for the node's own work.
-  func ask(_ operation: Operation, _ path: String, now: Timestamp) throws -> JSONObject? {
+  package func ask(_ operation: Operation, _ path: String, now: Timestamp) throws -> JSONObject? {
     struct NodeItself: CallOrigin {}
     return try ask(operation, path, [:], id: random.uuid(), remoteAddress: "", now: now, origin: NodeItself())
   }

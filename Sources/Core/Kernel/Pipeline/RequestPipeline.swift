@@ -177,6 +177,7 @@ final class Exchange {
       return failAudit()
     }
     if loginAttempt != nil { recordLogin(outcome) }
+    noteUses(outcome)
     measure()
     countCreations(outcome)
     return outcome.response(log: node.log)

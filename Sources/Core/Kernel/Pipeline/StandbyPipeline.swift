@@ -47,6 +47,7 @@ extension Exchange {
       try record.request(refusal: nil)
       try record.response(outcome)
     }
+    noteUses(outcome)
     measure()
     var response = outcome.response(log: node.log)
     response.headers += admission.headers

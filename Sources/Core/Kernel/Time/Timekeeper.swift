@@ -99,6 +99,7 @@ package final class Timekeeper: NodePart {
   private func store(_ record: TimeRecord, _ state: ActiveState) throws {
     var batch = WriteBatch()
     batch.put(StoragePaths.trustedTime, record.encoded)
+    batch.put(StoragePaths.countedTime, record.encoded)
     _ = try state.barrier.commit(batch)
   }
 

@@ -29,6 +29,7 @@ enum ChangeUrgency: Comparable {
       case .put(let name, _), .delete(let name), .deletePrefix(let name): key = StorageKey(name)
       }
       if Self.bookkeepingPrefixes.contains(where: { key.complete.hasPrefix($0) }) { continue }
+      if key.relative.hasPrefix(StoragePaths.uses) { continue }
       switch key.keyClass {
       case .token, .lease:
         // The rest of the commit lives no longer than the token or lease.

@@ -62,6 +62,9 @@ private final class FollowedCluster: ClusterControl {
   func nodes(olderThan version: Int) -> [String] { [] }
   func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject { [:] }
 
+  func sendUsesToLeader(_ batch: [UInt8]) -> Bool { false }
+  func collectUses() -> Bool { true }
+
   let quotas = Locked<Quotas?>(nil)
   func admitOnLeader(quota: String, client: String) -> RateLimit.Decision? {
     let decision = quotas.withLock { $0 }?.count(quota: quota, client: client, now: WallClock.monotonicNanoseconds())

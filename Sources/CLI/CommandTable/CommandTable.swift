@@ -18,7 +18,7 @@ extension CommandTree {
         .read, .write, .delete, .list, .scan, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,
         .policy, .token, .secrets, .auth, .audit, .emergency, .lease, .operator, .config, .app, .migrate, .namespace,
         .approval, .access, .plugin, .events, .monitor, .debug, .completion, .print, .pathHelp, .version,
-        .versionHistory,
+        .versionHistory, .unused,
       ], additional: additional)
   }
 }

@@ -10,6 +10,7 @@ extension CommandTopic {
   package static var patch: CommandTopic { CommandTopic(PatchCommand()) }
   package static var login: CommandTopic { CommandTopic(LoginCommand()) }
   package static var status: CommandTopic { CommandTopic(StatusCommand()) }
+  package static var unused: CommandTopic { CommandTopic(UnusedCommand()) }
   package static var unwrap: CommandTopic { CommandTopic(UnwrapCommand()) }
   package static var monitor: CommandTopic { CommandTopic(MonitorCommand()) }
   package static var debug: CommandTopic { CommandTopic(DebugCommand()) }

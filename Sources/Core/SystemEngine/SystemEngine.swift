@@ -55,6 +55,7 @@ package struct SystemEngine: Engine {
     wrappingRoutes,
     shareRoutes,
     [ValueSearchRoute.route],
+    [UnusedReport.route.inEveryNamespace],
     controlGroupRoutes,
     accessRoutes,
     mfaRoutes.map(\.inEveryNamespace),

@@ -9,7 +9,7 @@ struct CommandGroup {
     ("Everyday", ["login", "kv", "exec", "status", "doctor"]),
     ("Any path of the API", ["read", "write", "patch", "list", "scan", "delete", "unwrap", "path-help"]),
     ("Access", ["policy", "auth", "token", "lease", "access", "approval", "namespace"]),
-    ("Engines", ["secrets", "pki", "ssh", "transit", "plugin"]),
+    ("Engines", ["secrets", "pki", "ssh", "transit", "plugin", "unused"]),
     ("Applications", ["config", "app", "kubernetes", "agent", "proxy", "events"]),
     ("Running a server", ["server", "operator", "audit", "emergency", "migrate", "monitor", "debug"]),
   ]

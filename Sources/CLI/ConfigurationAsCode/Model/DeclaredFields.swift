@@ -403,7 +403,7 @@ let declaredFields: StringMap<String> = [
     duration max_ttl=86400s
     """,
   "sys/config/owners/{name}": """
-    list pruned removed
+    list pruned removed secrets
     map applications objects
     text source
     """,

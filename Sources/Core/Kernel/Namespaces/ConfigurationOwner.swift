@@ -7,6 +7,7 @@ internal import Primitives
 package struct ConfigurationOwner: Record {
   private var objects: StringMap<String> = [:]
   private var applications: StringMap<String> = [:]
+  private var secrets: [String] = []
   private var prunedFolders: [String] = []
   private var removed: [String] = []
   private var source: String = ""
@@ -16,6 +17,9 @@ package struct ConfigurationOwner: Record {
   package static let schema: RecordSchema<ConfigurationOwner> = RecordSchema("an owner of configuration") { owner in
     owner.field(\.objects, "objects", "The file and line of each declared object, by its path in lower case.")
     owner.field(\.applications, "applications", "For objects that come from an `app` block: its name, by the path.")
+    owner.field(
+      \.secrets, "secrets", "The API paths of the KV secrets that the files declare or read. None counts as unused."
+    ).stored(.unlessDefault).shown(.unlessDefault)
     owner.field(\.prunedFolders, "pruned", "The folders in which objects are deleted unless they are declared.")
     owner.field(
       \.removed, "removed",
@@ -25,6 +29,9 @@ package struct ConfigurationOwner: Record {
       """)
     owner.field(\.source, "source", "Where the files come from. It tells two sets of files with the same name apart.")
   }
+
+  /// All that the files refer to.
+  package var paths: [String] { Array(objects.keys) + secrets }
 
   /// Takes over the objects of the record that this one replaces, so that a writer who has not read that record cannot
   /// make the server forget what is still to be deleted.

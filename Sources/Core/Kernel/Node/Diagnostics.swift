@@ -15,4 +15,19 @@ package protocol Diagnostics: Sendable {
   /// What `coffer kubernetes status PATH` lists, for the spellings of one secret.
   /// - Parameter isHidden: whether the caller must not learn of a path that a workload requests.
   func kubernetesWorkloads(using spellings: [String], isHidden: (String) throws -> Bool) throws -> JSONObject
+
+  /// Nil if the server has no access to a cluster.
+  func kubernetesReferences() -> KubernetesReferences?
+}
+
+/// What the resources and workloads of a cluster refer to. Paths begin with their namespace.
+package struct KubernetesReferences {
+  /// Whether one of these API paths is requested.
+  package let requestsAny: ([String]) -> Bool
+  /// Those with which they log in. What is not known is empty.
+  package var roles: [(mount: String, name: String)] = []
+  /// What could not be read.
+  package var gaps: [String] = []
+
+  package init(requestsAny: @escaping ([String]) -> Bool) { self.requestsAny = requestsAny }
 }

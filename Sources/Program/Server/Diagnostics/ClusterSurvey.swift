@@ -1,5 +1,6 @@
 internal import HTTPClientAPI
 internal import JSONText
+internal import Kernel
 internal import KubernetesClient
 internal import Primitives
 internal import WorkloadStatus
@@ -50,6 +51,15 @@ struct ClusterSurvey: Sendable {
       report["error"] = .string(error.description)
     }
     return report
+  }
+
+  /// Nil without a cluster.
+  func references() -> KubernetesReferences? {
+    guard let reading = client.map(current) else { return nil }
+    if case .success(let status) = reading.result { return KubernetesReferences(status) }
+    var unknown = KubernetesReferences { _ in false }
+    unknown.gaps = ["The server could not read the Kubernetes resources: see sys/kubernetes/status."]
+    return unknown
   }
 
   private func current(_ client: APIServerClient) -> Reading {

@@ -39,6 +39,8 @@ struct ServerDiagnostics: Diagnostics {
     cluster.report("resources") { $0.entries.map(\.json) }
   }
 
+  func kubernetesReferences() -> KubernetesReferences? { cluster.references() }
+
   func kubernetesWorkloads(using spellings: [String], isHidden: (String) throws -> Bool) throws -> JSONObject {
     try cluster.report("workloads") { status in
       try status.users(ofExactly: spellings).filter { try $0.path.map(isHidden) != true }.map(\.json)

@@ -69,10 +69,10 @@ def visit_application(site, person):
     visit(site, person, "/ui/access/applications/kubernetes/shop", OF_APPLICATIONS)
 
 
-def visit(site, person, to="/ui/inventory/kubernetes", objects=OBJECTS):
-    """Logs in to another server, which reads this cluster."""
-    api = site.servers.enter_context(MockServer(Lists, objects=objects))
-    server = site.servers.prepare(dev=True)
+def prepare(servers, objects):
+    """A server that reads a cluster with these objects, and is not started yet."""
+    api = servers.enter_context(MockServer(Lists, objects=objects))
+    server = servers.prepare(dev=True)
     settings = {
         "current-context": "mock",
         "contexts": [{"name": "mock", "context": {"cluster": "mock", "user": "mock"}}],
@@ -82,6 +82,12 @@ def visit(site, person, to="/ui/inventory/kubernetes", objects=OBJECTS):
     kubeconfig = Path(server.folder, "kubeconfig")
     kubeconfig.write_text(json.dumps(settings))
     server.environment["COFFER_STATUS_KUBECONFIG"] = str(kubeconfig)
+    return server
+
+
+def visit(site, person, to="/ui/inventory/kubernetes", objects=OBJECTS):
+    """Logs in to another server, which reads this cluster."""
+    server = prepare(site.servers, objects)
     server.start()
     person.address = site.address_of(server)
     root = Client(server, server.root)

@@ -73,3 +73,11 @@ class TestTransitSeal:
             new.wait({200})
             assert new.require("GET", "secret/data/app", token=root)["data"]["data"] == {"password": "one"}
             assert new.approves(self.known["recovery_keys"][:2], root)
+
+
+def test_no_old_secret_counts_as_unused_after_a_migration(binary, folder):
+    assert migrate(binary, folder / "data", SNAPSHOT, KEYS).returncode == 0
+    with Server(binary, folder, folder / "data", free_port()) as server:
+        server.unseal(KEYS)
+        report = server.require("GET", "sys/unused?days=1", token=facts("facts")["root"])["data"]
+    assert report["counted_since"] and (report["counted_days"], report["objects"]) == (0, [])

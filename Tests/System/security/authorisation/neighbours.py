@@ -9,7 +9,7 @@ from .walk import absent, targets
 # The routes of sys/ that a tenant may have. A new one needs a decision here.
 FOR_TENANTS = (
     r"(?!sys/).*|sys/(mounts|auth|remount|policy|policies|leases|renew|revoke(-prefix|-force)?|wrapping|namespaces"
-    r"|capabilities(-self|-accessor)?|tools|events|locked-users|mfa/validate|internal/(ui|specs|find-values)"
+    r"|capabilities(-self|-accessor)?|tools|events|locked-users|unused|mfa/validate|internal/(ui|specs|find-values)"
     r"|control-group|config/(control-group|owners)|access|kubernetes/check|data-state|held-secrets|problems/(check|mounts))(/.*)?"
 )
 # The fields that can name an object by something other than its name.

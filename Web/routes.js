@@ -64,6 +64,7 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['inventory/audit/:id', () => import('./views/inventories/refusal.js')],
   ['inventory/leases', () => import('./views/inventories/leases.js')],
   ['inventory/old-secrets', () => import('./views/inventories/overdue.js')],
+  ['inventory/unused', () => import('./views/inventories/unused.js')],
 
   // Operations
   ['home', () => import('./views/operations/home.js')],

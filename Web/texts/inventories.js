@@ -41,6 +41,7 @@ export const inventories = {
     withdrawn: 'Withdrawn',
     expired: 'Expired',
     untracked: 'No interval',
+    unused: 'Unused',
     unknown: 'Unknown',
   },
 
@@ -222,5 +223,34 @@ export const inventories = {
     noInterval: 'None of these secrets has a rotation interval, so none becomes overdue. Set one in its details.',
     none: 'There are no secrets to show',
     noneHint: 'To see all those of a KV version 2 engine, you need “list” on its path ages.',
+  },
+
+  unused: {
+    title: 'Unused secrets and roles',
+    about: 'What nobody has read or used, among what you may list. This page deletes nothing.',
+    period: 'Without a use for',
+    /** @param {number} days */
+    days: (days) => `${days} ${days === 1 ? 'day' : 'days'}`,
+    /** @param {string} time */
+    since: (time) => `Uses are counted since ${time}.`,
+    /** @param {number} count */
+    referenced: (count) =>
+      `Left out, because a declaration, copy, rotation, workload, token, lease or emergency access refers to them: ${count}.`,
+    gaps: 'Not all could be checked.',
+    unexamined: 'What this list does not cover',
+    filter: 'Filter secrets and roles',
+    path: 'Path',
+    kind: 'Kind',
+    kinds: { secret: 'Secret', role: 'Role' },
+    lastUse: 'Last use',
+    noUse: 'None counted',
+    unusedFor: 'Without a use',
+    folder: 'Folder',
+    /** @param {string} path */
+    folderOf: (path) => `Folder of ${path}`,
+    none: 'Nothing is unused',
+    noneKnown: 'Nothing is known to be unused',
+    /** @param {number} count */
+    noneHint: (count) => `Secrets and roles examined: ${count}. A shorter period may find some.`,
   },
 };

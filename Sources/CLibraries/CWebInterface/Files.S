@@ -323,6 +323,7 @@
   FILE("views/inventories/overdue.js") \
   FILE("views/inventories/refusal.js") \
   FILE("views/inventories/shares.js") \
+  FILE("views/inventories/unused.js") \
   FILE("views/mounts/audit.js") \
   FILE("views/mounts/engine-object.js") \
   FILE("views/mounts/engine.js") \

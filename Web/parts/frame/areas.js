@@ -37,7 +37,11 @@ export const AREAS = [
     icon: 'key',
     key: 's',
     isOnePage: true,
-    pages: [{ path: 'secrets/' }, { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] }],
+    pages: [
+      { path: 'secrets/' },
+      { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] },
+      { path: 'inventory/unused', need: ['sys/unused', 'read'] },
+    ],
   },
   {
     id: 'credentials',

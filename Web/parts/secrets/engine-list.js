@@ -17,8 +17,8 @@ import { holdsSecrets, isKeyValue } from './kv.js';
 const t = secrets.engines;
 const BUILT_IN = ['sys/', 'identity/', 'agent-registry/'];
 
-/** @param {Mount[]} mounts @param {boolean} canEnable @param {boolean} seesAges */
-export function engineList(mounts, canEnable, seesAges) {
+/** @param {Mount[]} mounts @param {boolean} canEnable @param {string[]} allowed the pages that the person may open */
+export function engineList(mounts, canEnable, allowed) {
   const filter = signal('');
   const engines = mounts.filter(({ path }) => !BUILT_IN.includes(path));
   const hasSecrets = engines.some(isKeyValue);
@@ -30,8 +30,10 @@ export function engineList(mounts, canEnable, seesAges) {
       title: texts.areas.secrets,
       about: t.about,
       actions: [
-        seesAges &&
+        allowed.includes('inventory/old-secrets') &&
           linkButton(texts.pages['inventory/old-secrets'], href('inventory/old-secrets'), { icon: icon('clock') }),
+        allowed.includes('inventory/unused') &&
+          linkButton(texts.pages['inventory/unused'], href('inventory/unused'), { icon: icon('search') }),
         canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') }),
       ],
     },

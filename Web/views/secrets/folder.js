@@ -40,19 +40,19 @@ export async function load({ rest }) {
       rights({ canEnable: ['sys/mounts/secret', 'create', 'update'] }),
       allowedAreas(),
     ]);
-    const seesAges = areas.some(({ pages }) => pages.some((page) => page.path === 'inventory/old-secrets'));
+    const allowed = areas.flatMap(({ pages }) => pages.map((page) => page.path));
     // The path of a mount can have several segments.
-    return { engines: (await mounts()).filter((mount) => mount.path.startsWith(rest)), canEnable, seesAges };
+    return { engines: (await mounts()).filter((mount) => mount.path.startsWith(rest)), canEnable, allowed };
   }
   if (!tree.folders.get(rest)?.isLoading) void tree.load(rest);
   return { folder: await secretAt(rest), canCreate: await mayCreate(rest) };
 }
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place: { rest }, data: { engines, canEnable, seesAges, folder, canCreate } }) {
+export function render({ place: { rest }, data: { engines, canEnable, allowed, folder, canCreate } }) {
   if (!folder) {
     if (!rest || engines.some((mount) => isKeyValue(mount) || mount.plugin))
-      return engineList(engines, canEnable, seesAges);
+      return engineList(engines, canEnable, allowed);
     const action = linkButton(t.allEngines, href('secrets/'));
     return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.noEngine, action }));
   }

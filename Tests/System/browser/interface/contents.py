@@ -2,7 +2,9 @@
 
 from harness import directory
 from harness.aws import AWS
+from harness.client import Client
 from harness.databases import PostgreSQL
+from harness.faults import Clock
 from harness.programs import find
 
 DATABASE = "/ui/secrets/secret/billing/production/database"
@@ -215,3 +217,22 @@ def add_on_call(root):
         "sys/access/roles/db-admin", policies=["db-admin"], requester_groups=["on-call"], approver_groups=["leads"]
     )
     return clients
+
+
+def visit_unused(site, person, to="/ui/inventory/unused?days=30"):
+    """Logs in to another server, which has counted uses for 40 days."""
+    server = site.servers.prepare(dev=True)
+    clock = Clock(server)
+    clock.shift(-40 * 86400)
+    server.start()
+    root = Client(server, server.root)
+    for name in ("%3Cb%3Eold", "read"):
+        root.write(f"secret/data/shop/{name}", data={"password": "pa55"})
+    root.write("auth/token/roles/old")
+    root.read("sys/unused")
+    clock.shift(0)
+    root.write("sys/clock/reset")
+    root.read("secret/data/shop/read")
+    person.address = site.address_of(server)
+    person.log_in(to=to)
+    return root

@@ -406,6 +406,7 @@ WITH_DATA = [
     ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
     ("operations-overdue", "/ui/inventory/old-secrets", []),
+    ("unused", "/ui/inventory/unused", [contents.visit_unused]),
     ("operations-seals", "/ui/operations/seals", []),
     ("operations-snapshots", "/ui/operations/snapshots", []),
     ("operations-restore", "/ui/operations/snapshots", [with_schedule, "Restore a snapshot"]),
@@ -432,4 +433,5 @@ WITHOUT_DATA = [
     ("empty-groups", "/ui/access/people", ["Groups"]),
     ("empty-leases", "/ui/inventory/leases", []),
     ("empty-overdue", "/ui/inventory/old-secrets", []),
+    ("empty-unused", "/ui/inventory/unused", []),
 ]

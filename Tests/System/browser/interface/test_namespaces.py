@@ -6,7 +6,8 @@ import pytest
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
 PAGES = """home secrets/ approvals access/policies access/logins access/people access/tokens access/mfa access/oidc
-inventory/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account inventory/audit"""
+inventory/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account inventory/audit
+inventory/unused"""
 FAILED_REQUESTS = """return performance.getEntriesByType('resource')
   .filter(({responseStatus}) => responseStatus >= 400 && responseStatus !== 404).map(({name}) => name)"""
 

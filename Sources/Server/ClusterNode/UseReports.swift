@@ -34,7 +34,7 @@ extension ClusterNode {
     var request = PeerNetwork.request("POST", path, to: member, identity)
     request.body = body
     request.limits.connect = .seconds(1)
-    request.limits.total = .seconds(5)
+    request.limits.total = .seconds(10)
     return (try? http.send(request))?.status == 204
   }
 

@@ -68,7 +68,7 @@ export const render = ({ data: report }) =>
       }),
       columns: [
         textColumn(t.path, (row) => row.path),
-        textColumn(t.kind, (row) => t.kinds[row.kind]),
+        textColumn(t.kind, (/** @type {Row} */ row) => t.kinds[row.kind]),
         { label: t.lastUse, sort: (row) => row.last_used ?? '', content: (row) => row.last_used ?? t.noUse },
         { label: t.unusedFor, sort: (row) => row.unused_days, content: (row) => t.days(row.unused_days) },
         { label: inventories.actions, isActions: true, content: toFolder },

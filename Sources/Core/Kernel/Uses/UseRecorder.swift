@@ -16,7 +16,7 @@ package final class UseRecorder: NodePart {
   /// With this version of the protocol between the nodes, a node counts uses.
   package static let protocolVersion: Int = 8
   /// After this time, no further batch begins.
-  private static let timeLimit: TimeSpan = .seconds(2)
+  private static let timeLimit: TimeSpan = .seconds(10)
 
   let context: NodeContext
   private let lifecycle: Lifecycle
@@ -33,12 +33,12 @@ package final class UseRecorder: NodePart {
   /// - Returns: whether all that this node had noted is stored.
   @discardableResult
   package func save() -> Bool {
-    let deadline = Deadline(after: Self.timeLimit)
-    return backlog.withLock { (backlog) -> Bool in
+    backlog.withLock { (backlog) -> Bool in
       backlog.uses.merge(context.useLedger.take())
       let store = leaderStore
       do {
         try store?.updateCounting()
+        let deadline = Deadline(after: Self.timeLimit)
         while !backlog.uses.isEmpty, !deadline.hasPassed {
           let batch = backlog.uses.batch
           if let store {
@@ -78,7 +78,7 @@ package final class UseRecorder: NodePart {
     // A new leader takes a moment to become active.
     BackgroundJob().run(atMost: deadline.remaining) { [self] in
       while !save() {
-        if deadline.hasPassed { return }
+        if deadline.hasPassed || composition.cluster?.hasOtherNodes != true { return }
         WallClock.sleep(.milliseconds(50))
       }
       context.useLedger.close()

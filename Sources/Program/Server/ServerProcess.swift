@@ -156,6 +156,7 @@ struct ServerProcess {
         opened.cluster?.stop(handingOverWithin: end.remaining)
         labels?.stop()
         server.stop(grace: end.remaining)
+        node.useRecorder.finish(atMost: end.remaining)
         tracer?.stop()
         node.lifecycle.seal(atMost: min(max(end.remaining, .seconds(1)), Lifecycle.sealLimit))
         opened.store.close()

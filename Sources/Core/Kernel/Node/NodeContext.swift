@@ -12,6 +12,7 @@ final class NodeContext: Sendable {
   let time: NodeTime
   let changes: StoreChanges
   let pluginCalls: PluginCalls
+  let useLedger: UseLedger
   /// Set from the restore of a snapshot on this node until its next unsealing.
   let restore: Locked<RestoreCircumstances?> = Locked(nil)
   /// Whether the cluster has had an active leader since this node was unsealed. It tells a failover from a start.
@@ -32,6 +33,7 @@ final class NodeContext: Sendable {
     pluginCalls = PluginCalls(longestRequest: settings.longestRequest) { [cluster = composition.cluster] in
       cluster?.isLeading != false
     }
+    useLedger = UseLedger(cluster: composition.cluster)
   }
 
   var sealedBarrier: SealedBarrier {

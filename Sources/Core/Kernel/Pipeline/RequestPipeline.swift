@@ -179,6 +179,7 @@ final class Exchange {
       return failAudit()
     }
     if loginAttempt != nil { recordLogin(outcome) }
+    noteUses(outcome)
     measure()
     countCreations(outcome)
     return outcome.response(log: node.log)

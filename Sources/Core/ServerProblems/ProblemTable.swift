@@ -349,7 +349,7 @@ extension ProblemKind {
       ProblemDefinition(
         .warning, [.acceptedTogether], group: "delivery", summary: "a pod still has a secret that no longer works",
         remedy: "replace the pods that `coffer kubernetes status` names", runbook: "a-pod-with-a-dead-credential",
-        end: "no pod has an ended lease of the resource any more")
+        end: "no pod has a dead value of the resource any more")
     case .restartFailed:
       ProblemDefinition(
         .warning, [.acceptedTogether], group: "delivery", summary: "a workload was not restarted for its new Secret",

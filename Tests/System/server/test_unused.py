@@ -103,7 +103,7 @@ def test_a_renewed_lease_is_a_use_of_its_role(servers, postgresql):
 def test_declarations_and_tokens_also_count_in_a_namespace(servers, tmp_path):
     server = start(servers, dev=True)
     root = Administrator(server, tmp_path)
-    put(root, "idle", "smtp")
+    put(root, "idle", "smtp", "bind")
     root.write("sys/auth/approle", type="approle")
     root.save(
         "apps.hcl",
@@ -118,7 +118,12 @@ def test_declarations_and_tokens_also_count_in_a_namespace(servers, tmp_path):
         }""",
     )
     root.run("config apply apps.hcl")
-    root.save("roles.hcl", 'approle_role "approle" "declared" {}')
+    root.save(
+        "roles.hcl",
+        """approle_role "approle" "declared" {}
+        auth_method "people" { type = "userpass" }
+        userpass_user "people" "robot" { password = "${kv.secret/bind#a}" }""",
+    )
     root.run("config apply -owner=roles roles.hcl")
     root.write("sys/namespaces/team")
     root.write("team/sys/mounts/secret", type="kv")
@@ -129,7 +134,7 @@ def test_declarations_and_tokens_also_count_in_a_namespace(servers, tmp_path):
     go_to_day(8, server)
     root.read("team/secret/read")
     assert unused(root) == unused(root, "team/") == {"secret/idle": "unused"}
-    assert [report(root, prefix)["referenced"] for prefix in ("", "team/")] == [4, 1]
+    assert [report(root, prefix)["referenced"] for prefix in ("", "team/")] == [5, 1]
 
 
 def test_kubernetes_resources_count_and_unknown_ones_are_named(servers):

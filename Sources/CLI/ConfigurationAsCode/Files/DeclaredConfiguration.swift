@@ -44,6 +44,16 @@ package struct DeclaredConfiguration: Sendable {
   /// This namespace and all below it, parents first.
   package var tree: [DeclaredConfiguration] { [self] + children.flatMap(\.tree) }
 
+  /// The KV secrets that this namespace's blocks declare or read, as `coffer kv` takes them.
+  package var secretPaths: [String] {
+    let referenced = objects.flatMap(\.references).compactMap { field -> String? in
+      guard case .secret(let path, _) = field.reference else { return nil }
+      return path.trimming("/")
+    }
+    let rotated = rotations.flatMap { [$0.secret] + $0.inputs.map(\.path) }
+    return (secrets.map(\.address) + referenced + rotated).map { namespace + $0 }
+  }
+
   /// Whether the files have nothing but comments and variables.
   package var isEmpty: Bool { objects.isEmpty && rotations.isEmpty && versionStore == nil && !defaults.isDeclared }
 

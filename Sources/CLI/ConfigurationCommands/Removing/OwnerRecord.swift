@@ -7,6 +7,7 @@ internal import Primitives
 struct OwnerRecord {
   private var objects: JSONObject = [:]
   private var applications: JSONObject = [:]
+  private var secrets: [String] = []
   private var pruned: [String] = []
   let source: String
   /// What may still have to be deleted. Nil lets the server work that out from the earlier record.
@@ -15,6 +16,7 @@ struct OwnerRecord {
   init(_ data: JSONObject) {
     objects = data["objects"]?.objectValue ?? [:]
     applications = data["applications"]?.objectValue ?? [:]
+    secrets = (data["secrets"]?.arrayValue ?? []).compactMap(\.stringValue)
     pruned = (data["pruned"]?.arrayValue ?? []).compactMap(\.stringValue)
     source = data["source"]?.stringValue ?? ""
     removed = (data["removed"]?.arrayValue ?? []).compactMap(\.stringValue)
@@ -31,6 +33,7 @@ struct OwnerRecord {
         folders.insert((object.namespace + object.kind.path(mount: object.mount, name: "")).lowercased())
       }
     }
+    secrets = StringSet(declared.tree.flatMap(\.secretPaths)).sorted()
     pruned = folders.sorted()
   }
 
@@ -48,6 +51,7 @@ struct OwnerRecord {
       objects[member.name] = member.value
       applications[member.name] = earlier.applications[member.name]
     }
+    secrets = (earlier.secrets + secrets).withoutDuplicates()
     pruned = (earlier.pruned + pruned).withoutDuplicates()
     removed = earlier.removed?.filter { !declares($0) }
   }
@@ -58,6 +62,7 @@ struct OwnerRecord {
       "objects": .object(objects), "applications": .object(applications), "pruned": .strings(pruned),
       "source": .string(source),
     ]
+    if !secrets.isEmpty { body["secrets"] = .strings(secrets) }
     if let removed { body["removed"] = .strings(removed) }
     let request = APIRequest("POST", path, body: body)
     if let data = try client.accepted(request)?.data { return OwnerRecord(data) }

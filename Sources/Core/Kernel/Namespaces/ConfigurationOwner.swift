@@ -18,7 +18,7 @@ package struct ConfigurationOwner: Record {
     owner.field(\.objects, "objects", "The file and line of each declared object, by its path in lower case.")
     owner.field(\.applications, "applications", "For objects that come from an `app` block: its name, by the path.")
     owner.field(
-      \.secrets, "secrets", "The API paths of the KV secrets that the files declare or read. None counts as unused."
+      \.secrets, "secrets", "The paths of the KV secrets that the files declare or read. None counts as unused."
     ).stored(.unlessDefault).shown(.unlessDefault)
     owner.field(\.prunedFolders, "pruned", "The folders in which objects are deleted unless they are declared.")
     owner.field(

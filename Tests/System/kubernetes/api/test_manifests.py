@@ -31,6 +31,8 @@ COMMON = {
     "serviceaccounts": READ,
     "serviceaccounts/token": {"create"},
     "events": {"create", "patch"},
+    "pods": {"list"},
+    "pods/eviction": {"create"},
 }
 VSO = {
     **served(
@@ -63,9 +65,8 @@ OTHER_OPERATORS = {"pods": {"list", "watch"}, "leases.coordination.k8s.io": {"li
 INJECTED_WORKLOADS = {
     **{f"{plural}.apps": READ | {"patch"} for plural in ("daemonsets", "deployments", "statefulsets")},
     "jobs.batch": READ,
-    "pods": {"list"},
 }
-EVICTIONS = {"pods": {"create"}, "pods/eviction": {"create"}}
+DRY_RUNS = {"pods": {"create"}}
 LEASES = {"leases.coordination.k8s.io": {"get", "create", "update"}}
 
 RESOURCES = """
@@ -293,7 +294,7 @@ def test_the_operators_pod_is_admitted(install, api_server):
     [
         pytest.param([], {}, "then replace the pod", id="only reports"),
         # No injector runs here, so a new pod would be no better.
-        pytest.param(["-replace-missing-agents"], EVICTIONS, "a new pod would have no agent", id="may replace"),
+        pytest.param(["-replace-missing-agents"], DRY_RUNS, "a new pod would have no agent", id="may replace"),
     ],
 )
 def test_the_operator_reports_pods_without_agent(install, api_server, blog, flags, rights, message):
@@ -388,7 +389,7 @@ def test_the_operator_runs_with_its_rights(install, api_server, server):
     role = json.loads(kubectl("get", "clusterrole", "coffer-operator", "-o", "json"))
     role["rules"] = [rule for rule in role["rules"] if rule["resources"] not in (["pods"], ["leases"])]
     kubectl("replace", "-f", "-", input=json.dumps(role))
-    installation.has_exactly("shop", COMMON, VSO, DEFINITIONS)
+    installation.has_exactly("shop", {name: COMMON[name] for name in COMMON.keys() - {"pods"}}, VSO, DEFINITIONS)
     kubectl("-n", "shop", "delete", "secret", "web")
     with installation.running() as operator:
         eventually(secret, "the Secret arrives again", every=0.3)

@@ -17,6 +17,7 @@ from ..processes import Background, await_operator
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 
 CREATION = "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'"
+PROBLEM = "dead_credential:static/VaultDynamicSecret/login"
 BUDGET = """
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -73,6 +74,9 @@ def test_two_slow_pods_recover_by_themselves(cluster, binary, servers, postgresq
     def status():
         return subprocess.run([binary, "kubernetes", "status"], env=cluster.environment, capture_output=True, text=True)
 
+    def problem():
+        return next((each for each in root.read("sys/problems")["problems"] if each["id"] == PROBLEM), None)
+
     receiver = servers.enter_context(Receiver())
     server = servers.prepare(extra=receiver.stanza())
     server.environment["COFFER_STATUS_KUBECONFIG"] = cluster.environment["KUBECONFIG"]
@@ -95,10 +99,14 @@ def test_two_slow_pods_recover_by_themselves(cluster, binary, servers, postgresq
         root.write("postgres/rotate-role/fixed")
         until(lambda: "unhealthyPodEvictionPolicy: AlwaysAllow" in status().stdout, "the status names the budget")
         assert static.restart_message().startswith("restarting since") and status().returncode == 2
+        assert "delete pod reporting-0" in until(problem, "the list has the problem")["cause"]
+        static.kubectl("wait --for=condition=Ready vaultdynamicsecrets.secrets.hashicorp.com/login --timeout=1s")
+        root.write("sys/problems/accept", id=PROBLEM, ttl="1h", reason="it is being repaired")
         static.kubectl('patch pdb reporting --type=merge -p {"spec":{"unhealthyPodEvictionPolicy":"AlwaysAllow"}}')
         dynamic.await_new_pods("a revocation")
         static.await_new_pods("a rotation")
         until(lambda: static.restart_message().startswith("restarted at"), "the restart has finished")
+        until(lambda: status().returncode == 0 and not problem(), "both are content")
 
         server.kill()
         until(lambda: not dynamic.ready(), "the login ends")

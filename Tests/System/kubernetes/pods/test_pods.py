@@ -235,8 +235,8 @@ def test_pods_with_annotations_get_their_secrets_as_files(start_server, namespac
 
     refusal = "does not admit the ServiceAccount blog/default: name the application's account"
     blog.eventually(lambda: refusal in blog.kubectl("describe pod no-account"), "the pod names the account")
-    blog.await_ready("no-value")
     blog.eventually(lambda: "write .Data.data.region" in blog.kubectl("describe pod no-value"), "the pod names the key")
+    assert blog.kubectl("get pod no-value -o=jsonpath={.status.phase}") == "Pending"
     status = cluster.attempt(binary, "kubernetes", "status", "-namespace=blog", "-format=json")
     pods = {entry["workloads"][0]: entry for entry in json.loads(status.stdout)}
     assert pods["Deployment/writer"]["state"] == "Ready"

@@ -17,7 +17,7 @@ ROOT_ONLY = "operation only available in root namespace"
 FOR_TENANTS = re.compile(
     r"/sys/(mounts|auth|remount|policy|policies|leases|renew|revoke|wrapping|capabilities|namespaces|tools|events"
     r"|locked-users|mfa/validate|internal/ui|internal/specs|kubernetes/check|control-group|config/control-group"
-    r"|internal/find-values|config/owners|access|data-state|held-secrets|unused|problems/(check|mounts))\b"
+    r"|internal/find-values|config/(owners|missing-values)|access|data-state|held-secrets|unused|problems/(check|mounts))\b"
 )
 
 

@@ -10,7 +10,7 @@ from .walk import absent, targets
 FOR_TENANTS = (
     r"(?!sys/).*|sys/(mounts|auth|remount|policy|policies|leases|renew|revoke(-prefix|-force)?|wrapping|namespaces"
     r"|capabilities(-self|-accessor)?|tools|events|locked-users|unused|mfa/validate|internal/(ui|specs|find-values)"
-    r"|control-group|config/(control-group|owners)|access|kubernetes/check|data-state|held-secrets|problems/(check|mounts))(/.*)?"
+    r"|control-group|config/(control-group|owners|missing-values)|access|kubernetes/check|data-state|held-secrets|problems/(check|mounts))(/.*)?"
 )
 # The fields that can name an object by something other than its name.
 NAMING_FIELDS = r"(.*_)?(ids?|accessors?)|token|from|issuer_ref|key_ref"

@@ -341,7 +341,7 @@ def test_an_application_shows_only_its_own_secrets_and_pods(site, person):
     person.await_text("1 more resource does not name a role")
 
 
-def test_the_page_names_a_declared_value_that_nobody_has_entered(used, person):
+def test_the_page_names_a_declared_value_that_nobody_has_entered(used, workloads, person):
     root = used.root
     rule = 'path "secret/data/mailer/config" { capabilities = ["read"] }\n'
     root.write("sys/policies/acl/mailer", policy=rule + "# Entered by a person: smtp in secret/mailer/config\n")

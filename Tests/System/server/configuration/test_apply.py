@@ -166,11 +166,13 @@ def test_values_of_an_application_are_generated_once(admin):
     assert admin.read("kvv2/data/billing/config")["data"] == {**generated, "smtp_port": "65535"}
     admin.run("app missing apps", says=["Nothing is missing."])
 
-    # This write removes the generated value. A new one comes only after the old one is given up.
+    # This write removes the generated value. Only a person may replace it.
     admin.write("kvv2/data/billing/config", data={"smtp_port": "25"})
-    admin.run("config apply apps", status=1, says=["version 2 still has", "-versions=1,2 "])
+    admin.run("config apply apps", status=1, says=["version 2 still has", "write one yourself"])
     admin.run("kv delete -versions=1,2 kvv2/billing/config")
-    admin.run("config apply apps", says=["key: generated"])
+    admin.run("config apply apps", status=1, says=["generated once"])
+    admin.run("kv patch kvv2/billing/config key=new")
+    admin.run("config apply apps", says=["No changes."])
 
 
 @pytest.mark.parametrize("secret", ["${env.PASSWORD}", "${kv.kvv2/billing/config#key}"])

@@ -84,6 +84,21 @@ def test_a_reload_waits_for_a_running_request(root, puppet, background):
     assert (has_lease(root, issue.result()), puppet.pid() != pid) == (True, True)
 
 
+def test_disabling_and_moving_wait_for_a_running_request(root, site, node, background):
+    disabled, moved = site.puppet(node).enable(), site.puppet(node).enable()
+    with disabled.hanging("issue"), moved.hanging("issue"):
+        for puppet in (disabled, moved):
+            background(puppet.answer, "GET", "credentials/slow")
+            puppet.await_call("issue")
+        disabling = background(root.request, "DELETE", disabled.mount_path)
+        moving = background(root.request, "POST", "sys/remount", {"from": moved.path, "to": moved.path + "-moved"})
+        # Time is the subject: a built-in engine would have 10 seconds.
+        time.sleep(12)
+    disabling.result(), moving.result()
+    for puppet in (disabled, moved):
+        assert puppet.calls("revoke", data={"password": puppet.await_call("issue")["password"]})
+
+
 @pytest.mark.independent
 class TestOneNode:
     @pytest.fixture
@@ -174,6 +189,13 @@ class TestCrashOfAPlugin:
     def test_an_operator_ends_it(self, root, crashed, problem):
         root.write("sys/problems/check", id=problem["id"])
         assert crashed.interruptions() == []
+
+    def test_disabling_the_mount_names_the_request(self, root, puppet):
+        with puppet.enable().ordered("issue", crash=True):
+            error_of(puppet.answer("GET", "credentials/ci"))
+        puppet.await_service()
+        warning = root.answer("DELETE", puppet.mount_path).headers["x-coffer-warning"]
+        assert f"{puppet.path}/credentials/ci was interrupted" in warning
 
     def test_a_database_plugin_is_reported_too(self, site, node):
         database = PuppetDatabase(site, node).register().connect()

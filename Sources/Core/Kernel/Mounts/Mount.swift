@@ -97,9 +97,11 @@ package final class Mount: Sendable {
   func leave() { requests.leave() }
 
   /// Refuses new requests and waits for the running ones, but no longer than `timeout`.
-  func drain(_ timeout: TimeSpan) {
-    requests.close(atMost: timeout)
+  /// - Returns: whether all have ended.
+  func drain(_ timeout: TimeSpan) -> Bool {
+    let isIdle = requests.close(atMost: timeout)
     leaving.store(true, ordering: .sequentiallyConsistent)
+    return isIdle
   }
 
   func reopen() {

@@ -331,20 +331,23 @@ package final class MountTable: Sendable {
 
   /// Moves the mount to another path. The mount refuses new requests, waits for the running ones and calls
   /// `revokeIssued`, which revokes its leases or tokens.
-  /// - Throws: the error of `revokeIssued`; an `EngineError` if the new path is in use. The mount then keeps its path.
+  /// - Throws: the error of `revokeIssued`; an `EngineError` if the new path is in use or a request lasts too long. The
+  ///   mount then keeps its path.
   package func move(
     _ mount: Mount, to path: String, timeout: TimeSpan = timeout, afterClosing revokeIssued: () throws -> Void
   ) throws {
     try mount.relocation.withLock { (_) throws in
       guard isCurrent(mount) else { throw EngineError.invalid("no matching mount at \"\(mount.entry.requestPath)\"") }
       try changing.withLock { (space) throws in try space.requireFree(mount.entry.mountClass.pathPrefix + path) }
-      mount.drain(timeout)
+      let isIdle = drain(mount, timeout)
       defer {
         mount.reopen()
         // Work that was due meanwhile has found no engine.
         requestWork(of: mount)
         dependencies.mountsChanged()
       }
+      // Their leases would have the old path, where no engine could revoke them.
+      guard isIdle else { throw EngineError.busy("requests to the mount are still running; try again") }
       mount.engine.external?.rollBack()
       try revokeIssued()
       try change(mount) { $0.path = path }
@@ -359,7 +362,7 @@ package final class MountTable: Sendable {
   ) throws {
     try mount.relocation.withLock { (_) throws in
       guard isCurrent(mount) else { return }
-      mount.drain(timeout)
+      _ = drain(mount, timeout)
       for jobs in [dependencies.work, dependencies.checks] {
         jobs.cancel(mount.entry.uuid, in: dependencies.namespaceID)
       }
@@ -377,6 +380,12 @@ package final class MountTable: Sendable {
       }
       mount.engine.close()
     }
+  }
+
+  /// Nobody can undo what a plugin has begun, so it gets all the time of a call.
+  private func drain(_ mount: Mount, _ timeout: TimeSpan) -> Bool {
+    if mount.engine.external == nil { return mount.drain(timeout) }
+    return mount.drain(.seconds(dependencies.pluginCalls.limit.seconds + timeout.seconds))
   }
 
   private func isCurrent(_ mount: Mount) -> Bool {

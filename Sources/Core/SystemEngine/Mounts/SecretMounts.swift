@@ -283,9 +283,14 @@ extension SystemEngine {
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.
       if mount.hasEngine {
         try call.leases.revokePrefix(path, now: now)
-        // The mount's problems go with it, so the response is the last place for this one.
-        warnings = ((try? mount.engine.problems()) ?? []).filter { $0.kind == .sessions }.map {
-          "Sessions of revoked users may still be open, and nothing ends them now: " + $0.error
+        // The mount's problems go with it, so the response is the last place for these.
+        warnings = ((try? mount.engine.problems()) ?? []).compactMap { problem in
+          switch problem.kind {
+          case .sessions: "Sessions of revoked users may still be open, and nothing ends them now: " + problem.error
+          case .interrupted:
+            "A request to \(path)\(problem.name) was interrupted (\(problem.error)). Look for its credential in the other system."
+          default: nil
+          }
         }
       } else if case let count = try call.leases.revokeForce(path, now: now), count > 0, mountClass == .secret {
         warnings = [

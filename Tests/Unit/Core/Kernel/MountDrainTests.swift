@@ -132,6 +132,14 @@ struct MountDrainTests {
     #expect(try fixture.server.disk.keys(fixture.prefix) == [])
   }
 
+  @Test func aMountWithARunningRequestIsNotMoved() throws {
+    let fixture = try DrainFixture()
+    try fixture.startRequests(1)
+    #expect(throws: EngineError.self) { try fixture.table.move(fixture.mount, to: "moved/", timeout: .zero) {} }
+    #expect(fixture.mount.entry.path == "held/")
+    #expect(fixture.open().allSatisfy { $0.status < 300 })
+  }
+
   @Test func moveWaitsForRunningRequests() throws {
     let fixture = try DrainFixture()
     try fixture.startRequests(2)

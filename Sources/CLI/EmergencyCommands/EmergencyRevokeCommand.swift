@@ -38,7 +38,8 @@ struct EmergencyRevokeCommand: Command {
   let argumentKinds: [ArgumentKind] = [.secret]
   let sharedFlags: SharedFlags = [.client]
   private let mount = KVFlags.mount
-  private let dryRun = Flag<Bool>("dry-run", "Only show who has read the secret and what would be revoked.")
+  private let dryRun = Flag<Bool>(
+    "dry-run", "Only show who has read the secret and what would be revoked. It reads the secret, too.")
   private let device = Flag<String>("device", "Audit device of the logs. By default the first one that writes a file.")
   private let logs = Flag<[String]>("log", "Log file to search instead of asking the server. Repeatable.")
   var flags: [any AnyFlag] { [mount, dryRun, device, logs] + ProgramVendor.flags }
@@ -280,9 +281,6 @@ struct EmergencyRevokeCommand: Command {
         call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)")
         failures += 1
       }
-    }
-    if tokens.values.count(where: { !$0.isOwn }) > failures {
-      call.print("Their leases end when the other systems answer. Check in a minute: coffer lease failures")
     }
     return failures
   }

@@ -19,6 +19,8 @@ struct ReadersLeases {
   /// Waits for the revocations, and returns a line for each access that may go on.
   func remainingAccess(_ client: APIClient) -> [String] {
     var client = client
+    // The server warns of a lease that it has already ended.
+    client.warn = { _ in }
     client.configuration.retries.limit = 0
     client.configuration.timeout = Self.timeLimit
     let deadline = Deadline(after: Self.timeLimit)

@@ -148,7 +148,7 @@ struct KVMoveCommand: Command {
         $ coffer kv mv secret/app secret/shop/app
         $ coffer kv mv secret/team/ apps/team/
 
-    A secret with deleted versions is refused without -newest, because its versions would be renumbered.
+    A secret with deleted versions is refused without -newest, because they would be lost.
     The source stays if somebody changes it during the copy.
     """
   let arity = Arity.exactly(2)

@@ -180,7 +180,7 @@ export const applications = {
   },
 
   missing: {
-    title: 'Nobody has entered these values, which the application declares:',
+    title: 'The application declares these values, and its secrets lack them:',
     /** @param {string} key @param {string} secret */
     value: (key, secret) => `${key} in ${secret}`,
   },

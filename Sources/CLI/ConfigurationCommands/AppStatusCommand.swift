@@ -10,8 +10,8 @@ struct AppStatusCommand: Command {
   let usage: String = "[NAME] [FOLDER | FILE... | VALUES.yaml...]"
   let details: String = """
     Shows what the application's page in the web UI shows: who can log in, the last login and the last
-    refused one, what it can read, the values that nobody has entered, and its Secrets and pods. Without
-    a name, it prints one line for each application.
+    refused one, what it can read, its missing values, and its Secrets and pods. Without a name, it
+    prints one line for each application.
 
         $ coffer app status
         $ coffer app status billing

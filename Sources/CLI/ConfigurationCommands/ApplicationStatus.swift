@@ -108,7 +108,7 @@ struct ApplicationStatus {
 
   var json: JSONValue {
     let missing = missingValues?.map { value -> JSONValue in
-      ["secret": .string(value.secret), "key": .string(value.key)]
+      ["secret": .string(value.secret), "key": .string(value.key), "generated": .bool(value.isGenerated)]
     }
     return [
       "path": .string(path), "role": role.map(JSONValue.object) ?? .null, "access": access?["holders"] ?? .null,
@@ -129,7 +129,7 @@ struct ApplicationStatus {
     guard let role else { return [PlainText.oneLine("The server does not have \(path).")] }
     var paragraphs = [PlainText.oneLine(path) + "\n" + Self.list(facts(role))]
     if let access { paragraphs += ["What it can read"] + HolderText.ways(access) }
-    if missingValues?.isEmpty == false { paragraphs.append("Values that nobody has entered\n" + missingText) }
+    if missingValues?.isEmpty == false { paragraphs.append("Missing values\n" + missingText) }
     return paragraphs + clusterParagraphs
   }
 
@@ -152,7 +152,12 @@ struct ApplicationStatus {
     ]
   }
 
-  private var missingText: String { Self.list((missingValues ?? []).map { "\($0.key) in \($0.secret)" }) }
+  private var missingText: String {
+    Self.list(
+      (missingValues ?? []).map {
+        "\($0.key) in \($0.secret)" + ($0.isGenerated ? ", which was generated and is gone" : "")
+      })
+  }
 
   private var clusterParagraphs: [String] {
     guard let resources else {

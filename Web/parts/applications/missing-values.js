@@ -1,4 +1,4 @@
-// The values that an application declares, and that nobody has entered.
+// The values that an application declares, and that its secrets lack.
 
 import { h } from '../../lib/dom.js';
 import { readIfAllowed } from '../../lib/rights.js';

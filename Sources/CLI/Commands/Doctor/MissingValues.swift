@@ -3,12 +3,13 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// The values that applications declare, and that nobody has entered, as the server knows them.
+/// The values that applications declare, and that their secrets lack, as the server knows them.
 package struct MissingValues {
   package struct Value {
     package let policy: String
     package let secret: String
     package let key: String
+    package let isGenerated: Bool
   }
 
   package static let path: String = "sys/config/missing-values"
@@ -19,7 +20,8 @@ package struct MissingValues {
   package init(_ client: APIClient) throws(APIError) {
     let data = try client.read(Self.path)?.data
     all = (data?["values"]?.arrayValue ?? []).map {
-      Value(policy: $0["policy"].cell, secret: $0["secret"].cell, key: $0["key"].cell)
+      Value(
+        policy: $0["policy"].cell, secret: $0["secret"].cell, key: $0["key"].cell, isGenerated: $0["generated"] == true)
     }
     isComplete = data?["complete"] == true
   }
@@ -30,11 +32,19 @@ package struct MissingValues {
     do throws(APIError) { missing = try MissingValues(client) } catch {
       return [DoctorFinding(unread: path, for: check, error)]
     }
-    let keys = StringMap(grouping: missing.all, by: \.secret).mapValues { $0.map(\.key).joined(separator: ", ") }
-    return keys.sorted { $0.key < $1.key }.map { secret, keys in
+    let lost = missing.all.filter(\.isGenerated).map { value in
       DoctorFinding(
-        .warning, check, PlainText.oneLine("nobody has entered \(keys) in \(secret)"),
-        advice: "coffer kv patch PATH KEY=VALUE, or kv put if the secret is new")
-    } + (missing.isComplete ? [] : [DoctorFinding(.skipped, check, "not all declared values were checked")])
+        .warning, check, PlainText.oneLine("the generated value \(value.key) is no longer in \(value.secret)"),
+        advice: "coffer config plan says how to bring it back")
+    }
+    let keys = StringMap(grouping: missing.all.filter { !$0.isGenerated }, by: \.secret).mapValues {
+      $0.map(\.key).joined(separator: ", ")
+    }
+    return lost
+      + keys.sorted { $0.key < $1.key }.map { secret, keys in
+        DoctorFinding(
+          .warning, check, PlainText.oneLine("nobody has entered \(keys) in \(secret)"),
+          advice: "coffer kv patch PATH KEY=VALUE, or kv put if the secret is new")
+      } + (missing.isComplete ? [] : [DoctorFinding(.skipped, check, "not all declared values were checked")])
   }
 }

@@ -34,7 +34,7 @@ extension ApplicationManifests {
     for source in sources {
       let secret = secretName(source)
       var spec: JSONObject = ["refreshInterval": .string(Self.refreshInterval(of: source).goDescription)]
-      spec["target"] = source.isCertificate ? ["name": secret, "template": Self.tlsTemplate] : ["name": secret]
+      spec["target"] = Self.template(of: source).map { ["name": secret, "template": $0] } ?? ["name": secret]
       if source.isStored {
         spec["secretStoreRef"] = ["kind": "SecretStore", "name": store(source.mount)]
         spec["dataFrom"] = [["extract": ["key": .string(source.path)]]]
@@ -54,12 +54,16 @@ extension ApplicationManifests {
     sources.first { if case .databaseLogin = $0.kind { true } else { false } }.map(Self.refreshInterval)
   }
 
-  private static let tlsTemplate: JSONValue = [
-    "type": "kubernetes.io/tls",
-    "data": [
-      "tls.crt": "{{ .certificate }}\n{{ .ca_chain | fromJson | join \"\\n\" }}", "tls.key": "{{ .private_key }}",
-    ],
-  ]
+  private static func template(of source: ManifestSource) -> JSONValue? {
+    switch source.kind {
+    case .certificate:
+      let chain: JSONValue = "{{ .certificate }}\n{{ .ca_chain | fromJson | join \"\\n\" }}"
+      return ["type": "kubernetes.io/tls", "data": ["tls.crt": chain, "tls.key": "{{ .private_key }}"]]
+    // Its `ttl` differs in each response, and pods restart for a change.
+    case .staticLogin: return ["data": ["username": "{{ .username }}", "password": "{{ .password }}"]]
+    case .stored, .databaseLogin: return nil
+    }
+  }
 
   private func generator(_ source: ManifestSource, _ provider: JSONObject) -> JSONObject {
     var spec: JSONObject = ["provider": .object(provider), "path": .string("\(source.mount)/\(source.path)")]

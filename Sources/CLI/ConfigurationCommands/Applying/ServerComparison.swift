@@ -14,7 +14,7 @@ package struct ServerComparison {
   let namespaces: [NamespaceComparison]
   private let skipped: SkippedNamespaces
   /// Of all namespaces, in the order in which they must be made.
-  let changes: [Change]
+  private(set) var changes: [Change]
   private(set) var secretChanges: [SecretChange]
   /// The policies of the applications that the files no longer declare, and what else these have left.
   private(set) var endedPolicies: [ConfigurationObject] = []
@@ -54,7 +54,18 @@ package struct ServerComparison {
     self.namespaces = namespaces
     let all = namespaces.flatMap(\.changes)
     changes = declared.children.isEmpty ? all : all.filter { !Self.isLate($0) } + all.filter(Self.isLate)
-    secretChanges = namespaces.flatMap { $0.secretChanges(ended: []) }
+    secretChanges = []
+    compareGeneratedValues()
+  }
+
+  private mutating func compareGeneratedValues() {
+    let ended = endedPolicies
+    secretChanges = namespaces.flatMap { $0.secretChanges(ended: ended) }
+    let histories = namespaces.flatMap { ValueHistory.all(in: $0.declared, $0.state, ended: ended) }
+    for (index, change) in changes.enumerated()
+    where change.action == .create && change.object.kind.name == "transit_key" {
+      changes[index].refusal = histories.compactMap { $0.refusal(toCreate: change.object) }.first ?? change.refusal
+    }
   }
 
   /// Quotas can name the mounts of tenants, and what is deleted may be needed until its successor exists.
@@ -81,7 +92,7 @@ package struct ServerComparison {
     let ended = declared.policiesOfRemovedApplications(among: deleted + (removal?.leftovers ?? []))
     if ended.isEmpty { return }
     endedPolicies = ended
-    secretChanges = namespaces.flatMap { $0.secretChanges(ended: ended) }
+    compareGeneratedValues()
     remainingData = RemainingData.all(of: ended, declared, deleted: StringSet(deleted.map(\.completePath)), client)
   }
 

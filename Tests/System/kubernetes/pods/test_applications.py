@@ -86,6 +86,7 @@ def test_a_whole_life(cluster, binary, servers, postgresql, tmp_path, delivery):
         before, running = secrets(), pods()
         for name in ("ledger-database", "ledger-legacy"):
             assert postgresql.query("SELECT 1", before[name]["username"], before[name]["password"]) == ["1"]
+        assert delivery == "operator" or before["ledger-legacy"].keys() == {"username", "password"}
         admin.save("root.pem", root)
         verify = ["openssl", "verify", "-verify_hostname", "api.ledger.test", "-CAfile", tmp_path / "root.pem"]
         subprocess.run(verify, input=before["ledger-web"]["tls.crt"], text=True, check=True)

@@ -88,6 +88,7 @@ def test_a_value_that_is_gone_is_not_generated_again(admin, flags, loss):
     admin.run(loss)
     apply(admin, app(KEY), flags=flags, status=1, says=['"key" was generated once'])
     assert not exists(admin, SECRET)
+    admin.run("app status ledger", status=2, says=["key in secret/ledger/config, which was generated and is gone"])
 
 
 def test_a_watch_reports_a_moved_value_until_it_is_back(admin):
@@ -111,6 +112,27 @@ def test_a_rename_without_a_slug_gets_no_second_value(admin):
     admin.run("kv mv secret/ledger/config secret/books/config")
     apply(admin, app(KEY, "books"))
     assert admin.read("secret/data/books/config")["data"] == key
+
+
+def test_a_rename_with_a_further_value_gets_no_second_value(admin):
+    apply(admin, app(KEY))
+    apply(admin, app(KEY + '\ngenerate "second" {}', "books"), status=1, says=['"slug"'])
+
+
+def test_a_transit_key_is_generated_once(admin):
+    transit, key = 'mount "transit" { type = "transit" }\n', 'transit_key "orders" {}'
+    apply(admin, transit, app(key))
+    assert admin.read("sys/config/missing-values")["values"] == []
+    apply(admin, transit, app(key, "books"), status=1, says=["had transit/keys/ledger-orders", '"slug"'])
+    with Watch(admin, "-owner=apps"):
+        eventually(lambda: "generated once" in str(admin.read("sys/problems")), "the refusal is a problem")
+    assert not exists(admin, "transit/keys/books-orders")
+
+    admin.write("transit/keys/books-orders")
+    apply(admin, transit, app(key, "books"), flags="-owner=apps -take-over=books")
+    admin.write("transit/keys/books-orders/config", deletion_allowed=True)
+    admin.run("delete transit/keys/books-orders")
+    apply(admin, transit, app(key, "books"), status=1, says=["it has been deleted"])
 
 
 def test_another_path_gets_no_second_value_but_new_values_are_generated(admin):

@@ -10,6 +10,11 @@ export const activity = {
   asked: (attempt) => `asked to ${attempt}`,
   /** @param {string} attempt */
   began: (attempt) => `began to ${attempt}`,
+  /** @param {boolean} isApproval @param {string} requester @param {boolean} isAccess */
+  decided: (isApproval, requester, isAccess) =>
+    `${isApproval ? 'approved' : 'denied or withdrew'} the request of ${requester} for${isAccess ? ' the access' : ''}`,
+  history: 'Activity',
+  overview: 'Overview',
   created: 'created',
   in: ' in',
   beginsLogin: /** @type {Verbs} */ (['began a login at', 'begin a login at']),
@@ -100,6 +105,9 @@ export const activity = {
     ['update', /^sys\/storage\/raft\/snapshot(?:-force)?$/, ['restored a snapshot', 'restore a snapshot']],
     ['update', /^sys\/access\/request\/(.+)/, ['requested the access', 'request the access']],
     ['update', /^sys\/control-group\/authorize$/, ['approved a request', 'approve a request']],
+    ['update', /^sys\/control-group\/deny$/, ['denied or withdrew a request', 'deny or withdraw a request']],
+    ['update', /^sys\/wrapping\/wrap$/, ['created a one-time link or token', 'create a one-time link or token']],
+    ['update', /^sys\/wrapping\/unwrap$/, ['opened a one-time link or token', 'open a one-time link or token']],
     ['update', /^sys\/seal$/, ['sealed the server', 'seal the server']],
     ['read', /^sys\/storage\/raft\/snapshot$/, ['downloaded a snapshot', 'download a snapshot']],
     ['read', /^(.+\/(?:static-)?creds\/.+)/, ['got credentials from', 'get credentials from']],

@@ -140,6 +140,7 @@
   FILE("parts/inventories/certificate-actions.js") \
   FILE("parts/inventories/certificate-states.js") \
   FILE("parts/inventories/certificates.js") \
+  FILE("parts/inventories/history.js") \
   FILE("parts/inventories/identity-changes.js") \
   FILE("parts/inventories/inventory-table.js") \
   FILE("parts/inventories/leases.js") \

@@ -67,6 +67,15 @@ package struct AuditEntry {
   /// The version of a KV secret that the response has. A wrapped response does not say.
   package var readVersion: Int64? { json["response"]?["data"]?["metadata"]?["version"]?.int64Value }
 
+  /// What a write has changed in a group or entity, or which request it has decided.
+  package var changes: JSONValue? { json["response"]?["changes"] }
+
+  /// The names in `changes`.
+  var changedNames: [String] {
+    let names = ["name", "renamed_from", "requester", "request_path"].compactMap { changes?[$0]?.stringValue }
+    return names + AuditSubject.all(in: self).map(\.name.string)
+  }
+
   /// The approval that the request concerns, and the one that its token comes from.
   var approvalIDs: [String] { [request("approval_id"), auth("approval_id")] }
 

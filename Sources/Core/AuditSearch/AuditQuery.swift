@@ -6,9 +6,11 @@ package struct AuditQuery {
   private var namespace: String?
   /// Gets paths that are relative to the namespace if the query has one, and complete paths otherwise.
   package var includesPath: (String) -> Bool = { _ in true }
-  /// In lower case. Each is a part of the path, the operation, the caller's name or address, or the ID of the request
-  /// or of its approval.
-  package var words: [String] = []
+  /// In lower case. Each is a part of the path, the operation, the caller's name or address, a name in `changes`, or the
+  /// ID of the request or of its approval.
+  package private(set) var words: [String] = []
+  /// Matches any of these, in the query's namespace or else in the root.
+  package var subjects: [AuditSubject] = []
   package var type = ""
   /// Matches any of these; empty for all operations.
   package var operations: [String] = []
@@ -32,6 +34,12 @@ package struct AuditQuery {
     if !namespace.isEmpty { self.namespace = name.isEmpty || name == "root" ? "" : name + "/" }
   }
 
+  package mutating func search(for text: String) {
+    words = text.lowercased().split(separator: " ").map { word in
+      word.hasPrefix("/") && word != "/" ? String(word.dropFirst()) : String(word)
+    }
+  }
+
   func path(of entry: AuditEntry) -> String { namespace == nil ? entry.path : entry.relativePath }
 
   package func matches(_ entry: AuditEntry) -> Bool {
@@ -46,8 +54,17 @@ package struct AuditQuery {
     if !words.isEmpty {
       let texts: [String] =
         [entry.path, entry.operation, entry.displayName, entry.person, entry.remoteAddress, entry.requestID]
-        + entry.approvalIDs + [entry.shownPath]
-      if !words.allSatisfy({ word in texts.contains { $0.lowercased().contains(word) } }) { return false }
+        + entry.approvalIDs + [entry.shownPath] + entry.changedNames
+      // Any name can be among those that a large change does not list.
+      let omitsNames = entry.changes?["omitted"] != nil
+      for word in words where !texts.contains(where: { $0.lowercased().contains(word) }) {
+        if !omitsNames || word.contains("/") { return false }
+      }
+    }
+    if !subjects.isEmpty {
+      guard namespace != nil || entry.namespace.isEmpty,
+        AuditSubject.all(in: entry).contains(where: { subjects.contains($0) })
+      else { return false }
     }
     if skipsHashRequests, entry.path.hasPrefix("sys/audit-hash/") { return false }
     if let addresses, !addresses.contains(entry.remoteAddress) { return false }

@@ -114,7 +114,7 @@ package struct RecentEntries {
       "denied": .bool(entry.isDenied), "person": .string(entry.person), "failed": .bool(!entry.error.isEmpty),
       "kind": .string(kind.rawValue), "outcome": .string(outcome.rawValue),
       "object_name": .string(search.nameOfObject(entry.path)),
-      "begins_login": .bool(purpose == .beginningOfLogin), "changes": entry.json["response"]?["changes"] ?? .null,
+      "begins_login": .bool(purpose == .beginningOfLogin), "changes": entry.changes ?? .null,
       "accessor": .string(isHashed ? entry.accessor : search.hash(entry.accessor)),
       "token_type": .string(entry.tokenType), "read_version": entry.readVersion.map { .int($0) } ?? .null,
       // The version that a write of a KV secret has created.

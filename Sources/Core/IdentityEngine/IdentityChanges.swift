@@ -15,7 +15,7 @@ struct IdentityChanges {
   ///   - old: nil if the write creates the group.
   ///   - new: nil if it deletes the group.
   init(old: Group?, new: Group?, _ store: IdentityStore) {
-    fields = ["object": "group", "name": .string((new ?? old)?.name ?? "")]
+    fields = ["object": "group", "name": .string((new ?? old)?.name ?? ""), "id": .string((new ?? old)?.id ?? "")]
     compare(names: old?.name, new?.name, metadata: old?.metadata, new?.metadata)
     compare(policies: old?.policies ?? [], new?.policies ?? [])
     for (name, has, lacks) in [("members_added", new, old), ("members_removed", old, new)] {
@@ -31,7 +31,7 @@ struct IdentityChanges {
   /// Call it before the store has the change.
   init(old: Entity?, new: Entity?, _ store: IdentityStore) {
     let keptName = old.flatMap { new == nil || new?.name == $0.name ? store.personName(of: $0.id) : nil }
-    fields = ["object": "entity", "name": .string(keptName ?? new?.name ?? "")]
+    fields = ["object": "entity", "name": .string(keptName ?? new?.name ?? ""), "id": .string((new ?? old)?.id ?? "")]
     compare(names: old?.name, new?.name, metadata: old?.metadata, new?.metadata)
     compare(policies: old?.policies ?? [], new?.policies ?? [])
     if let new, new.isDisabled != old?.isDisabled ?? false { fields["disabled"] = .bool(new.isDisabled) }

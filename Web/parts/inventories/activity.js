@@ -20,6 +20,12 @@ const MOST_COMPARED = 30;
 export const claimedUser = ({ kind, path }) =>
   kind === 'session' ? /^(?:.*\/)?auth\/.+?\/login\/([^/]+)$/.exec(path)?.[1] : undefined;
 
+/** @param {string} path @param {import('./audit-entries.js').DecidedRequest} request */
+function decision(path, { requester, request_path: wanted }) {
+  const role = /^sys\/access\/request\/(.+)/.exec(wanted)?.[1];
+  return [t.decided(path.endsWith('/authorize'), requester, Boolean(role)), ' ', h('code', null, role ?? wanted)];
+}
+
 /** @param {Mount[]} engines @returns {(entry: Entry) => import('../../lib/dom.js').Child} all but who has done it */
 export function sentences(engines) {
   /** By secret. @type {Map<string, ReturnType<typeof readChanges>>} */
@@ -34,10 +40,13 @@ export function sentences(engines) {
   };
   return (entry) => {
     const { operation, path, kind, outcome, version, object_name: objectName } = entry;
+    if (entry.changes?.object === 'request') return decision(path, entry.changes);
     if (entry.changes) return describeIdentityChanges(entry.changes);
     const action = ['create', 'patch'].includes(operation) ? 'update' : operation;
     const unfinished = outcome === 'waiting' ? t.asked : outcome === 'begun' ? t.began : t.tried;
-    const say = (/** @type {string[]} */ [past, attempt]) => (outcome === 'done' ? past : unfinished(attempt));
+    // To wait is all that a request for access can do.
+    const isDone = outcome === 'done' || (outcome === 'waiting' && /(^|\/)sys\/access\/request\//.test(path));
+    const say = (/** @type {string[]} */ [past, attempt]) => (isDone ? past : unfinished(attempt));
     if (entry.begins_login)
       return [say(t.beginsLogin), ' ', h('code', null, path.replace(/^auth\/|oidc\/auth_url$/g, ''))];
     const found = locate(engines, path);

@@ -24,14 +24,15 @@ import { claimedSubject, roleLink } from './refused-login.js';
  *   | 'kind' | 'object_name', string> & { denied: boolean, failed: boolean, version: number | null,
  *   outcome: 'done' | keyof typeof STATES, explained: boolean, begins_login: boolean,
  *   login: import('./refused-login.js').RefusedLogin | null,
- *   changes: import('./identity-changes.js').IdentityChanges | null }} Entry
+ *   changes: import('./identity-changes.js').IdentityChanges | DecidedRequest | null }} Entry
+ * @typedef {{ object: 'request', requester: string, request_path: string }} DecidedRequest
  * @typedef {import('../mounts/mounts.js').Mount} Mount
  */
 /**
  * @typedef {{ entries: Entry[], node: string, device: string, devices: string[], since: string | null, next: string,
  *   filtered: boolean, skipped_lines: number, other_nodes: string[], unreadable_files: string[] }} Found
  */
-/** @typedef {{ paths?: string[], entityId?: string }} Subject `paths` are exact paths of the API. */
+/** @typedef {{ paths?: string[], entityId?: string, about?: string[] }} Subject As `sys/audit-entries` takes them. */
 /** @typedef {{ people: boolean, devices: boolean, refusals: boolean }} Links The pages that the person may open. */
 /** @typedef {() => import('../../lib/dom.js').Child} Substitute Draws the refusals that an audit log cannot show. */
 
@@ -75,7 +76,7 @@ export function auditEntries(subject = {}, substitute) {
 }
 
 /** @param {Subject} subject @param {Links} can @param {Mount[]} engines @param {Substitute} [substitute] */
-function searchable({ paths, entityId }, can, engines, substitute) {
+function searchable({ paths, entityId, about }, can, engines, substitute) {
   const typed = signal('');
   const found = signal(/** @type {Found | null} */ (null));
   const problem = signal(/** @type {unknown} */ (null));
@@ -118,6 +119,7 @@ function searchable({ paths, entityId }, can, engines, substitute) {
     show.value = onlyRefusals ? 'refusals' : '';
     return ask({
       paths,
+      about,
       entity_id: entityId,
       search: typed.peek(),
       show: onlyRefusals ? 'refusals' : showsReads ? 'requests' : 'changes',

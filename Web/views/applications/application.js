@@ -14,6 +14,7 @@ import { isApplication, readReport, reportPath, roleAt } from '../../parts/appli
 import { askSources } from '../../parts/applications/sources.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { loaded } from '../../parts/forms/loaded.js';
+import { HISTORY, withHistory } from '../../parts/inventories/history.js';
 import { facts, page, section } from '../../parts/page.js';
 import { giveAccessTo } from '../../parts/people/give-access.js';
 import { roleRecipient } from '../../parts/people/recipients.js';
@@ -39,7 +40,7 @@ export async function load({ rest }, signal) {
   const [stored, report, can, mayReport, mayMap] = await Promise.all([
     /** @type {Promise<Record<string, any> | null>} */ (readIfAllowed(named.path, signal)),
     readReport(named, signal),
-    rights({ read: [named.path, 'read'], edit: [named.path, 'update'] }),
+    rights({ read: [named.path, 'read'], edit: [named.path, 'update'], history: HISTORY }),
     may(reportPath(named), true, 'read'),
     may(MAP, true, 'read'),
   ]);
@@ -48,7 +49,15 @@ export async function load({ rest }, signal) {
     return survivors ? { role: named, survivors, mayRevoke: await mayRevoke() } : t.page.absent;
   }
   const mayChange = can.read && can.edit;
-  return { role: report ?? named, stored, report, mayChange, mayMap, mayRevoke: await mayRevoke() };
+  return {
+    role: report ?? named,
+    stored,
+    report,
+    mayChange,
+    mayMap,
+    mayRevoke: await mayRevoke(),
+    hasHistory: can.history,
+  };
 }
 
 /** @param {{ data: Awaited<ReturnType<typeof load>> }} shown */
@@ -64,6 +73,11 @@ export function render({ data }) {
     return h('div', { class: 'page' }, empty({ icon: 'warning', isPage: true, title: t.page.absent, text, action }));
   }
   const policies = report?.policies ?? stored?.token_policies;
+  // What it can read also changes with its policies.
+  const about = [
+    `role:${role.mount}${role.name}`,
+    ...(policies ?? []).slice(0, 50).map((/** @type {string} */ name) => `policy:${name}`),
+  ];
   const task = (/** @type {() => Promise<unknown>} */ open) => () => open().then(forgetRights).then(refresh);
   return page(
     {
@@ -85,22 +99,24 @@ export function render({ data }) {
         mayChange && linkButton(t.page.edit, href(`access/logins/${role.path.slice('auth/'.length)}`)),
       ],
     },
-    policies && missingValues(policies),
-    section(t.admitted.title, admitted(role, stored)),
-    section(
-      t.logins.title,
-      report
-        ? logins(report, data.mayRevoke)
-        : message('info', t.logins.forbidden, ' ', t.page.needs(reportPath(role))),
-    ),
-    section(
-      t.page.access,
-      facts([[t.policies, policies ? policyBadges(policies) : t.page.noPolicies]]),
-      mayMap
-        ? loaded(() => mapOf({ holder: role.path }), accessMap)
-        : message('info', t.page.accessForbidden, ' ', t.page.needs(MAP)),
-    ),
-    report && section(t.leases.title, leases(report)),
-    deliveries(role),
+    withHistory(role.name, Boolean(data.hasHistory) && about, () => [
+      policies && missingValues(policies),
+      section(t.admitted.title, admitted(role, stored)),
+      section(
+        t.logins.title,
+        report
+          ? logins(report, data.mayRevoke)
+          : message('info', t.logins.forbidden, ' ', t.page.needs(reportPath(role))),
+      ),
+      section(
+        t.page.access,
+        facts([[t.policies, policies ? policyBadges(policies) : t.page.noPolicies]]),
+        mayMap
+          ? loaded(() => mapOf({ holder: role.path }), accessMap)
+          : message('info', t.page.accessForbidden, ' ', t.page.needs(MAP)),
+      ),
+      report && section(t.leases.title, leases(report)),
+      deliveries(role),
+    ]),
   );
 }

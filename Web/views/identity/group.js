@@ -11,6 +11,7 @@ import { aliasSection } from '../../parts/identity/aliases.js';
 import { loadDirectory, possibleMembers, resolved } from '../../parts/identity/directory.js';
 import { discard, editGroup } from '../../parts/identity/editing.js';
 import { detailsOf, entityTable, groupBadges } from '../../parts/identity/lists.js';
+import { HISTORY, withHistory } from '../../parts/inventories/history.js';
 import { page, section } from '../../parts/page.js';
 import { giveAccessTo } from '../../parts/people/give-access.js';
 import { groupRecipient } from '../../parts/people/recipients.js';
@@ -31,6 +32,7 @@ export const needs = ({ params: { id } }) => ({
   edit: [`identity/group/id/${id}`, 'update'],
   remove: [`identity/group/id/${id}`, 'delete'],
   addAlias: ['identity/group-alias', 'update'],
+  history: HISTORY,
 });
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
@@ -61,19 +63,21 @@ export function render({ data: { group, directory }, can }) {
         can.remove && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
       ],
     },
-    type === 'external' &&
-      aliasSection({ kind: 'group', id, aliases: alias.id === undefined ? [] : [alias] }, directory, can.addAlias),
-    detailsOf(group, [
-      [t.policies, policyBadges(group.policies ?? [])],
-      [t.parents, groupBadges(group.parent_group_ids, directory)],
-      [t.subgroups, groupBadges(group.member_group_ids, directory)],
-    ]),
-    section(
-      t.directMembers,
-      entityTable(
-        resolved(group.member_entity_ids, possibleMembers(directory)),
-        empty({ icon: 'person', title: t.noMembers, text: hint }),
+    withHistory(name, can.history && [`group:${id}`, `group:${name}`], () => [
+      type === 'external' &&
+        aliasSection({ kind: 'group', id, aliases: alias.id === undefined ? [] : [alias] }, directory, can.addAlias),
+      detailsOf(group, [
+        [t.policies, policyBadges(group.policies ?? [])],
+        [t.parents, groupBadges(group.parent_group_ids, directory)],
+        [t.subgroups, groupBadges(group.member_group_ids, directory)],
+      ]),
+      section(
+        t.directMembers,
+        entityTable(
+          resolved(group.member_entity_ids, possibleMembers(directory)),
+          empty({ icon: 'person', title: t.noMembers, text: hint }),
+        ),
       ),
-    ),
+    ]),
   );
 }

@@ -11,6 +11,7 @@ import { copyButton } from '../../parts/clipboard.js';
 import { codeEditor } from '../../parts/code-editor.js';
 import { confirm } from '../../parts/confirm.js';
 import { button, linkButton } from '../../parts/fields.js';
+import { HISTORY, historyTab } from '../../parts/inventories/history.js';
 import { confirmOwned, requireConsent } from '../../parts/ownership/owners.js';
 import { page, section } from '../../parts/page.js';
 import { concernsNobody, confirmConsequences, consequences, previewOf } from '../../parts/policies/consequences.js';
@@ -37,6 +38,7 @@ export const needs = ({ rest }) => ({
   remove: [`sys/policies/acl/${rest}`, 'delete'],
   explain: ['sys/policies/explain', 'sudo'],
   holders: [holdersPath(rest), 'sudo'],
+  history: HISTORY,
 });
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
@@ -95,10 +97,11 @@ export function render({ place: { rest: name }, data: text, can }) {
       );
   return page(
     { title: name, actions, above },
-    can.holders
+    can.holders || can.history
       ? tabs(name, [
           { id: 'rules', label: t.rules, content: () => rules },
-          { id: 'holders', label: t.holders, content: () => policyHolders(name) },
+          ...(can.holders ? [{ id: 'holders', label: t.holders, content: () => policyHolders(name) }] : []),
+          ...(can.history ? [historyTab([`policy:${name}`])] : []),
         ])
       : rules,
   );

@@ -15,6 +15,11 @@ struct AuditQueryCommand: Command {
         $ coffer audit query -path='secret/data/prod/**' -denied -since=24h /var/log/coffer/audit.log
         $ zcat audit.log.*.gz | coffer audit query -format=json -operation=delete -
 
+    The history of a group, and the changes that name a person:
+
+        $ coffer audit query -about=group:admins /var/log/coffer/audit.log
+        $ coffer audit query -search=ann /var/log/coffer/audit.log
+
     Each node of a cluster has its own log. With -sort, the entries of several logs are in the order of
     time:
 
@@ -56,8 +61,15 @@ struct AuditQueryCommand: Command {
     "device", "Path of the audit device that wrote the log. The server hashes -value and -accessor with its key.")
   private let limit = Flag<Int64>("limit", default: 0, "Maximum number of entries; 0 for no limit.")
   private let sort = Flag<Bool>("sort", "Print the entries in the order of time, not of the files.")
+  private let search: Flag<String> = Flag<String>(
+    "search", "Words that are each in the path, the caller's name, or the names that a write has changed.")
+  private let about: Flag<[String]> = Flag<[String]>(
+    "about", "Only requests that concern \(AuditSubject.forms). An ID serves as a name. Repeatable.")
   var flags: [any AnyFlag] {
-    [accessor, approval, denied, device, entity, id, kind, limit, operation, path, remote, since, sort, until, value]
+    [
+      about, accessor, approval, denied, device, entity, id, kind, limit, operation, path, remote, search, since, sort,
+      until, value,
+    ]
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -109,6 +121,11 @@ struct AuditQueryCommand: Command {
     query.type = try Self.choice(call[kind], of: ["request", "response"], "entry type")
     for part in call[operation].split(separator: ",") {
       query.operations.append(try Self.choice(String(part), of: Self.operations, "operation"))
+    }
+    query.search(for: call[search])
+    for text in call[about] {
+      guard let subject = AuditSubject(text) else { throw .local("-about takes \(AuditSubject.forms)") }
+      query.subjects.append(subject)
     }
     query.entityID = call[entity].trimmingWhitespace()
     query.requestID = call[id].trimmingWhitespace()

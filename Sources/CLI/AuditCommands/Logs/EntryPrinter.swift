@@ -18,7 +18,8 @@ struct EntryPrinter {
         row(header.map { String(repeating: "-", count: $0.count) })
       }
       let who = entry.person.isEmpty ? entry.entityID : entry.person
-      let path = entry.error.isEmpty ? entry.path : "\(entry.path)  (\(entry.error.trimmingWhitespace()))"
+      let note = entry.changes.map(Self.text) ?? entry.error.trimmingWhitespace()
+      let path = note.isEmpty ? entry.path : "\(entry.path)  (\(note))"
       row([entry.json["time"]?.stringValue ?? "", entry.type, entry.operation, entry.remoteAddress, who, path])
     }
   }
@@ -29,6 +30,16 @@ struct EntryPrinter {
     case .yaml: if count == 0 { output.structured([]) }
     case .table, .pretty, .raw: if count == 0 { output.line("No entries match.") }
     }
+  }
+
+  /// Such as `group admins; members added: ann, bob`.
+  private static func text(of changes: JSONValue) -> String {
+    let details = (changes.objectValue?.members ?? []).filter { !["object", "name", "id"].contains($0.name) }.map {
+      let values = ($0.value.arrayValue ?? [$0.value]).map { ($0["name"] ?? $0).cell }
+      return $0.name.replacing("_", with: " ") + ($0.value == true ? "" : ": " + values.joined(separator: ", "))
+    }
+    let subject = [changes["object"], changes["name"]].compactMap { $0?.stringValue }.joined(separator: " ")
+    return ([subject] + details).joined(separator: "; ")
   }
 
   private func row(_ cells: [String]) {

@@ -8,6 +8,9 @@ struct LineFilter {
   private var groups: [[[UInt8]]] = []
   /// A line needs all of these, in either case.
   private var words: [[UInt8]] = []
+  /// A line needs one of these, in either case.
+  private var subjects: [[UInt8]] = []
+  private static let omission: [UInt8] = Array("\"omitted\"".utf8)
 
   init(_ query: AuditQuery, paths: [String], show: ActivityFilter) {
     // The namespace is in another member than the rest of a path.
@@ -18,15 +21,20 @@ struct LineFilter {
     for texts in [types, denials, show.markers] { groups.append(texts.map { Array($0.utf8) }) }
     groups.removeAll { $0.isEmpty || $0.contains { $0.isEmpty } }
     words = query.words.flatMap { Self.literals(in: $0) }
+    subjects = query.subjects.map { Self.literals(in: $0.name.string).first ?? [] }
+    if subjects.contains(where: \.isEmpty) { subjects = [] }
   }
 
   func passes(_ line: UnsafeRawBufferPointer) -> Bool {
     // The parser counts what is no entry.
     if line.last != UInt8(ascii: "}") { return true }
     for group in groups where !group.contains(where: { Self.has($0, in: line) }) { return false }
-    if words.isEmpty { return true }
+    if words.isEmpty && subjects.isEmpty { return true }
     let lowered = line.map { (byte: UInt8) -> UInt8 in byte &- 65 < 26 ? byte | 32 : byte }
-    return lowered.withUnsafeBytes { line in words.allSatisfy { Self.has($0, in: line) } }
+    return lowered.withUnsafeBytes { line in
+      (subjects.isEmpty || subjects.contains { Self.has($0, in: line) })
+        && (words.allSatisfy { Self.has($0, in: line) } || Self.has(Self.omission, in: line))
+    }
   }
 
   /// The parts between slashes that JSON never escapes, the last one first, because it is the rarest in a path.

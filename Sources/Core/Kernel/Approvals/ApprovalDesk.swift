@@ -97,6 +97,16 @@ package struct ApprovalDesk {
     }
   }
 
+  /// For the audit log, in which the accessor is hashed.
+  package func auditedRequest(_ accessor: String) throws -> JSONText? {
+    try store.read(pendingToken(accessor)).map { found in
+      JSONText(sorting: [
+        "object": "request", "requester": .string(found.tally.requester.person),
+        "request_path": .string(found.tally.request.path),
+      ])
+    }
+  }
+
   private func pendingToken(_ accessor: String) throws -> TokenEntry {
     guard let pendingToken = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
     return pendingToken

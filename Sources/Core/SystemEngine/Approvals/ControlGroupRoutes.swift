@@ -81,12 +81,24 @@ extension SystemEngine {
   }
 
   private static func approve(_ call: Call) throws -> Reply {
-    .data(["approved": .bool(try ApprovalDesk(call).approve(call.required(Fields.accessor)))])
+    try decide(call) { desk, accessor in .data(["approved": .bool(try desk.approve(accessor))]) }
   }
 
   private static func deny(_ call: Call) throws -> Reply {
-    try ApprovalDesk(call).deny(call.required(Fields.accessor), reason: call[Fields.reason] ?? "")
-    return .none
+    try decide(call) { desk, accessor in
+      try desk.deny(accessor, reason: call[Fields.reason] ?? "")
+      return .none
+    }
+  }
+
+  private static func decide(_ call: Call, _ decision: (ApprovalDesk, String) throws -> Reply) throws -> Reply {
+    let desk = try ApprovalDesk(call)
+    let accessor = try call.required(Fields.accessor)
+    // The decision reports why a request cannot be read.
+    let request = try? desk.auditedRequest(accessor)
+    var reply = try decision(desk, accessor)
+    reply.auditedChanges = request
+    return reply
   }
 
   private static func writeSettings(_ call: Call) throws -> Reply {

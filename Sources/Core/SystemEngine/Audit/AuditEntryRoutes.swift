@@ -15,9 +15,12 @@ private enum Fields {
   static let search: Field<String> = .string(
     "search",
     """
-    Words that are each in the path, the operation, the caller's name or address, or the request's ID. The path of a \
-    KV secret needs no `data/`.
+    Words that are each in the path, the operation, the caller's name or address, a name in `changes`, or the \
+    request's ID. The path of a KV secret needs no `data/`. A change with `omitted` names matches every word without a \
+    slash.
     """)
+  static let about: Field<[String]> = .strings(
+    "about", "Only the history of these: `\(AuditSubject.forms)`. An ID serves as a name, and also covers renames.")
   static let show: Field<String> = .string(
     "show",
     """
@@ -30,6 +33,7 @@ private enum Fields {
   static let all: [FieldDescription] = [
     device.description, paths.description, except.description, entity.description, search.description,
     denied.description, after.description, limit.description, namespace.description, show.description,
+    about.description,
   ]
 }
 
@@ -52,7 +56,7 @@ extension SystemEngine {
 
         `accessor` is the hashed accessor of the caller's token, which `sys/audit-accessors` takes. `read_version` is \
         the version of a KV secret that was read. `begins_login` marks the start of a single sign-on. `changes` says \
-        what a write has changed in a group or entity. `explained` is true while `sys/policies/explain/ID` has the \
+        what a write has changed in a group or entity, or which request it has decided. `explained` is true while `sys/policies/explain/ID` has the \
         request, and `login` then says why a login was refused.
         """,
       [.update: { try findEntries($1) }])
@@ -137,10 +141,14 @@ extension SystemEngine {
     let paths = try call[Fields.paths] ?? []
     let except = try call[Fields.except] ?? []
     var query = AuditQuery(namespace: try call[Fields.namespace] ?? "")
-    query.words = (try call[Fields.search] ?? "").lowercased().split(separator: " ").map { word in
-      word.hasPrefix("/") && word != "/" ? String(word.dropFirst()) : String(word)
+    query.search(for: try call[Fields.search] ?? "")
+    query.subjects = try (try call[Fields.about] ?? []).map { text in
+      guard let subject = AuditSubject(text) else {
+        throw EngineError.invalid("about takes \(AuditSubject.forms)").concerning(Fields.about.name)
+      }
+      return subject
     }
-    guard paths.count + except.count + query.words.count <= 100 else {
+    guard paths.count + except.count + query.words.count + query.subjects.count <= 100 else {
       throw EngineError.invalid("at most 100 paths and words at a time")
     }
     // The entry of a response repeats its request, and adds the result.

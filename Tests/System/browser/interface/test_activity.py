@@ -44,7 +44,7 @@ def test_shows_why_a_pod_cannot_log_in(site, person, look, has_log):
         person.await_text(text)
     look("refused-logins" if has_log else "refused-logins-without-log")
     person.press("Why?" if has_log else "auth/kubernetes/login")
-    for text in ("Login as", *REFUSED_POD):
+    for text in ("Login as", "Who may log in", *REFUSED_POD):
         person.await_text(text)
     look("refused-login")
     person.call("POST", "/back", {})
@@ -90,3 +90,64 @@ def test_names_the_members_and_policies_that_changed(site, person, look):
     person.press("Show reads and logins")
     person.fill(SEARCH, "auth_url")
     person.await_text("a login at oidc/")
+
+
+def sentences(person):
+    return person.run("return [...document.querySelectorAll('.activity .sentence[title]')].map((one) => one.title)")
+
+
+def test_a_change_is_found_by_each_name_and_in_each_history(site, person):
+    root = site.root
+    root.write("sys/auth/userpass", type="userpass")
+    root.write("sys/auth/approle", type="approle")
+    ann = people.person(root, "ann").entity
+    contents.add_audit_log(site)
+    for name in ("pay", "payroll"):
+        root.write(f"sys/policies/acl/{name}", policy="# nothing")
+        root.write(f"auth/approle/role/{name}", token_policies=name)
+    group = root.write("identity/group", name="admins")["id"]
+    root.write("identity/group", name="pay")
+    by_id = f"identity/group/id/{group}"
+    root.write(by_id, member_entity_ids=[ann], policies=["pay"])
+    root.write(by_id, member_entity_ids=[], name="owners")
+    change = "update " + by_id
+
+    def shows(*expected):
+        person.wait(f"Activity does not show {expected}", lambda: sentences(person) == list(expected))
+
+    person.log_in(to="/ui/inventory/audit")
+    for word, expected in [("ann", [change] * 2), ("ADMINS", [change, change, "update identity/group"])]:
+        person.fill(SEARCH, word)
+        shows(*expected)
+    for page, about, expected in [
+        (f"people/group/{group}", f"group:{group}", [change, change, "update identity/group"]),
+        ("policies/pay", "policy:pay", [change, "update sys/policies/acl/pay"]),
+        ("applications/approle/payroll", "role:approle/payroll", ["create auth/approle/role/payroll"]),
+    ]:
+        found = root.write("sys/audit-entries", about=[about], show="changes")["entries"]
+        assert [f"{each['operation']} {each['path']}" for each in found] == expected
+        person.follow("/ui/access/" + page)
+        person.act("click", "Activity", "[role=tab]")
+        shows(*expected, *["update sys/policies/acl/payroll"] * about.startswith("role:"))
+    root.is_refused("POST", "sys/audit-entries", {"about": ["admins"]}, 400, "group:NAME")
+
+
+def test_names_whose_request_was_decided(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    contents.add_audit_log(site)
+    first, second = (
+        ann.request("POST", "sys/access/request/db-admin", {"reason": "incident"})["wrap_info"] for _ in range(2)
+    )
+    bob.write("sys/control-group/authorize", accessor=first["accessor"])
+    bob.write("sys/control-group/deny", accessor=second["accessor"])
+    ann.request("POST", "sys/wrapping/unwrap", {"token": first["token"]})
+    person.log_in(to="/ui/inventory/audit")
+    for sentence in (
+        "ann requested the access db-admin",
+        "bob approved the request of ann for the access db-admin",
+        "bob denied or withdrew the request of ann for the access db-admin",
+        "opened a one-time link or token",
+    ):
+        person.await_text(sentence)
+    found = site.root.write("sys/audit-entries", search="ann authorize")["entries"]
+    assert [each["changes"]["request_path"] for each in found] == ["sys/access/request/db-admin"]

@@ -168,6 +168,7 @@ def test_names_what_a_write_has_changed_in_a_group_or_entity(used):
     path, group = "group/name/staff-2", {"object": "group", "name": "staff-2"}
     first, second = ({"id": ids[number], "kind": "entity", "name": f"member-{number}"} for number in (0, 1))
     created = changes("POST", path, policies=["a", "b"], member_entity_ids=ids[:1])
+    group["id"] = root.read("identity/" + path)["id"]
     assert created == group | {"created": True, "policies_added": ["a", "b"], "members_added": [first]}
     assert changes("POST", path, policies=["b", "a"]) == group
     assert changes("POST", path, policies=["b", "c"], member_entity_ids=ids[1:2], member_group_ids=[inner]) == group | {
@@ -179,9 +180,12 @@ def test_names_what_a_write_has_changed_in_a_group_or_entity(used):
     assert changes("POST", path, member_entity_ids=["nobody"]) is None
     many = changes("POST", path, member_entity_ids=ids)
     assert (len(many["members_added"]), many["omitted"]) == (50, 2)
+    # It is among the omitted ones.
+    found = root.write("sys/audit-entries", search="member-52", show="changes", limit=1)["entries"]
+    assert found[0]["changes"] == many
     deleted = changes("DELETE", path)
     assert deleted["deleted"] and deleted["policies_removed"] == ["b", "c"]
-    path, entity = "entity/id/" + ids[0], {"object": "entity", "name": "member-0"}
+    path, entity = "entity/id/" + ids[0], {"object": "entity", "name": "member-0", "id": ids[0]}
     assert changes("POST", path, disabled=True, metadata={"a": "hidden"}) == entity | {
         "disabled": True,
         "metadata_changed": True,

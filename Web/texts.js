@@ -41,8 +41,21 @@ export const texts = {
     offline: 'The server does not answer. Check your connection.',
     unconfirmed: 'The server does not answer. It may or may not have carried out this request.',
     waiting: 'Waiting for the server …',
-    sealed: 'The server is sealed. Try again when it is unsealed.',
-    invalidToken: 'The token is wrong, has expired or was revoked.',
+    /** By the code that the server sends. Each gets its message. */
+    codes: /** @type {Record<string, ((message: string) => string) | undefined>} */ ({
+      sealed: () => 'The server is sealed. Try again when it is unsealed.',
+      invalid_token: () => 'The token is wrong, has expired or was revoked.',
+      wrong_shares: () =>
+        'These shares do not open this server. At least one is mistyped, outdated or from another cluster. Enter all of them again.',
+      not_admitted: (message) =>
+        `Your provider knows you, but this role does not admit you. Choose another role, or ask an administrator to add you to one of its groups. For them: ${message}`,
+      version_conflict: () =>
+        'Somebody has changed this secret meanwhile. Nothing was saved. Look at it, and try again.',
+      wrong_ciphertext: () =>
+        'This key cannot decrypt that. The ciphertext is incomplete or changed, or belongs to another key or context.',
+      principal_not_allowed: (message) =>
+        `The role does not allow this user or host. Choose another, or have it added to the role (${message}).`,
+    }),
     /** @param {string} label */
     missing: (label) => `Fill in “${label}”.`,
     why: 'Why?',

@@ -54,10 +54,12 @@ export class ApiError extends Error {
     this.body = body;
     /** The field of the request that is wrong, if the server has named one. */
     this.field = '';
+    /** The kind of error, if the server has named one. Its messages are Vault's, and no code reads them. */
+    this.code = '';
   }
 
   get isSealed() {
-    return this.status === 503 && /sealed|not initialized/i.test(this.message);
+    return this.code === 'sealed';
   }
 
   /** A write with `isCreateOnly` has found its object. */
@@ -66,7 +68,7 @@ export class ApiError extends Error {
   }
 
   get isInvalidToken() {
-    return this.status === 403 && /invalid token/.test(this.message);
+    return this.code === 'invalid_token';
   }
 }
 
@@ -170,6 +172,7 @@ export async function request(method, path, options = {}) {
   let status = 0;
   let requestId = '';
   let field = '';
+  let code = '';
   const waiting = watch(options.signal);
   // Only the server can tell a slow upload from a broken one.
   if (options.file) waiting.stop();
@@ -185,6 +188,7 @@ export async function request(method, path, options = {}) {
     status = response.status;
     requestId = response.headers.get('X-Vault-Request-Id') ?? '';
     field = response.headers.get('X-Coffer-Field') ?? '';
+    code = response.headers.get('X-Coffer-Error') ?? '';
     // Browsers join the values of several such headers with commas.
     const warning = response.headers.get('X-Coffer-Warning');
     if (warning) hooks.warned(warning);
@@ -206,13 +210,14 @@ export async function request(method, path, options = {}) {
   const hasWorked = status >= 200 && status < 300;
   const error = new ApiError(status, body?.errors ?? [], call, body, requestId);
   error.field = field;
+  error.code = code;
   if (options.token === undefined) hasWorked ? hooks.worked() : hooks.failed(error);
   if (body?.wrap_info?.approval_id) {
     hooks.held(call, options, body.wrap_info);
     throw new HeldError(body.wrap_info.accessor);
   }
   if (hasWorked && options.body !== undefined && !options.quiet && !options.showsWarnings) {
-    for (const warning of body?.warnings ?? []) hooks.warned(warning);
+    for (const warning of new Set(body?.warnings)) hooks.warned(warning);
   }
   if (hasWorked || options.accept?.includes(status)) {
     return {
@@ -220,7 +225,7 @@ export async function request(method, path, options = {}) {
       data: body?.data ?? null,
       auth: body?.auth ?? null,
       wrap_info: body?.wrap_info ?? null,
-      warnings: body?.warnings ?? [],
+      warnings: [...new Set(body?.warnings)],
       requestId: body?.request_id ?? requestId,
       body,
     };

@@ -221,8 +221,8 @@ export function errorText(error) {
   if (error instanceof DotSegmentError) return texts.errors.dots;
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (!error.status) return /^(GET|LIST)$/.test(error.call.method) ? texts.errors.offline : texts.errors.unconfirmed;
-  if (error.isSealed) return texts.errors.sealed;
-  if (error.isInvalidToken) return texts.errors.invalidToken;
+  const known = texts.errors.codes[error.code];
+  if (known) return known(error.message);
   if (error.body?.reason) return capitalised(error.body.reason);
   const details = error.messages
     .map((message) =>

@@ -129,6 +129,8 @@ export const credentials = {
     key: 'Your public key',
     keyHint: 'The content of ~/.ssh/id_ed25519.pub or a similar file. Never paste a private key.',
     isPrivate: 'This is a private key. Paste the file whose name ends in .pub.',
+    /** @param {string} user */
+    defaultNotAllowed: (user) => `Add ${user} to “Allowed users”. Otherwise the role cannot sign for its default user.`,
     noKey: 'Paste your public key first.',
     user: 'Log in as',
     userHint: 'The user on the server',
@@ -172,6 +174,10 @@ export const credentials = {
     maxTTL: 'Maximum TTL',
     engineLimit: 'That of the secrets engine',
     keyType: 'Key type',
+    /** @param {string} asked @param {string} end */
+    shortened: (asked, end) =>
+      `The role or its issuer does not allow ${asked}. The certificate ends earlier, on ${end}.`,
+    serverWarnings: 'The server’s warnings',
     unknownLimits: 'The role limits names and lifetimes, but your policies do not let you read it.',
     keySource: 'Private key',
     newKey: 'Let Coffer create one',

@@ -50,6 +50,11 @@ export const operations = {
     /** @param {number} count */
     more: (count) => `${count} more`,
     began: 'Began',
+    causes: 'What the server reports',
+    checkAgain: 'Check again',
+    dealtWith: 'It is dealt with',
+    lasts: 'The problem lasts',
+    ended: 'The problem has ended',
     allAccepted: 'Nothing needs attention now.',
     /** @param {number} count */
     accepted: (count) => `Accepted warnings: ${count}`,
@@ -181,6 +186,52 @@ export const operations = {
     open: (mount) => `Open ${mount}`,
     /** @param {string} name */
     policy: (name) => `the policy ${name}`,
+    /** By the kind of a listed problem: what has happened to its subject, and what to do. */
+    kinds: /** @type {Record<string, ((subject: string) => [string, string]) | undefined>} */ ({
+      connection_failed: (subject) => [
+        `The connection ${subject} does not work`,
+        'Its logins or credentials fail. Start the other system, or correct the address and password that Coffer uses.',
+      ],
+      probe_failed: (subject) => [
+        `The regular check of ${subject} fails`,
+        'No real request has failed yet. Make sure that the other system runs and accepts Coffer’s login.',
+      ],
+      role_failing: (subject) => [
+        `The role ${subject} cannot issue credentials`,
+        'Correct the role, or give Coffer’s user the rights that it needs in the other system.',
+      ],
+      rotation_failed: (subject) => [
+        `The rotation of ${subject} fails`,
+        'Start the other system, or correct the account there.',
+      ],
+      credential_refused: (subject) => [
+        `The stored password or key of ${subject} no longer works`,
+        'Rotate it, or set it again in the other system.',
+      ],
+      credential_outdated: (subject) => [
+        `The restored password or key of ${subject} is dead, and is not served`,
+        'Make sure that the server from before the restore is gone. Then rotate it.',
+      ],
+      credential_unverified: (subject) => [
+        `The restored password or key of ${subject} is not verified, and is not served`,
+        'Start the other system, or correct the login that Coffer uses there.',
+      ],
+      check_inconclusive: (subject) => [
+        `It is unknown whether the password or key of ${subject} works`,
+        'Let the account log in from the server’s address.',
+      ],
+      request_interrupted: (subject) => [
+        `A request to ${subject} was interrupted`,
+        'Look in the other system for a credential from that time. Delete one without a lease, and rotate a changed one again.',
+      ],
+    }),
+    /** @returns {[string, string]} */
+    newerSnapshot: () => [
+      'There is a newer snapshot than the one that was restored',
+      'It may have changes that the server lacks. Save what you need from it, and move it out of the schedule’s folder.',
+    ],
+    /** @param {string} title */
+    also: (title) => `Also: ${title}`,
     withoutCause: 'The server reports a problem',
     noRecoveryKeys: 'There are no recovery keys',
     noRecoveryKeysText:
@@ -290,8 +341,7 @@ export const operations = {
       own_logins:
         'The server has rotated these logins of its own since the snapshot, so the restore locks it out. Afterwards, ' +
         'set a new password in each system, and write it to:',
-      accounts:
-        'These accounts were rotated since the snapshot, so their restored passwords are dead:',
+      accounts: 'These accounts were rotated since the snapshot, so their restored passwords are dead:',
       unknown: 'It is unknown whether these were rotated since the snapshot:',
     },
     /** @param {number} count */

@@ -163,7 +163,7 @@ extension ProblemKind {
     case .snapshotFolder:
       ProblemDefinition(
         .warning, group: "snapshots", summary: "the folder of a snapshot schedule needs attention",
-        remedy: "correct the folder, and then let the schedule save a snapshot", runbook: "a-missing-snapshot",
+        remedy: "do what the problem says, and then let the schedule save a snapshot", runbook: "a-missing-snapshot",
         end: "the snapshot folder is in order")
     case .leasesIrrevocable:
       ProblemDefinition(

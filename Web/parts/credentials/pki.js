@@ -8,10 +8,11 @@ import { effect, signal } from '../../lib/signals.js';
 import { credentials } from '../../texts/credentials.js';
 import { confirm } from '../confirm.js';
 import { button, errorText, field, form, select } from '../fields.js';
+import { secondsOf } from '../forms/durations.js';
 import { pemButton, revokeCertificate } from '../inventories/certificate-actions.js';
 import { badges, facts } from '../page.js';
 import { message } from '../states.js';
-import { duration } from '../time.js';
+import { duration, exactTime } from '../time.js';
 import { valueRow } from '../value-row.js';
 import { allowedNames, alternativeNames, exampleName } from './certificate-names.js';
 import { countdown } from './countdown.js';
@@ -21,10 +22,13 @@ import { requestedTTL } from './ttl.js';
 /** @typedef {import('./certificate-names.js').Settings} Settings */
 /**
  * @typedef {{ certificate: string, ca_chain?: string[], issuing_ca: string, private_key?: string,
- *   serial_number: string, expiration: number, name: string, warnings: string[] }} Issued `name` is empty for a CSR
+ *   serial_number: string, expiration: number, name: string, warnings: string[], seconds: number }} Issued `name` is
+ *   empty for a CSR. `seconds` is the lifetime that was asked for, or 0.
  */
 
 const t = credentials.certificate;
+/** In seconds, between the browser and the server. */
+const CLOCK_ERROR = 300;
 
 /** @param {Role} role @param {Settings | null} settings @param {Record<string, boolean>} can */
 export function certificate(role, settings, can) {
@@ -41,12 +45,22 @@ export function certificate(role, settings, can) {
   return h('div', { class: 'stack wide' }, () =>
     result.value
       ? [
-          ...result.value.warnings.map((warning) => message('warning', warning)),
+          warningsOf(result.value),
           issued(role, result.value, can.revokeCertificate, () => (hasUnsavedKey.value = false)),
           h('div', null, button(t.again, again, { icon: icon('plus') })),
         ]
       : [limits(settings), requestForm(role, settings, can.signRequest, show)],
   );
+}
+
+/** The server's words about a shorter lifetime are in hours, and name its fields. @param {Issued} made */
+function warningsOf({ warnings, seconds, expiration }) {
+  const drawn = warnings.map((warning) => message('warning', warning));
+  if (expiration + CLOCK_ERROR >= Date.now() / 1000 + seconds || !seconds) return drawn;
+  return [
+    message('warning', t.shortened(duration(seconds), exactTime(expiration * 1000))),
+    drawn.length > 0 && h('details', { class: 'fold' }, h('summary', null, t.serverWarnings), drawn),
+  ];
 }
 
 /** @param {Settings | null} role */
@@ -87,7 +101,7 @@ function requestForm({ mount, name: role, kind }, settings, maySign, done) {
       const { data, warnings } = await write(`${mount.path}${csr ? 'sign' : 'issue'}/${role}`, body, {
         showsWarnings: true,
       });
-      done({ ...data, name: csr ? '' : name, warnings });
+      done({ ...data, name: csr ? '' : name, warnings, seconds: secondsOf(ttl) ?? 0 });
     } catch (error) {
       const wrong = error instanceof RangeError ? 'ttl' : error instanceof ApiError ? error.field : '';
       if (!wrong || !element.elements.namedItem(wrong)) throw error;

@@ -1,5 +1,7 @@
 // The objects and actions of each type of secrets engine.
 
+import { credentials } from '../../texts/credentials.js';
+
 /** @typedef {import('./kinds.js').Kind} Kind */
 
 /** @param {string} block @param {string} usual @param {Partial<Kind>} [more] @returns {Kind} */
@@ -13,6 +15,17 @@ const UNPRINTED = { isPrintable: () => false };
 /** @type {Partial<import('./values.js').Field>} */
 const JSON_TEXT = { type: 'json', encode: (value) => (value ? JSON.stringify(value) : '') };
 const KEY_TYPE = { key_type: { choices: ['rsa', 'ec', 'ed25519'], default: 'rsa' } };
+/** @type {Partial<import('./values.js').Field>} */
+const SSH_USERS = {
+  problemOf: (_, role) => {
+    if (role.key_type !== 'ca' || !role.default_user || role.default_user_template || role.allowed_users_template)
+      return '';
+    const names = (/** @type {unknown} */ list) => `${list ?? ''}`.split(',').map((name) => name.trim());
+    const allowed = names(role.allowed_users);
+    const lacking = names(role.default_user).find((name) => !allowed.includes(name) && `${allowed}` !== '*');
+    return lacking ? credentials.sign.defaultNotAllowed(lacking) : '';
+  },
+};
 const DATABASE_ROLE = {
   db_name: { namesAt: '{mount}config/' },
   credential_type: { choices: ['password', 'rsa_private_key', 'client_certificate'], default: 'password' },
@@ -90,7 +103,10 @@ export const ENGINE_KINDS = {
     },
     role('pki_role', 'allowed_domains allow_subdomains allow_bare_domains ttl max_ttl key_type key_bits issuer_ref', {
       columns: 'allowed_domains max_ttl',
-      fields: { key_type: { choices: [...KEY_TYPE.key_type.choices, 'any'] } },
+      fields: {
+        key_type: { choices: [...KEY_TYPE.key_type.choices, 'any'] },
+        key_bits: { resetWith: 'key_type' },
+      },
     }),
     {
       path: 'key/{name}',
@@ -175,7 +191,7 @@ export const ENGINE_KINDS = {
       columns: 'key_type default_user',
       fixed: 'key_type',
       initial: { key_type: 'ca', allow_user_certificates: true },
-      fields: { key_type: { choices: ['ca', 'otp'] } },
+      fields: { key_type: { choices: ['ca', 'otp'] }, default_user: SSH_USERS, allowed_users: SSH_USERS },
       variants: [
         'key_type',
         {

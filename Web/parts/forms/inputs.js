@@ -106,13 +106,14 @@ export function inputsFor(subject, { usual = words(subject.kind.usual), preset =
         const isExpected = isNew && (field.isRequired || field.name in preset);
         if (value !== undefined && (isExpected || !isEqual(value, before(field)))) changes[field.name] = value;
       }
+      for (const { name, resetWith = '' } of isNew ? [] : fields) if (resetWith in changes) changes[name] ??= 0;
       return changes;
     },
 
     /** @param {Values} changes @throws {FieldError} */
     requireValid(changes) {
       for (const { name, problemOf } of fields) {
-        const text = name in changes && problemOf?.(changes[name]);
+        const text = name in changes && problemOf?.(changes[name], { ...suggested, ...stored, ...changes });
         if (text) throw new FieldError(name, text);
       }
       for (const { name, label, isRequired, requiredWithout, type } of [...first].filter(applies)) {

@@ -26,7 +26,8 @@ import { forServer, secondsOf } from './durations.js';
  * @property {string[]} [sentAt] Its place in a request, if that is inside an object.
  * @property {(read: any) => Json} [decode] For a value that is read in another form.
  * @property {(value: any) => Json} [encode] For a value that is sent in another form.
- * @property {(value: any) => string} [problemOf] Why a value that the server accepts must not be saved.
+ * @property {(value: any, all: Values) => string} [problemOf] Why a value that the server accepts must not be saved.
+ * @property {string} [resetWith] It goes back to 0 when only the named field changes.
  * @property {boolean} [isSecret]
  * @property {boolean} [isRemovable] False for a secret that can only be replaced.
  * @property {string} [setIf] The member of a read that tells whether the server has this secret.

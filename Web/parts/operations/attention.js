@@ -8,6 +8,7 @@ import { refresh } from '../../lib/router.js';
 import { operations } from '../../texts/operations.js';
 import { command } from '../command.js';
 import { button, linkButton } from '../fields.js';
+import { mounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
@@ -23,11 +24,17 @@ const OPEN_LINES = 2;
 
 /** @param {import('./cluster.js').Cluster} cluster @param {boolean} isQuick @param {AbortSignal} signal */
 async function examine(cluster, isQuick, signal) {
-  const [{ findings, gaps }, seals, users, can] = await Promise.all([
+  const [{ findings, gaps }, seals, users, engines, can] = await Promise.all([
     askDoctor(isQuick, signal),
     read('sys/seal-backend-status', { signal }),
     readIfAllowed('sys/locked-users', signal),
-    rights({ unlock: ['sys/locked-users/accessor/unlock/name', 'update'], accept: ['sys/problems/accept', 'sudo'] }),
+    // They only give links.
+    mounts().catch(() => []),
+    rights({
+      unlock: ['sys/locked-users/accessor/unlock/name', 'update'],
+      accept: ['sys/problems/accept', 'sudo'],
+      check: ['sys/problems/check', 'update'],
+    }),
   ]);
   /** @type {{ name: string, healthy: boolean, disabled: boolean }[]} */
   const backends = seals.body.backends ?? [];
@@ -36,6 +43,7 @@ async function examine(cluster, isQuick, signal) {
   const problems = problemsOf(cluster, {
     findings: findings && (await withoutListedSecrets(findings)),
     failingSeals: backends.filter(({ healthy, disabled }) => !healthy && !disabled).map(({ name }) => name),
+    engines: engines.map(({ path }) => path),
     locked: namespaces.flatMap((namespace) => namespace.mount_accessors),
   });
   return { problems, gaps, can };
@@ -85,7 +93,7 @@ const drawLine = (line) => h('div', { class: 'muted' }, line);
 
 /** Only a failure is bold and has a full button. @param {Problem} problem @param {Examination['can']} can */
 function drawProblem(problem, can) {
-  const { kind, title, id, lines, since, command: next, remedy, locked, accepted } = problem;
+  const { kind, title, id, lines, since, command: next, remedy, locked, accepted, causes, canCheck } = problem;
   return h(
     'li',
     { 'data-kind': kind },
@@ -110,6 +118,8 @@ function drawProblem(problem, can) {
           h('summary', null, t.more(lines.length - OPEN_LINES)),
           lines.slice(OPEN_LINES).map(drawLine),
         ),
+      causes && h('details', null, h('summary', null, t.causes), causes.map(drawLine)),
+      id && canCheck && can.check && h('div', null, checkButton(id)),
       next && command(next, t.command),
       can.unlock && locked && h('div', { class: 'row' }, locked.map(unlockButtons)),
     ),
@@ -119,6 +129,14 @@ function drawProblem(problem, can) {
     can.accept && acceptanceButton(problem),
   );
 }
+
+/** Nothing can check an interrupted request, so a person says that it is dealt with. @param {string} id */
+const checkButton = (id) =>
+  button(id.startsWith('request_interrupted:') ? t.dealtWith : t.checkAgain, async () => {
+    const { warnings } = await write('sys/problems/check', { id }, { showsWarnings: true });
+    refresh();
+    toast(warnings.length ? t.lasts : t.ended);
+  });
 
 /** @param {LockedUsers} mount */
 const unlockButtons = ({ mount_accessor: accessor, alias_identifiers: names }) =>

@@ -23,6 +23,9 @@ const t = operations.problems;
  * @property {Acceptance} [accepted]
  * @property {boolean} [acceptable]
  * @property {string[]} lines
+ * @property {string[]} [causes] the server's own words, where `title` has plainer ones
+ * @property {string} [mount] whose own check has found it
+ * @property {boolean} [canCheck] `sys/problems/check` can end it
  * @property {string | null} [since]
  * @property {string} [command] only where no page helps
  * @property {{ label: string, href: string }} [remedy]
@@ -55,6 +58,64 @@ const PAGES_OF_KINDS = {
   secrets_overdue: 'inventory/old-secrets',
 };
 
+const CHECKED_KINDS = [
+  'check_inconclusive',
+  'connection_failed',
+  'credential_outdated',
+  'credential_refused',
+  'probe_failed',
+  'request_interrupted',
+];
+/** A failed connection also causes these in its mount. */
+const CONSEQUENCES = ['credential_refused', 'credential_unverified', 'role_failing', 'rotation_failed'];
+
+/** @param {string} [id] */
+function partsOf(id = '') {
+  const [, kind = '', subject = ''] = /^(\w+):(.*)$/s.exec(id) ?? [];
+  return { kind, subject };
+}
+
+/** @param {string} mount */
+const pageOfMount = (mount) =>
+  mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
+
+/**
+ * The server's remedies are for the API, so these kinds have their own words.
+ * @param {Finding} finding
+ * @param {string[]} engines
+ * @returns {Problem | undefined}
+ */
+function ofKind({ id, result, message }, engines) {
+  const { kind, subject } = partsOf(id);
+  const isAfterRestore = kind === 'snapshot_folder' && subject.endsWith('/newer-snapshot');
+  const [title, advice] = (isAfterRestore ? t.newerSnapshot : t.kinds[kind])?.(subject) ?? [];
+  if (!title || !advice) return undefined;
+  const mount = /^auth\/[^/]+\//.exec(subject)?.[0] ?? engines.find((path) => subject.startsWith(path));
+  const page = mount ? { label: t.open(mount), href: href(pageOfMount(mount)) } : undefined;
+  return {
+    kind: KINDS[result],
+    title,
+    lines: [advice],
+    causes: [message],
+    canCheck: CHECKED_KINDS.includes(kind),
+    remedy: isAfterRestore ? remedyAt('operations/snapshots') : page,
+  };
+}
+
+/** One cause makes one entry. @param {Problem[]} problems */
+function withoutConsequences(problems) {
+  const mountOfProblem = (/** @type {Problem} */ { id }) => partsOf(id).subject.replace(/[^/]*$/, '');
+  const connections = problems.filter(({ id }) => partsOf(id).kind === 'connection_failed');
+  return problems.filter((problem) => {
+    const mount = CONSEQUENCES.includes(partsOf(problem.id).kind) ? mountOfProblem(problem) : problem.mount;
+    const cause = mount && connections.find((one) => mountOfProblem(one) === mount);
+    if (!cause || problem.accepted) return true;
+    if (problem.causes) cause.lines.push(t.also(problem.title));
+    cause.causes?.push(...(problem.causes ?? [problem.title, ...problem.lines]));
+    return false;
+  });
+}
+
 /** @param {string} path */
 const remedyAt = (path) => ({ label: t.remedies[path], href: href(path) });
 
@@ -77,13 +138,12 @@ function ofWarning(warning, id = '') {
 function ofFinding({ id, check, result, message, advice, mount, policy, details = [] }) {
   const kind = KINDS[result];
   if (mount) {
-    const path = mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
     const title = details.length ? t.authority(check, kind === 'error') : `${check}: ${message}`;
     const remedy = {
       label: t.open(policy ? t.policy(policy) : check),
-      href: href(policy ? `access/policies/${policy}` : path),
+      href: href(policy ? `access/policies/${policy}` : pageOfMount(mount)),
     };
-    return { kind, title, lines: [...new Set(details)], remedy };
+    return { kind, title, lines: [...new Set(details)], remedy, ...(!policy && kind === 'error' && { mount }) };
   }
   if (check === 'status') return { ...ofWarning(message, id), kind };
   const path = PAGES_OF_CHECKS[check];
@@ -119,10 +179,11 @@ function ofNode({ name, state, since, address }) {
 
 /**
  * @param {import('./cluster.js').Cluster} cluster
- * @param {{ findings?: Finding[], failingSeals?: string[], locked?: LockedUsers[] }} facts that the person may see
+ * @param {{ findings?: Finding[], failingSeals?: string[], locked?: LockedUsers[], engines?: string[] }} facts that
+ *   the person may see
  * @returns {Problem[]} the worst first
  */
-export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locked = [] }) {
+export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locked = [], engines = [] }) {
   const found = nodes.flatMap(ofNode);
   const ill = nodes.filter((node) => ofNode(node).length > 0);
   // The rows for nodes and seals say the same, with a better remedy.
@@ -138,7 +199,9 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
     const { id, since, accepted, acceptable, check, result, mount } = finding;
     const isKnown = id ? covered.includes(id) : ill.length > 0 && check === 'cluster' && result === 'failure' && !mount;
     if (!KINDS[result] || isKnown) continue;
-    const problem = { ...ofFinding(finding), headline: headlineOf(finding), id, since, accepted, acceptable };
+    const plain = ofKind(finding, engines);
+    const headline = plain?.title ?? headlineOf(finding);
+    const problem = { ...(plain ?? ofFinding(finding)), headline, id, since, accepted, acceptable };
     // Several nodes can have the same problem.
     const same = id && found.find((one) => one.id === id && one.kind === problem.kind);
     if (same) same.lines.push(problem.title);
@@ -153,5 +216,6 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
   if (seal.storage_type === 'inmem') found.push({ kind: 'info', title: t.devServer, lines: [t.devServerText] });
   const lockedCount = locked.flatMap((mount) => mount.alias_identifiers).length;
   if (lockedCount) found.push({ kind: 'info', title: t.locked(lockedCount), lines: [t.lockedText], locked });
-  return Object.values(KINDS).flatMap((kind) => found.filter((problem) => problem.kind === kind));
+  const listed = withoutConsequences(found);
+  return Object.values(KINDS).flatMap((kind) => listed.filter((problem) => problem.kind === kind));
 }

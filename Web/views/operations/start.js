@@ -172,7 +172,12 @@ function unseal(status, refresh) {
         ),
       submit: async (data, element) => {
         const before = status.peek().progress;
-        const answer = await request('PUT', 'sys/unseal', { body: { key: data.key.trim() }, token: '' });
+        const body = { key: data.key.trim() };
+        const answer = await request('PUT', 'sys/unseal', { body, token: '' }).catch(async (error) => {
+          // The server may have dropped the earlier shares.
+          await refresh().catch(() => {});
+          throw error;
+        });
         element.reset();
         status.value = answer.body;
         if (!answer.body.sealed) await checkServer();

@@ -158,7 +158,7 @@ package struct ClusterRole: NodePart {
 
   private func admission() throws -> (any ClusterControl, SecretBytes) {
     guard let cluster = composition.cluster else { throw EngineError.invalid("raft backend not in use") }
-    guard let state = lifecycle.state else { throw EngineError(status: 503, messages: ["Vault is sealed"]) }
+    guard let state = lifecycle.state else { throw EngineError.sealed }
     return (cluster, try state.barrier.currentRootKey)
   }
 

@@ -43,7 +43,7 @@ final class Subscriber: Sendable {
     try admit(access)
     do throws(EventBus.Refusal) { try state.events.bus.add(subscription) } catch {
       switch error {
-      case .closed: throw EngineError(status: 503, messages: ["Vault is sealed"])
+      case .closed: throw EngineError.sealed
       case .tooMany: throw EngineError(status: 429, messages: ["the server has too many event streams"])
       case .tooManyOfTenant(let limit):
         throw EngineError(status: 429, messages: ["this namespace has \(limit) event streams already"])

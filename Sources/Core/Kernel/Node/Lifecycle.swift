@@ -156,7 +156,7 @@ package final class Lifecycle: NodePart {
   /// - Throws: 503 if the node is sealed.
   func exclusively(_ body: (ActiveState) throws -> Void) throws {
     try mutex.withLock { (_) throws in
-      guard let state else { throw EngineError(status: 503, messages: ["Vault is sealed"]) }
+      guard let state else { throw EngineError.sealed }
       try body(state)
     }
   }

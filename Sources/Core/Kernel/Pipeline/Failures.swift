@@ -10,8 +10,8 @@ internal import StorageAPI
 package enum Failures {
   /// The token is valid, but its policies do not allow the request.
   static let denied = EngineError.list(status: 403, ["permission denied"])
-  static let invalidToken = EngineError.list(status: 403, ["permission denied", "invalid token"])
-  static let sealed = EngineError(status: 503, messages: ["Vault is sealed"])
+  static let invalidToken = EngineError.invalidToken
+  static let sealed = EngineError.sealed
   static let deadlineExceeded = EngineError(
     status: 503, messages: ["the request took longer than max_request_duration allows; nothing was done"])
   static let internalError = EngineError(status: 500, messages: ["internal error"])
@@ -59,6 +59,7 @@ package enum Failures {
     response.headers += error.headers
     if let seconds = error.retryAfterSeconds { response.headers.append(("Retry-After", String(seconds))) }
     if let field = error.field { response.headers.append(("X-Coffer-Field", field)) }
+    if let kind = error.kind { response.headers.append(("X-Coffer-Error", kind.rawValue)) }
     return response
   }
 

@@ -105,8 +105,9 @@ package struct Unsealer: NodePart {
       log.warn("unsealing failed: the entered shares are wrong")
       if composition.cluster?.sealConfigurationOfJoinedCluster != nil {
         throw EngineError.invalid("error decrypting challenge: the key is not the one of the cluster to join")
+          .ofKind(.wrongShares)
       }
-      throw Self.wrongShares(configuration)
+      throw Self.wrongShares(configuration).ofKind(.wrongShares)
     }
     if isMigrating { return try sealChange.migrate(stored, combined) }
     try lifecycle.open(rootKey: combined.rootKey)

@@ -148,7 +148,7 @@ package final class LeaseStore: Sendable {
     if owner != nil { batch.put(LeasePaths.owner(lease.owner) + lease.name, Array(lease.id.utf8)) }
     if let owner {
       guard try tokens.commit(batch, ownedBy: owner) else {
-        throw EngineError.list(status: 403, ["permission denied", "invalid token"])
+        throw EngineError.invalidToken
       }
     } else {
       _ = try store.commit(batch)

@@ -173,7 +173,7 @@ extension SystemEngine {
 
   private static func leader(_ call: Call) throws -> Reply {
     let session = try call.session
-    guard !session.node.isSealed else { throw EngineError(status: 503, messages: ["Vault is sealed"]) }
+    guard !session.node.isSealed else { throw EngineError.sealed }
     let settings = session.node.settings
     let storage = session.node.composition.storageStatus?()
     let activeSince = storage == nil ? nil : session.state?.since

@@ -73,5 +73,9 @@ enum Base64Input {
 
 /// Converts the error of an operation to the error of a request without a batch.
 func asEngineError<R>(_ body: () throws(OperationError) -> R) throws(EngineError) -> R {
-  do throws(OperationError) { return try body() } catch { throw .invalid(error.text) }
+  do throws(OperationError) { return try body() } catch { throw error.refusal }
+}
+
+extension OperationError {
+  var refusal: EngineError { self == .notAuthentic ? .invalid(text).ofKind(.wrongCiphertext) : .invalid(text) }
 }

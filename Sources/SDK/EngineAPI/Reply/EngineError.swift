@@ -14,6 +14,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package var headers: [(name: String, value: String)] = []
   /// The declared name of the one field that is wrong, for forms.
   package private(set) var field: String?
+  package private(set) var kind: Kind?
 
   /// The cause, where clients match `messages` word for word. It never has the body of another server's response.
   package private(set) var reason: String?
@@ -41,6 +42,20 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     case invalidField(reason: String)
   }
 
+  /// Sent as `X-Coffer-Error`, so that the web UI can say in its own words what happened. It must tell no more than the
+  /// messages.
+  package enum Kind: String, Sendable {
+    case sealed
+    case invalidToken = "invalid_token"
+    /// The node has dropped the shares that were entered.
+    case wrongShares = "wrong_shares"
+    /// The provider's token is valid, but its claims do not match the role.
+    case notAdmitted = "not_admitted"
+    case versionConflict = "version_conflict"
+    case wrongCiphertext = "wrong_ciphertext"
+    case principalNotAllowed = "principal_not_allowed"
+  }
+
   package struct Body: Sendable, Equatable {
     package var contentType: String
     package var bytes: [UInt8]
@@ -60,7 +75,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     self.code = code
   }
 
-  /// `field` and the reasons only explain the messages, so they do not make errors differ.
+  /// `field`, `kind` and the reasons only explain the messages, so they do not make errors differ.
   package static func == (left: EngineError, right: EngineError) -> Bool {
     guard left.status == right.status, left.messages == right.messages, left.data == right.data else { return false }
     return left.code == right.code && left.retryAfterSeconds == right.retryAfterSeconds && left.body == right.body
@@ -70,6 +85,12 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package func concerning(_ name: String) -> EngineError {
     var error = self
     error.field = field ?? name
+    return error
+  }
+
+  package func ofKind(_ kind: Kind) -> EngineError {
+    var error = self
+    error.kind = kind
     return error
   }
 
@@ -115,6 +136,9 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   /// 403 with "permission denied".
   package static let denied = EngineError(status: 403, messages: ["permission denied"])
   package static func denied(_ message: String) -> EngineError { EngineError(status: 403, messages: [message]) }
+  package static let invalidToken: EngineError = list(status: 403, ["permission denied", "invalid token"])
+    .ofKind(.invalidToken)
+  package static let sealed: EngineError = .init(status: 503, messages: ["Vault is sealed"]).ofKind(.sealed)
   package static let unsupportedPath = list(status: 404, ["unsupported path"])
   package static let unsupportedOperation = list(status: 405, ["unsupported operation"])
 

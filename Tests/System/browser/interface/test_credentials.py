@@ -191,7 +191,9 @@ def test_issues_and_revokes_a_certificate(site, person):
     person.await_text("needs a time with a unit")
     person.fill("Valid for", "90 days")
     person.press("Issue a certificate")
-    person.await_text('TTL "2160h0m0s" is longer than permitted')
+    person.await_text("does not allow 90 days. The certificate ends earlier")
+    assert "2160h" not in person.text
+    assert person.run("return document.body.textContent").count("is longer than permitted") == 1
     person.await_text("Valid for another")
     assert "PRIVATE KEY" not in person.run("return document.documentElement.outerHTML"), "a masked value is in the page"
     person.follow("/ui/home")

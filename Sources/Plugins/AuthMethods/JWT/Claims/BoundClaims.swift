@@ -35,7 +35,9 @@ struct BoundClaims: Sendable, Equatable {
   /// - Throws: 400 that names the first claim that does not match.
   func verify(_ claims: Claims) throws(EngineError) {
     for member in object.members {
-      if let problem = problem(member, claims) { throw .invalid("error validating claims: " + problem) }
+      if let problem = problem(member, claims) {
+        throw .invalid("error validating claims: " + problem).ofKind(.notAdmitted)
+      }
     }
   }
 

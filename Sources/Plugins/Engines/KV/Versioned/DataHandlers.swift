@@ -168,7 +168,7 @@ extension VersionedSecrets {
   private static func check(_ cas: Int64?, against metadata: KeyMetadata, mount: MountConfiguration) throws {
     if let cas {
       if cas != metadata.current {
-        throw EngineError.invalid("check-and-set parameter did not match the current version")
+        throw EngineError.invalid("check-and-set parameter did not match the current version").ofKind(.versionConflict)
       }
     } else if mount.casRequired || metadata.casRequired {
       throw EngineError.invalid("check-and-set parameter required for this call")

@@ -39,10 +39,12 @@ enum Principals {
       throw .invalid("empty valid principals not allowed by role")
     }
     if list.trimmingASCIIWhitespace() == "*" { return names }
-    if NameList.split(list).isEmpty { throw .invalid("role is not configured to allow any principals") }
+    if NameList.split(list).isEmpty {
+      throw .invalid("role is not configured to allow any principals").ofKind(.principalNotAllowed)
+    }
     let allowed = try NameList.allowed(list, isTemplate: isTemplate, allowsCommas: role.users.allowsCommas, call)
     for name in names where !allowed.contains(where: { matches(name, $0) }) {
-      throw .invalid("\(name) is not a valid value for valid_principals")
+      throw .invalid("\(name) is not a valid value for valid_principals").ofKind(.principalNotAllowed)
     }
     return names
   }

@@ -86,7 +86,7 @@ extension LoadedKey {
       let secret = try pair.decapsulate(sealed[..<parameters.encapsulationBytes])
       return try Self.encapsulatedCipher(secret).open(
         sealed[parameters.encapsulationBytes...], nonce: Self.zeroNonce, associatedData: options.associatedData)
-    } catch { throw OperationError("cipher: message authentication failed") }
+    } catch { throw OperationError.notAuthentic }
   }
 
   private static func encapsulatedCipher(_ secret: SecretBytes) throws(CryptographyError) -> AuthenticatedCipher {
@@ -210,7 +210,7 @@ extension LoadedKey {
       {
         return text
       }
-      throw OperationError("cipher: message authentication failed")
+      throw OperationError.notAuthentic
     }
   }
 
@@ -273,5 +273,6 @@ struct VersionedText {
 }
 
 extension OperationError {
+  static let notAuthentic: OperationError = OperationError("cipher: message authentication failed")
   static let tooOld = OperationError("ciphertext or signature version is disallowed by policy (too old)")
 }

@@ -165,7 +165,7 @@ extension TransitMount {
   private func response(_ body: (inout JSONWriter) throws(OperationError) -> Void) throws -> Reply {
     var writer = JSONWriter()
     writer.beginObject()
-    do throws(OperationError) { try body(&writer) } catch { throw EngineError.invalid(error.text) }
+    do throws(OperationError) { try body(&writer) } catch { throw error.refusal }
     writer.endObject()
     return .data(JSONText(trusted: writer.bytes))
   }

@@ -70,6 +70,13 @@ extension Exchange {
     return made
   }
 
+  /// What the recipient of a wrapped response sees: the caller's name as a person, or else that of its token.
+  private var senderName: String {
+    guard let token else { return "" }
+    let person = namespace.personName(of: token)
+    return person.isEmpty ? token.displayName : person
+  }
+
   private func finish(_ reply: consuming Reply, hasNewLease: Bool) throws -> Outcome {
     var reply = consume reply
     var issued: IssuedToken?
@@ -93,8 +100,7 @@ extension Exchange {
       guard let ttl = wrapping.ttl, mayBeWrapped(reply) else { return Self.bare(reply) }
       let wrapped = try state.wrapping.wrap(
         try Self.wrappable(reply), in: try namespace.wrappingPlace, path: path, ttl: ttl, asJWT: request.wrapsAsJWT,
-        wrappedAccessor: reply.wrappedAccessor, creator: token?.displayName ?? "",
-        now: request.received)
+        wrappedAccessor: reply.wrappedAccessor, creator: senderName, now: request.received)
       return Self.outcome(wrapped, headers: reply.headers)
     case .login(let grant):
       let login = try login(grant, wrapTTL: shortened(request.wrapTTL))
@@ -157,7 +163,7 @@ extension Exchange {
         UnwrappedResponse(body: envelope.bytes, status: status), in: try namespace.wrappingPlace, path: wrapping.path,
         ttl: ttl, asJWT: wrapping.asJWT,
         wrappedAccessor: reply.wrappedAccessor.isEmpty ? (issued?.entry.accessor ?? "") : reply.wrappedAccessor,
-        creator: token?.displayName ?? "", now: request.received)
+        creator: senderName, now: request.received)
       outcome = Self.outcome(wrapped, headers: reply.headers)
     } else {
       outcome = Outcome(.envelope(envelope), status: status, headers: reply.headers)

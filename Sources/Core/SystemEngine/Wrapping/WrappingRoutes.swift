@@ -24,7 +24,7 @@ extension SystemEngine {
         help: """
           The wrapping token remains valid. If the response was already opened, the error says when. That is in \
           `data.opened_time`, until the token would have expired or the server restarts. `created_by` has the \
-          sender's display name.
+          sender's name as a person, or the display name of a token without an entity.
           """,
         [
           .read: { engine, call in try engine.lookupWrapped(call) },

@@ -132,7 +132,7 @@ package final class Wrapping: Sendable {
 
   /// Stores the response for `ttl` with one batch of writes.
   /// - Parameter path: the path of the request, which appears as `creation_path`.
-  /// - Parameter creator: the display name of the caller, which whoever holds the token can look up.
+  /// - Parameter creator: the name of the caller, which whoever holds the token can look up.
   package func wrap(
     _ unwrapped: UnwrappedResponse, in place: Place, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String,
     creator: String = "", now: Timestamp

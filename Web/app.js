@@ -271,7 +271,10 @@ async function start() {
   // A document that returns from the browser's cache has missed logouts in the other namespaces' documents.
   addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
   router.start();
-  session.shareWithTabs(() => router.place.peek().path === 'login' || !isPublic(router.place.peek()));
+  session.shareWithTabs(
+    () => router.place.peek().path === 'login' || !isPublic(router.place.peek()),
+    () => !isPublic(router.place.peek()) && router.hasDraft(),
+  );
   effect(() => {
     document.title = [title.value, namespace, session.cluster.value || texts.product].filter(Boolean).join(' · ');
   });

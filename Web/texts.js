@@ -27,11 +27,14 @@ export const texts = {
   /** @param {string} name */
   typeName: (name) => `Type ${name} to confirm`,
   discard: {
-    question: 'Discard what you typed?',
-    once: 'Close? The password is not shown again.',
     text: 'Your changes are not saved.',
     action: 'Discard',
     title: 'Discard changes',
+  },
+  shownOnce: {
+    title: 'Have you copied it?',
+    text: 'This result is not shown again.',
+    action: 'Close anyway',
   },
 
   errors: {
@@ -316,6 +319,8 @@ export const texts = {
 
   /** @param {string} name */
   changedMeanwhile: (name) => `Somebody else has changed “${name}” meanwhile. Nothing was saved. Open the page again.`,
+  deletedMeanwhile: 'Somebody else has deleted or moved this since you opened the form. Nothing was saved.',
+  hiddenMeanwhile: 'You may no longer read this, so saving could undo the changes of others. Nothing was saved.',
 
   open: {
     title: 'A secret for you',

@@ -184,3 +184,18 @@ export function listen(target, type, handler, options) {
   target.addEventListener(type, handler, options);
   onEnd(() => target.removeEventListener(type, handler, options));
 }
+
+/** Marks a control that somebody has changed. A filter has nothing to lose. @param {Event} event */
+export function markEdited({ target }) {
+  if (target instanceof HTMLElement && !target.matches('[type=search], .finder *')) target.dataset.edited = '';
+}
+
+/**
+ * What a person would lose with a part of the page.
+ * @param {ParentNode} parent
+ * @returns {'shownOnce' | 'edited' | undefined} `shownOnce` for a result that has the attribute `data-shown-once`
+ */
+export function draftIn(parent) {
+  if (parent.querySelector('[data-shown-once]')) return 'shownOnce';
+  return parent.querySelector('[data-edited]') ? 'edited' : undefined;
+}

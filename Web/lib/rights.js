@@ -66,6 +66,23 @@ async function ask(path) {
 }
 
 /**
+ * The server trims the paths of the question, but not the names of secrets. A longer name has the same rules, unless
+ * one names the path exactly.
+ * @param {string} path ends with white space
+ * @returns {Promise<string[]>}
+ */
+async function askPadded(path) {
+  const [{ data }, general] = await Promise.all([
+    read('sys/internal/ui/resultant-acl', { quiet: true, accept: [403] }),
+    ask(`${path}~`),
+  ]).catch((error) => {
+    known.delete(path);
+    throw error;
+  });
+  return data?.exact_paths?.[path]?.capabilities ?? general;
+}
+
+/**
  * Fails if the server does not answer: that is not the same as having no rights.
  * @template {Needs} N
  * @param {N} needs
@@ -75,7 +92,7 @@ export async function rights(needs) {
   const now = Date.now();
   for (const [path] of Object.values(needs)) {
     if (path && !((known.get(path)?.time ?? 0) > now - LIFETIME))
-      known.set(path, { time: now, capabilities: ask(path) });
+      known.set(path, { time: now, capabilities: /[\s\x85]$/.test(path) ? askPadded(path) : ask(path) });
   }
   const results = await Promise.all(
     Object.entries(needs).map(async ([name, [path, ...wanted]]) => {

@@ -1,5 +1,6 @@
 // The address holds the place. Links inside the interface change it without loading a new page.
 
+import { draftIn, markEdited } from './dom.js';
 import { BASE, namespace, namespaceOf, parse } from './paths.js';
 import { carryOver } from './session.js';
 import { effect, onEnd, signal } from './signals.js';
@@ -30,9 +31,10 @@ export function start() {
   history.replaceState({ index }, '', location.pathname + location.search);
   addEventListener('scroll', () => scrolled.set(index, scrollY), { passive: true });
   addEventListener('click', followLink);
+  for (const type of ['input', 'change']) addEventListener(type, markEdited);
   addEventListener('popstate', (event) => void travelled(event.state?.index ?? 0));
   addEventListener('beforeunload', (event) => {
-    if (guard) event.preventDefault();
+    if (isGuarded()) event.preventDefault();
   });
   update();
 }
@@ -131,7 +133,13 @@ export function choiceInAddress(name, choices) {
 }
 
 /** Whether leaving the page would lose something. */
-export const isGuarded = () => guard !== null;
+export const isGuarded = () => guard !== null || [...document.querySelectorAll('dialog[open]')].some(draftIn);
+
+/** Also counts forms that people may leave without a question. Nothing but their own action may take those away. */
+export const hasDraft = () => guard !== null || draftIn(document) !== undefined;
+
+/** Asks the person if the page has unsaved changes. */
+export const mayLeave = async () => !guard || guard();
 
 /** Draws the present page again, unless somebody is typing in it. */
 export const refresh = () => {

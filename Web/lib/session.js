@@ -220,15 +220,16 @@ async function adopt(next, isIssued) {
 /**
  * Lets tabs share a login, its renewals and its end. A tab never changes from one person to another by itself.
  * @param {() => boolean} needsLogin whether the present page does
+ * @param {() => boolean} [hasDraft] whether the page has to outlast a logout in another tab
  */
-export function shareWithTabs(needsLogin) {
+export function shareWithTabs(needsLogin, hasDraft) {
   tabs = new BroadcastChannel('coffer-session');
   tabs.onmessage = (/** @type {MessageEvent<TabMessage>} */ { data }) => {
     const own = person.peek();
     if (data.kind === 'wanted') return offer();
     if (data.kind === 'ended') {
       offers.delete(data.token);
-      return data.token === token && forget();
+      return data.token === token && forget(hasDraft?.());
     }
     if (own && data.token === token) {
       person.value = { ...own, expires: data.who.expires };
@@ -278,10 +279,7 @@ async function renew(expires) {
   schedule(expires);
 }
 
-/**
- * Ends the session.
- * @param {boolean} revoke
- */
+/** Ends the session. @param {boolean} revoke */
 export async function end(revoke) {
   const ended = token;
   tell({ kind: 'ended', token });
@@ -289,10 +287,11 @@ export async function end(revoke) {
   if (revoke) await write('auth/token/revoke-self', {}, { token: ended, namespace: '', quiet: true }).catch(() => {});
 }
 
-export function forget() {
+/** @param {boolean} [keepsPage] for the same person's next login */
+export function forget(keepsPage = false) {
   clearTimeout(timer);
   token = '';
-  for (const name of [STORED, ISSUED, KEEP]) sessionStorage.removeItem(name);
-  isExpired.value = false;
-  person.value = null;
+  for (const name of keepsPage ? [STORED, ISSUED] : [STORED, ISSUED, KEEP]) sessionStorage.removeItem(name);
+  isExpired.value = keepsPage;
+  if (!keepsPage) person.value = null;
 }

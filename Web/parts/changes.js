@@ -1,11 +1,30 @@
 // What a form sends when it is saved: the changes of its user, applied to what the server has now. So it does not undo
 // what somebody else has saved since the form was opened.
 
+import { ApiError } from '../lib/api.js';
 import { isEqual } from '../lib/json.js';
 import { texts } from '../texts.js';
 import { compare, merge } from './secrets/merge.js';
 
 /** @typedef {import('./secrets/merge.js').Values} Values */
+
+/** A refusal by the policies, not the end of the session. @param {unknown} error */
+export const isHidden = (error) => error instanceof ApiError && error.status === 403 && !error.isInvalidToken;
+
+/**
+ * What the server has now. An object that is gone or hidden is not an empty one, so nothing can be applied to it.
+ * @template T
+ * @param {Promise<T | null>} reading
+ * @returns {Promise<T>}
+ */
+export async function stillThere(reading) {
+  const newest = await reading.catch((error) => {
+    if (error instanceof ApiError && error.status === 404) return null;
+    throw isHidden(error) ? new Error(texts.hiddenMeanwhile) : error;
+  });
+  if (!newest) throw new Error(texts.deletedMeanwhile);
+  return newest;
+}
 
 /**
  * Lists are merged as sets, and objects by their members.

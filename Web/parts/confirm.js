@@ -27,7 +27,7 @@ export async function confirm({ title, text, action, name, isDangerous = true, i
             kind,
             more: button(texts.cancel, () => close(false)),
             submit: () => {
-              if (name && typed.peek() !== name) throw new Error(texts.typeName(name));
+              if (name && typed.peek().trim() !== name.trim()) throw new Error(texts.typeName(name));
               close(true);
             },
           },

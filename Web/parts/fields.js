@@ -5,7 +5,7 @@ import { h } from '../lib/dom.js';
 import { href } from '../lib/paths.js';
 import { isGuarded } from '../lib/router.js';
 import { isExpired, isSealed, person } from '../lib/session.js';
-import { onEnd, signal } from '../lib/signals.js';
+import { effect, onEnd, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
 
 /** @typedef {import('../lib/dom.js').Child} Child */
@@ -187,6 +187,9 @@ export function errorBox(error, kept) {
       refusal(error),
     ),
   );
+  // The next login ends the cause of this refusal.
+  if (error instanceof ApiError && error.status === 403 && isExpired.peek())
+    effect(() => void (isExpired.value || element.remove()));
   requestAnimationFrame(() => element.scrollIntoView({ block: 'nearest' }));
   return element;
 }

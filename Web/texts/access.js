@@ -34,6 +34,7 @@ export const access = {
     contested: 'Somebody else was faster',
     changedMeanwhile: 'The policy was changed while you were editing. Saving replaces this text:',
     deletedMeanwhile: 'The policy was deleted while you were editing. Saving creates it again.',
+    hiddenMeanwhile: 'You may no longer read the policy. Saving replaces whatever text it has now.',
     replace: 'Save anyway',
     readOnly: 'You may read this policy, but not change it.',
     example:

@@ -48,7 +48,6 @@ export const forms = {
   shownOnce: 'Copy the secret now. It is not shown again.',
   conflict: 'Somebody else has changed this since you opened the form. Nothing was saved.',
   loadNewest: 'Discard my changes and load the newest',
-  deletedMeanwhile: 'Somebody else has deleted this since you opened the form. Nothing was saved.',
   exists: 'This exists already. Nothing was saved.',
   absent: 'This does not exist. Saving creates it.',
   invalidName: 'This name is not possible here. Use letters and digits, with - or . between them.',

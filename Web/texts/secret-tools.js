@@ -18,6 +18,8 @@ export const tools = {
     endsInSpace: 'This value begins or ends with a space or a line break, which is saved with it.',
     trim: 'Remove it',
     lineBreaks: 'This value has carriage returns. If you edit it, all its line breaks become line feeds.',
+    pastedReturns:
+      'The pasted text had carriage returns (CRLF). Its line breaks are now line feeds. To keep them, upload the file under “Edit”.',
   },
 
   password: {
@@ -74,6 +76,7 @@ export const tools = {
     purgeHint: 'This deletes these secrets with all their versions and metadata. It cannot be undone.',
     purgeWord: 'delete',
     purged: 'Deleted permanently',
+    mayNotDelete: 'You may not delete it.',
     setOwner: 'Set owner',
     /** @param {string} subject */
     ownerTitle: (subject) => `Set the owner of ${subject}`,
@@ -97,7 +100,22 @@ export const tools = {
     stopped: 'Stopped before its turn.',
   },
 
+  losses: {
+    title: 'These lose access',
+    /** @param {string[]} names */
+    names: (names) => [...names.slice(0, 50), ...(names.length > 50 ? [`and ${names.length - 50} more`] : [])].join(', '),
+    unknown: 'Not everybody who loses access is known',
+    forbidden: 'You may not see who has access. That needs read and sudo on sys/policies/who-can.',
+    /** @param {number} count @param {number} all */
+    partly: (count, all) => `There was only time to examine ${count} of ${secretCount(all)}.`,
+    /** @param {number} count */
+    staying: (count) => `Not possible for ${secretCount(count)}`,
+  },
+
   transfer: {
+    anyway: 'Move anyway',
+    /** @param {string} action @param {number} count */
+    others: (action, count) => `${action} ${count === 1 ? 'the other one' : `the other ${count}`}`,
     move: 'Move',
     copy: 'Copy',
     path: 'New path',
@@ -136,7 +154,10 @@ export const tools = {
     expiresNoMore: 'Unlike the original, the current version of the copy is not deleted after a time.',
     unchecked: 'You may not read the copy, so it was not checked.',
     differs: 'The copy differs from the original.',
-    fewerVersions: 'The other engine keeps fewer versions, so the copy lacks the oldest ones.',
+    wouldExpire: 'At the new path it will be deleted after a time, as “Delete versions after” says.',
+    /** @param {number} count */
+    keepsFewer: (count) => `The new path keeps fewer versions than it has: only ${count}. ${WITHOUT_HISTORY}`,
+    fewerVersions: 'The new path keeps fewer versions, so the copy lacks the oldest ones.',
     changed: 'Somebody has changed the original meanwhile.',
     /** @param {string} path @param {string} reason */
     unfinished: (path, reason) => `${path} was created, but check it and the original before you delete one. ${reason}`,

@@ -3,6 +3,9 @@
 /** @param {number} count */
 const grouped = (count) => (count < 1000 ? String(count) : count.toLocaleString('en'));
 
+/** @param {string[]} names */
+const allFields = (names) => `all fields that you had (${names.length > 20 ? grouped(names.length) : names.join(', ')})`;
+
 export const secrets = {
   browse: {
     tree: 'Secrets',
@@ -36,7 +39,7 @@ export const secrets = {
     updated: 'Updated',
     author: 'Author',
     owner: 'Owner',
-    noMetadata: 'no access',
+    noAccess: 'no access',
     filter: 'Filter names',
     noMatch: 'Nothing matches the filter',
     /** @param {number} shown @param {number} all */
@@ -167,6 +170,10 @@ export const secrets = {
     deleted: (name) => `Deleted ${name}`,
     /** @param {number} version */
     restored: (version) => `Restored version ${version}`,
+    /** @param {number} version */
+    notRestored: (version) => `Version ${version} cannot be restored: it was destroyed or removed meanwhile.`,
+    /** @param {number} version */
+    restoredUnchecked: (version) => `Version ${version} is back, unless it was destroyed. You may not check that.`,
   },
 
   history: {
@@ -292,7 +299,22 @@ export const secrets = {
     noJSON: (name, type) => `${name} was of the type “${type}”, and the new value is no JSON.`,
     noObject: 'This is no JSON object. It needs the form {"name": "value"}.',
     conflict: 'The server refused to replace this version. Open the secret again.',
-    deletedMeanwhile: 'The newest version of this secret is deleted. Undelete it first, or write all its fields anew.',
+    goneMeanwhile: 'This secret was moved or deleted meanwhile',
+    /** @param {number} version */
+    deletedMeanwhile: (version) => `Version ${version}, the newest one, was deleted meanwhile`,
+    /** @param {number} version */
+    destroyedMeanwhile: (version) => `Version ${version}, the newest one, was destroyed meanwhile`,
+    hiddenMeanwhile: 'You may no longer read this secret',
+    /** @param {string[]} names */
+    createsAgain: (names) =>
+      `Saving creates it again at this path, with ${allFields(names)}. If it was moved, your change does not reach the new path.`,
+    /** @param {string[]} names */
+    writesNext: (names) => `Saving writes ${allFields(names)} as the next version, which programs can read again.`,
+    /** @param {string[]} names */
+    replacesUnseen: (names) => `Saving writes ${allFields(names)}, and replaces whatever others have saved meanwhile.`,
+    saveAll: 'Save all fields',
+    mayNotWriteAnew: 'Your policies do not allow writing it anew, so nothing was saved.',
+    noFields: 'Type at least one field. Saving this empty form would leave the secret without any.',
     notSaved: 'Nothing was saved.',
     /** @param {number} version @param {string} by */
     merged: (version, by) => `Merged with version ${version}, which ${by || 'somebody'} saved meanwhile`,

@@ -47,7 +47,7 @@ export function membersView(data, names = Object.keys(data)) {
       'div',
       { class: 'stack members' },
       secrets.length > 0 && [
-        h('p', { class: 'caution' }, t.shownOnce),
+        h('p', { class: 'caution', 'data-shown-once': true }, t.shownOnce),
         h(
           'div',
           null,

@@ -3,6 +3,7 @@
 import { ApiError, create, write } from '../../lib/api.js';
 import { may } from '../../lib/rights.js';
 import { forms as t } from '../../texts/forms.js';
+import { stillThere } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { routeAt } from './declarations.js';
 import { NAME, withName } from './kinds.js';
@@ -65,7 +66,6 @@ export async function saveChanges(subject, changes) {
     if (subject.replaces || kind.isImmutable) await confirmReplacing(path);
     return write(path, bodyOf(fields, changes));
   }
-  const newest = await readObject(subject, true);
-  if (!newest) throw new Error(t.deletedMeanwhile);
+  const newest = await stillThere(readObject(subject, true));
   return write(path, bodyOf(fields, updateOf(subject, valuesIn(fields, data), changes, newest)));
 }

@@ -4,7 +4,7 @@ import { h, listen } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import * as keys from '../../lib/keys.js';
 import { href, namespace } from '../../lib/paths.js';
-import { go, place } from '../../lib/router.js';
+import { go, mayLeave, place } from '../../lib/router.js';
 import { cluster, end, person } from '../../lib/session.js';
 import { effect, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -118,6 +118,7 @@ function account() {
 }
 
 async function logOut() {
+  if (!(await mayLeave())) return;
   const { openDialog } = await dialogs();
   const isIssued = person.peek()?.isIssued ?? false;
   // A pasted token may be in use elsewhere.

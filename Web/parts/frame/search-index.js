@@ -1,4 +1,4 @@
-// The names that the search finds besides secrets: pages, mounts, policies, people and roles.
+// The names that the server's search of folders does not find: pages, mounts, policies, people and roles.
 
 import { href } from '../../lib/paths.js';
 import { may } from '../../lib/rights.js';
@@ -8,8 +8,9 @@ import { applicationPage } from '../applications/address.js';
 import { addressOf, roles } from '../credentials/credentials.js';
 import { entities, groups, isProgram, nameOf } from '../identity/identity.js';
 import { COLLECTIONS, authMethods, rolesIn } from '../mounts/auth-methods.js';
-import { mounts } from '../mounts/mounts.js';
+import { isVersioned, locate, mounts } from '../mounts/mounts.js';
 import { namesAt } from '../name-picker.js';
+import { rules } from '../secrets/secret-tree.js';
 import { allowedAreas, nameOfPage } from './areas.js';
 
 /**
@@ -133,5 +134,17 @@ async function authMethodsAndRoles(signal) {
   return own.concat(...(await Promise.all(lists)));
 }
 
+/** Those that the person's rules name. Their folders need not be listable. @type {Source} */
+async function namedSecrets() {
+  const [all, engines] = await Promise.all([rules(), mounts()]);
+  return Object.entries(all).flatMap(([rule, { capabilities }]) => {
+    const found = capabilities.includes('read') && !/\*$|\/$|\/\+(\/|$)/.test(rule) && locate(engines, rule);
+    if (!found || found.mount.type !== 'kv') return [];
+    const prefix = isVersioned(found.mount) ? 'data/' : '';
+    const label = found.mount.path + found.path.slice(prefix.length);
+    return found.path.startsWith(prefix) ? { label, hint: t.secret, icon: 'key', address: href(`secrets/${label}`) } : [];
+  });
+}
+
 /** Each asks only for what the person may list. @type {Source[]} */
-export const SOURCES = [policies, people, identityGroups, engineRoles, transitKeys, authMethodsAndRoles, engines];
+export const SOURCES = [policies, people, identityGroups, engineRoles, transitKeys, authMethodsAndRoles, engines, namedSecrets];

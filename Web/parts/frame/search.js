@@ -95,10 +95,9 @@ export function search(text) {
     const query = cleanPath(text.value);
     if (!query) return { results: offered.value.results, note: '' };
     const states = [offered, ...others, secrets].map(({ value }) => value);
-    const all = ranked(
-      query,
-      states.flatMap(({ results }) => results),
-    );
+    // The server's result comes later than a rule's for the same secret, and also names the fields.
+    const found = new Map(states.flatMap(({ results }) => results).map((one) => [one.address + one.label, one]));
+    const all = ranked(query, [...found.values()]);
     const results = all.slice(0, MOST);
     if (isRequestId(query) && explainsRefusals.value)
       results.push({ label: query, hint: t.request, icon: 'shield', address: href(`inventory/audit/${query}`) });

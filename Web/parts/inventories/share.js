@@ -48,15 +48,22 @@ export function share(path, values) {
 }
 
 /** @param {Made} made @param {() => void} close */
-const result = ({ link, problem }, close) => [
-  message('good', t.ready),
-  problem && message('warning', t.untracked(problem)),
-  h(
-    'div',
-    { class: 'row' },
-    copyButton(() => link, t.link, { label: t.copy, kind: 'primary', autofocus: true }),
-    button(texts.close, () => close()),
-  ),
-  !problem &&
-    h('p', { class: 'muted' }, t.later, ' ', h('a', { href: href('inventory/shares') }, inventories.shares.title), '.'),
-];
+function result({ link, problem }, close) {
+  const isCopied = signal(false);
+  const take = () => {
+    isCopied.value = true;
+    return link;
+  };
+  return [
+    message('good', t.ready),
+    problem && message('warning', t.untracked(problem)),
+    h(
+      'div',
+      { class: 'row', 'data-shown-once': () => !isCopied.value },
+      copyButton(take, t.link, { label: t.copy, kind: 'primary', autofocus: true }),
+      button(texts.close, () => close()),
+    ),
+    !problem &&
+      h('p', { class: 'muted' }, t.later, ' ', h('a', { href: href('inventory/shares') }, inventories.shares.title), '.'),
+  ];
+}

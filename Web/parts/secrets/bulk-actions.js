@@ -15,7 +15,9 @@ import { giveAccessAt, mayGive } from '../people/buttons.js';
 import { message } from '../states.js';
 import { runForEach } from './bulk-run.js';
 import { gridAddress } from './environments.js';
+import { noteMove } from './favourites.js';
 import { apiPath, readMetadata, secretAt, secretNeeds } from './kv.js';
+import { lossesOf, lossesView, obstaclesView } from './losses.js';
 import { askToTransfer } from './transfer-dialog.js';
 import { secretsIn } from './walk.js';
 
@@ -24,6 +26,7 @@ import { secretsIn } from './walk.js';
 const t = tools.bulk;
 /** The rights on so many paths decide what the menu offers. */
 const SAMPLE = 20;
+const ASKED_AT_ONCE = 1000;
 
 /** @param {string[]} paths in one folder @returns {Promise<Item[]>} */
 export async function bulkActions(paths) {
@@ -84,19 +87,33 @@ export function transferActions(paths, isVersioned, can) {
 async function deleteEach(paths, isPermanent) {
   const walk = await secretsIn(paths);
   const title = t.deleteTitle(t.subject(paths, walk.found.length));
+  const routeOf = async (/** @type {string} */ path) => apiPath(await secretAt(path), isPermanent ? 'metadata' : 'data');
+  const routes = await Promise.all(walk.found.map(routeOf));
+  /** @type {Map<string, string>} */
+  const obstacles = new Map();
+  for (let at = 0; at < routes.length; at += ASKED_AT_ONCE) {
+    const some = routes.slice(at, at + ASKED_AT_ONCE);
+    const can = await rights(Object.fromEntries(some.map((route) => [route, [route, 'delete']])));
+    some.forEach((route, index) => can[route] || obstacles.set(walk.found[at + index], t.mayNotDelete));
+  }
+  const going = walk.found.filter((path) => !obstacles.has(path));
   const text = h(
     'div',
     { class: 'stack tight' },
     h('p', null, isPermanent ? t.purgeHint : t.deleteHint),
-    h('pre', null, t.some(walk.found, '\n')),
+    h('pre', null, t.some(going, '\n')),
+    obstaclesView(obstacles),
+    lossesView(await lossesOf(going)),
     walk.denied.length > 0 && message('warning', t.partly(walk.denied)),
   );
   const question = isPermanent ? { action: t.purge, name: t.purgeWord } : { action: t.delete };
   if (!(await confirm({ title, text, ...question }))) return;
-  await runForEach(title, walk, async (path) => {
-    await remove(apiPath(await secretAt(path), isPermanent ? 'metadata' : 'data'));
+  const erase = async (/** @type {string} */ path) => {
+    await remove(await routeOf(path));
+    if (isPermanent) noteMove(path);
     return { text: isPermanent ? t.purged : t.deleted };
-  });
+  };
+  await runForEach(title, walk, erase, obstacles);
   refresh();
 }
 

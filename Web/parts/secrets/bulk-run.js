@@ -21,9 +21,10 @@ const t = tools.bulk;
  * @param {string} title
  * @param {import('./walk.js').Walk} walk
  * @param {(path: string) => Promise<Success>} action
+ * @param {Map<string, string>} [obstacles] the secrets that the person was told would stay, with the reasons
  * @returns {Promise<boolean>} whether it has worked for all, once the person has seen the results
  */
-export async function runForEach(title, { found, denied }, action) {
+export async function runForEach(title, { found, denied }, action, obstacles) {
   const stop = new AbortController();
   const count = signal(0);
   const results = signal(/** @type {Result[] | null} */ (null));
@@ -58,6 +59,7 @@ export async function runForEach(title, { found, denied }, action) {
   /** @param {string} path @returns {Promise<Result>} */
   const run = async (path) => {
     try {
+      if (obstacles?.has(path)) return failed(path, obstacles.get(path) ?? '');
       const { text, warning } = await action(path);
       return warning ? { path, kind: 'warning', text: `${text}. ${warning}` } : { path, kind: 'good', text };
     } catch (error) {

@@ -23,6 +23,11 @@ function change(list, path, isListed) {
   const all = favourites();
   all[list] = [...(isListed ? [path] : []), ...all[list].filter((one) => one !== path)];
   all.recent.splice(MOST_RECENT);
+  store(all);
+}
+
+/** @param {Favourites} all */
+function store(all) {
   try {
     localStorage.setItem(key(), JSON.stringify(all));
   } catch {
@@ -35,6 +40,13 @@ export const isPinned = (path) => favourites().pinned.includes(path);
 
 /** @param {string} path @param {boolean} pinned */
 export const setPinned = (path, pinned) => change('pinned', path, pinned);
+
+/** Both lists follow a secret. @param {string} from @param {string} [to] nothing if it was deleted */
+export function noteMove(from, to) {
+  const { pinned, recent } = favourites();
+  const moved = (/** @type {string[]} */ paths) => [...new Set(paths.flatMap((one) => (one === from ? (to ?? []) : one)))];
+  store({ pinned: moved(pinned), recent: moved(recent) });
+}
 
 /** A secret that is gone leaves both lists. @param {string} path @param {import('./kv.js').Content} content */
 export function noteVisit(path, { isAbsent, isDenied }) {

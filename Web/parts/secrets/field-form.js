@@ -41,7 +41,10 @@ export function fieldForm({ secret, content, name, can, end }) {
     await end(true);
   };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => {
-    if (event.key === 'Escape' && !isChanged()) end(false);
+    if (event.key === 'Escape' && !isChanged()) {
+      event.preventDefault();
+      end(false);
+    }
     // In a value of several lines, Enter begins the next one. A pasted final line break does not make it one.
     if (event.key !== 'Enter' || event.shiftKey || (text.peek().trim().includes('\n') && !event.ctrlKey)) return;
     event.preventDefault();

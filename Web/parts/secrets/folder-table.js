@@ -3,6 +3,7 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { computed, signal } from '../../lib/signals.js';
 import { secrets } from '../../texts/secrets.js';
 import { check } from '../fields.js';
@@ -11,7 +12,7 @@ import { menu } from '../menu.js';
 import { empty, failure } from '../states.js';
 import { table } from '../table.js';
 import { time } from '../time.js';
-import { hasPassed } from './kv.js';
+import { apiPath, hasPassed, secretAt } from './kv.js';
 import { Summaries } from './summaries.js';
 
 /** @typedef {import('./summaries.js').Summary} Summary */
@@ -76,7 +77,7 @@ export function folderTable({ full, isVersioned }, names) {
           h('a', { href: href(`secrets/${full}${name}`) }, name.replace(/(.)\/$/, '$1')),
         ),
     },
-    ...(isVersioned && !names.peek().every(isFolder) ? summaryColumns(summaries, prepare) : []),
+    ...(isVersioned && !names.peek().every(isFolder) ? summaryColumns(full, summaries, prepare) : []),
     {
       label: secrets.secret.more,
       isActions: true,
@@ -111,8 +112,19 @@ export function folderTable({ full, isVersioned }, names) {
   );
 }
 
-/** @param {Summaries} summaries @param {() => Promise<boolean>} prepare @returns {Column[]} */
-function summaryColumns(summaries, prepare) {
+/** Somebody may read a secret, but not its metadata. @param {string} path */
+function withoutSummary(path) {
+  const element = h('span', { class: 'muted' }, '–');
+  secretAt(path)
+    .then((secret) => rights({ read: [apiPath(secret, 'data'), 'read'] }))
+    .then(({ read }) => read || element.replaceChildren(t.noAccess))
+    // The secret's page says it, too.
+    .catch(() => {});
+  return element;
+}
+
+/** @param {string} folder @param {Summaries} summaries @param {() => Promise<boolean>} prepare @returns {Column[]} */
+function summaryColumns(folder, summaries, prepare) {
   /**
    * @param {string} label
    * @param {(summary: Summary) => string | number} key
@@ -126,7 +138,7 @@ function summaryColumns(summaries, prepare) {
     content: (name) => () => {
       const summary = summaries.of(name);
       if (summary) return draw(summary);
-      return summary === null && label === t.updated && h('span', { class: 'muted' }, t.noMetadata);
+      return summary === null && label === t.updated && withoutSummary(folder + name);
     },
   });
   return [

@@ -6,7 +6,6 @@ import { href } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
 import { texts } from '../../texts.js';
 import { tools } from '../../texts/secret-tools.js';
-import { secrets } from '../../texts/secrets.js';
 import { copy } from '../clipboard.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
@@ -17,7 +16,7 @@ import { valueRow } from '../value-row.js';
 import { differs } from './environments.js';
 import { fieldForm } from './field-form.js';
 import { secretAt, secretNeeds } from './kv.js';
-import { saveSecret } from './saving.js';
+import { saveSecret, whatHappened } from './saving.js';
 import { secretTree } from './secret-tree.js';
 
 /** @typedef {import('./environments.js').Row} Row */
@@ -56,7 +55,7 @@ export function gridCell(data, labels, row, column) {
 async function readable(data, path) {
   const content = await data.contentOf(path);
   if (content.isDenied) throw new Error(texts.errors.denied);
-  if (!content.values && !content.isAbsent) throw new Error(secrets.edit.deletedMeanwhile);
+  if (!content.values && !content.isAbsent) throw new Error(`${whatHappened(content)}.`);
   return content;
 }
 
@@ -74,7 +73,6 @@ async function actionsOf(data, labels, { secret: name, field, cells }, column) {
   const can = await rights(secretNeeds(secret));
   const open = { label: t.open, icon: /** @type {const} */ ('key'), href: href(`secrets/${path}`) };
   if (field === null || !can.read || cells[column].state === 'deleted') return [open];
-  const isPresent = (/** @type {number} */ index) => PRESENT.includes(cells[index].state);
   const saved = async () => {
     await Promise.all([data.readAgain(path), secretTree().refresh(path)]);
     toast(t.saved(field, labels[column]));
@@ -85,7 +83,7 @@ async function actionsOf(data, labels, { secret: name, field, cells }, column) {
     if (await openDialog(title, (end) => fieldForm({ secret, content, name: field, can, end }))) await saved();
   };
   const fill = async (/** @type {number} */ from) => {
-    // The neighbour may have changed since the grid was read.
+    // The source may have changed since the grid was read.
     await data.readAgain(data.columns[from] + name);
     const [value, content] = await Promise.all([valueAt(data, data.columns[from] + name, field), readable(data, path)]);
     const isReplaced = Object.hasOwn(content.values ?? {}, field);
@@ -93,11 +91,7 @@ async function actionsOf(data, labels, { secret: name, field, cells }, column) {
     await saveSecret(secret, content, { ...content.values, [field]: value }, can);
     await saved();
   };
-  const indices = [...cells.keys()];
-  const neighbours = [
-    indices.findLast((index) => index < column && isPresent(index)),
-    indices.find((index) => index > column && isPresent(index)),
-  ].flatMap((index) => index ?? []);
+  const sources = [...cells.keys()].filter((index) => index !== column && PRESENT.includes(cells[index].state));
   const hasValue = cells[column].state !== 'missing';
   const canWrite = can.create || can.update || can.patch;
   return /** @type {import('../menu.js').Item[]} */ ([
@@ -115,7 +109,7 @@ async function actionsOf(data, labels, { secret: name, field, cells }, column) {
       },
     },
     canWrite && { label: hasValue ? t.edit : t.set, icon: 'edit', action: edit },
-    ...neighbours.map(
+    ...sources.map(
       (from) =>
         canWrite && { label: t.fill(labels[from]), icon: from < column ? 'right' : 'left', action: () => fill(from) },
     ),

@@ -1,6 +1,6 @@
 // Secrets of both versions of the KV engine.
 
-import { list, read, request, write } from '../../lib/api.js';
+import { HeldError, list, read, request, write } from '../../lib/api.js';
 import { rights } from '../../lib/rights.js';
 import { locate, mounts } from '../mounts/mounts.js';
 import { KV_SETTINGS } from './kv-settings.js';
@@ -23,6 +23,17 @@ export const holdsSecrets = (mount) => isKeyValue(mount) || mount.type === 'cubb
 
 /** Browser and server would turn a path with an empty segment, `.` or `..` into another one. @param {string} path */
 export const isPlainPath = (path) => !/(^|\/)\.{0,2}\/|(^|\/)\.{1,2}$/.test(path);
+
+/**
+ * Nobody sees white space at the ends of a name, so new ones have none.
+ * @param {string} path as it was typed
+ * @param {string} [old] a path whose names exist already
+ */
+export const withoutPadding = (path, old = '') =>
+  path
+    .split('/')
+    .map((name) => (old.split('/').includes(name) ? name : name.trim()))
+    .join('/');
 
 /** A version's time of deletion can be empty, or in the future. @param {string} time */
 export const hasPassed = (time) => Date.parse(time) <= Date.now();
@@ -108,6 +119,12 @@ export async function mayCreate(folder) {
   return create;
 }
 
+/** @type {Set<string>} */
+const held = new Set();
+
+/** Whether a read has had to wait for approval. A mere check must not ask the approvers again. @param {Secret} secret */
+export const needsApproval = ({ full }) => held.has(full);
+
 /**
  * Reads a secret. A refusal and a missing secret are answers, too.
  * @param {Secret} secret
@@ -121,6 +138,9 @@ export async function readSecret(secret, { version, signal } = {}) {
     accept: [403, 404],
     isUntrusted: true,
     isSecret: true,
+  }).catch((error) => {
+    if (error instanceof HeldError) held.add(secret.full);
+    throw error;
   });
   const nothing = { values: null, version: 0, created: '', deleted: '', isDestroyed: false };
   if (answer.status === 403) return { ...nothing, isDenied: true, requestId: answer.requestId };
@@ -159,6 +179,9 @@ export const writeSecret = (secret, values, cas) =>
 export const patchSecret = (secret, changes, cas) =>
   request('PATCH', apiPath(secret, 'data'), { body: { data: changes, options: { cas } } });
 
+/** Whether a version has values that can be read. @param {Version | undefined} version */
+export const isLive = (version) => !!version && !version.isDestroyed && !hasPassed(version.deleted);
+
 /** @param {Secret} secret @param {'delete' | 'undelete' | 'destroy'} action @param {number[]} versions */
 export const changeVersions = (secret, action, versions) => write(apiPath(secret, action), { versions });
 
@@ -192,6 +215,10 @@ export async function readMetadata(secret) {
     settings: Object.fromEntries(KV_SETTINGS.map((name) => [name, data[name]])),
   };
 }
+
+/** Null if there is no such secret. @param {Secret} secret */
+export const findMetadata = (secret) =>
+  readMetadata(secret).catch((error) => (error.status === 404 ? null : Promise.reject(error)));
 
 /** Where the API lists a folder. @param {Mount} mount @param {string} folder below the mount */
 export const listPath = (mount, folder) => `${mount.path}${mount.version === 2 ? 'metadata/' : ''}${folder}`;

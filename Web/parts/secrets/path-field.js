@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
 import { secrets } from '../../texts/secrets.js';
 import { field } from '../fields.js';
-import { isPlainPath } from './kv.js';
+import { isPlainPath, withoutPadding } from './kv.js';
 import { secretTree } from './secret-tree.js';
 
 const MOST_SUGGESTIONS = 50;
@@ -42,7 +42,7 @@ export function pathField(label, options) {
     list,
     error: () => error.value,
     oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-      typed.value = target.value.trim();
+      typed.value = withoutPadding(target.value, options.value);
       error.value = '';
       suggestions.load();
     },

@@ -26,6 +26,7 @@ export async function restore(secret, version) {
         label: t.restore(version),
         more: button(texts.cancel, () => close()),
         submit: async () => {
+          if (!(await readSecret(secret, { version })).values) throw new Error(t.unreadable(version));
           if ((await readSecret(secret)).version !== newest.version)
             throw new Error(texts.changedMeanwhile(secret.name));
           await writeSecret(secret, values, newest.version);

@@ -2,9 +2,11 @@
 
 import { ApiError } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
+import { isExpired } from '../../lib/session.js';
 import { secrets } from '../../texts/secrets.js';
+import { confirm } from '../confirm.js';
 import { toast } from '../toast.js';
-import { patchSecret, readSecret, writeSecret } from './kv.js';
+import { needsApproval, patchSecret, readSecret, writeSecret } from './kv.js';
 import { merge, patchFor } from './merge.js';
 import { chooseSides } from './merge-dialog.js';
 import { authorsOf } from './summaries.js';
@@ -15,65 +17,87 @@ import { authorsOf } from './summaries.js';
 
 const t = secrets.edit;
 
+/** @param {unknown} error */
+const isOvertaken = (error) => error instanceof ApiError && (error.isTaken || /check-and-set/.test(error.message));
+
+/** Version 1 of the engine has only values to compare. @param {Content} one @param {Content} other */
+const isSame = (one, other) => one.created === other.created && isEqual(one.values, other.values);
+
 /**
- * Writes what changed, and merges if another version came first.
+ * Writes what changed. It reads first, because check-and-set misses a deletion, and version 1 of the engine has none.
  * @param {Secret} secret
- * @param {Content} content
- * @param {Record<string, any>} values
+ * @param {Content} content what the form began with
+ * @param {Values} values all fields of the form
  * @param {Record<string, boolean>} can
  */
 export async function saveSecret(secret, content, values, can) {
   if (content.isDenied) return writeSecret(secret, values);
-  if (content.isNew && !secret.isVersioned)
+  if (content.isNew)
     return writeSecret(secret, values, 0).catch((error) => {
-      throw error instanceof ApiError && error.isTaken ? new Error(t.exists) : error;
+      throw isOvertaken(error) ? new Error(t.exists) : error;
     });
-  if (!secret.isVersioned) return sendUnversioned(secret, content, values);
-  const base = content.values ?? {};
-  let { version } = content;
-  let [before, after] = [base, values];
-  let by = '';
+  let [known, mine, news] = [content, values, ''];
+  /** @type {unknown} */
+  let refusal = null;
   for (;;) {
-    const patch = can.patch && content.values ? patchFor(before, after) : null;
-    try {
-      await (patch ? patchSecret(secret, patch, version) : writeSecret(secret, after, version));
-      if (version !== content.version) toast(t.merged(version, by));
-      return;
-    } catch (error) {
-      if (patch && error instanceof ApiError && error.status === 404) throw new Error(t.deletedMeanwhile);
-      if (!(error instanceof ApiError) || !/check-and-set/.test(error.message)) throw error;
-      if (!can.read) throw version === 0 ? new Error(t.exists) : error;
+    const isReadAgain = refusal || !secret.isVersioned || !needsApproval(secret);
+    const newest = isReadAgain ? await readSecret(secret) : known;
+    // After the end of the session, the write fails with the right error.
+    if (newest.isDenied && !isExpired.peek()) return saveUnseen(secret, known, mine);
+    if (!newest.isDenied && !isSame(newest, known)) {
+      if (newest.values) {
+        const by = can.metadata ? ((await authorsOf(secret))[newest.version] ?? '') : '';
+        mine = await joined(known.values ?? {}, mine, newest.values, by);
+        news = secret.isVersioned ? t.merged(newest.version, by) : t.mergedUnversioned;
+      } else if (known.values) {
+        await askToWriteAnew(newest, mine, newest.isAbsent ? can.create : can.update);
+        news = '';
+      }
+      [known, refusal] = [newest, null];
+      // A question may have been open for a long time.
+      continue;
     }
-    const newest = await readSecret(secret);
-    if (newest.version === version) throw new Error(t.conflict);
-    const theirs = newest.values ?? {};
-    by = can.metadata ? ((await authorsOf(secret))[newest.version] ?? '') : '';
-    [version, before, after] = [newest.version, theirs, await joined(base, values, theirs, by)];
+    if (refusal) throw refusal;
+    const patch = can.patch && known.values ? patchFor(known.values, mine) : null;
+    const cas = secret.isVersioned || known.isAbsent ? known.version : undefined;
+    try {
+      await (patch ? patchSecret(secret, patch, known.version) : writeSecret(secret, mine, cas));
+      return news && toast(news);
+    } catch (error) {
+      if (!isOvertaken(error) && !(patch && error instanceof ApiError && error.status === 404)) throw error;
+      refusal = isOvertaken(error) ? new Error(t.conflict) : error;
+    }
   }
 }
 
-/**
- * Version 1 of the engine has no check-and-set, so this reads again just before it writes.
- * @param {Secret} secret
- * @param {Content} content
- * @param {Record<string, any>} values
- */
-async function sendUnversioned(secret, content, values) {
-  let [before, after] = [content.values ?? {}, values];
-  for (;;) {
-    const newest = await readSecret(secret);
-    // Somebody may create secrets without the right to read them.
-    if (newest.isDenied && content.values) throw new Error(t.conflict);
-    const theirs = newest.values ?? {};
-    if (isEqual(theirs, before)) break;
-    [before, after] = [theirs, await joined(before, after, theirs)];
-  }
-  await writeSecret(secret, after);
-  if (after !== values) toast(t.mergedUnversioned);
+/** @param {string} title @param {string} text */
+async function askToSaveAll(title, text) {
+  if (!(await confirm({ title, text, action: t.saveAll, isDoubt: true }))) throw new Error(`${title}. ${t.notSaved}`);
+}
+
+/** @param {Content} newest has no values @param {Values} mine @param {boolean} isAllowed */
+async function askToWriteAnew(newest, mine, isAllowed) {
+  const title = whatHappened(newest);
+  if (!isAllowed) throw new Error(`${title}. ${t.mayNotWriteAnew}`);
+  await askToSaveAll(title, (newest.isAbsent ? t.createsAgain : t.writesNext)(Object.keys(mine)));
+}
+
+/** Why a secret has no values any more. @param {Content} newest */
+export const whatHappened = ({ isAbsent, isDestroyed, version }) =>
+  isAbsent ? t.goneMeanwhile : (isDestroyed ? t.destroyedMeanwhile : t.deletedMeanwhile)(version);
+
+/** @param {Secret} secret @param {Content} known @param {Values} mine */
+async function saveUnseen(secret, known, mine) {
+  await askToSaveAll(t.hiddenMeanwhile, t.replacesUnseen(Object.keys(mine)));
+  if (!secret.isVersioned) return writeSecret(secret, mine);
+  // The engine may require check-and-set, which works as long as nobody else has saved.
+  return writeSecret(secret, mine, known.version).catch((error) =>
+    isOvertaken(error) ? writeSecret(secret, mine) : Promise.reject(error),
+  );
 }
 
 /** @param {Values} base @param {Values} mine @param {Values} theirs @param {string} by who has saved `theirs` */
-async function joined(base, mine, theirs, by = '') {
+async function joined(base, mine, theirs, by) {
   const merged = merge(base, mine, theirs);
   const chosen = merged.conflicts.length ? await chooseSides(merged, mine, theirs, by) : merged.values;
   if (!chosen) throw new Error(t.notSaved);

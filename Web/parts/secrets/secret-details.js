@@ -8,7 +8,7 @@ import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
-import { changesOf } from '../changes.js';
+import { changesOf, stillThere } from '../changes.js';
 import { openDialog } from '../dialog.js';
 import { button, check, field, form } from '../fields.js';
 import { facts, section } from '../page.js';
@@ -27,6 +27,8 @@ import { apiPath } from './kv.js';
 const t = secrets.history;
 /** If neither the engine nor the secret sets a number. */
 const DEFAULT_VERSIONS = 10;
+/** Those of a new engine. @type {EngineSettings} */
+export const NO_SETTINGS = { max_versions: 0, cas_required: false, delete_version_after: '0s' };
 /** @type {Record<string, number>} */
 const UNITS = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
@@ -67,7 +69,7 @@ export function details(secret, can, known, engine, rotation) {
   const { owner, rotation_interval: interval, ...custom } = known.custom;
   const { versions, seconds, needsCas } = effectiveSettings(
     known,
-    engine ?? { max_versions: 0, cas_required: false, delete_version_after: '0s' },
+    engine ?? NO_SETTINGS,
   );
   return h(
     'div',
@@ -176,7 +178,7 @@ function editDetails(secret, known, engine) {
                 ...(data.interval && { rotation_interval: data.interval }),
               },
             },
-            (await read(path)).data,
+            (await stillThere(read(path))).data,
           );
           if (Object.keys(body).length) await write(path, body);
           close();

@@ -5,10 +5,10 @@ import { href } from '../../lib/paths.js';
 import { refresh } from '../../lib/router.js';
 import { secrets } from '../../texts/secrets.js';
 import { confirm } from '../confirm.js';
-import { changeVersions, hasPassed } from './kv.js';
+import { changeVersions, hasPassed, isLive } from './kv.js';
 import { menu } from '../menu.js';
 import { restore } from './restore.js';
-import { undelete } from './secret-actions.js';
+import { deleteVersion, undelete, withLosses } from './secret-actions.js';
 import { table } from '../table.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
@@ -18,20 +18,22 @@ import { toast } from '../toast.js';
 
 const t = secrets.history;
 
-/** @typedef {import('./kv.js').Version & { isCurrent: boolean, isDeleted: boolean, isReadable: boolean }} Row */
+/** @typedef {import('./kv.js').Version & { isCurrent: boolean, isDeleted: boolean, isReadable: boolean,
+ *   hasPrevious: boolean }} Row */
 
 /** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata */
 export function versions(secret, can, metadata) {
   const { current } = metadata;
   /** @returns {Row[]} */
   const rows = () =>
-    metadata.versions.map((version) => {
+    metadata.versions.map((version, index, all) => {
       const isDeleted = hasPassed(version.deleted);
       return {
         ...version,
         isDeleted,
         isCurrent: version.version === current,
-        isReadable: can.read && !isDeleted && !version.isDestroyed,
+        isReadable: can.read && isLive(version),
+        hasPrevious: isLive(all[index + 1]),
       };
     });
   return table({
@@ -75,7 +77,7 @@ export function versions(secret, can, metadata) {
 }
 
 /** @param {Secret} secret @param {Record<string, boolean>} can @param {Row} row @param {number} current */
-function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroyed, isReadable }, current) {
+function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroyed, isReadable, hasPrevious }, current) {
   const compare = (/** @type {number} */ from, /** @type {number} */ to) =>
     href(`secrets/${secret.full}`, { compare: `${from}..${to}` });
   return /** @type {import('../menu.js').Item[]} */ (
@@ -91,7 +93,7 @@ function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroye
           href: href(`secrets/${secret.full}`, { edit: '', version: String(version) }),
         },
       isReadable && !isCurrent && { label: t.compare, icon: 'history', href: compare(version, current) },
-      isReadable && version > 1 && { label: t.comparePrevious, icon: 'history', href: compare(version - 1, version) },
+      isReadable && hasPrevious && { label: t.comparePrevious, icon: 'history', href: compare(version - 1, version) },
       isDeleted &&
         !isDestroyed &&
         can.undelete && { label: secrets.secret.undelete, icon: 'reload', action: () => undelete(secret, version) },
@@ -101,22 +103,18 @@ function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroye
           label: t.delete,
           icon: 'trash',
           kind: 'danger',
-          action: async () => {
-            await changeVersions(secret, 'delete', [version]);
-            refresh();
-            toast(secrets.actions.versionDeleted(version), can.undelete ? () => undelete(secret, version) : undefined);
-          },
+          action: () => deleteVersion(secret, version, isCurrent, can),
         },
       !isDestroyed &&
-        can.destroy && { label: t.destroy, icon: 'warning', kind: 'danger', action: () => destroy(secret, version) },
+        can.destroy && { label: t.destroy, icon: 'warning', kind: 'danger', action: () => destroy(secret, version, isCurrent && !isDeleted) },
     ].filter(Boolean)
   );
 }
 
-/** @param {Secret} secret @param {number} version */
-async function destroy(secret, version) {
-  if (!(await confirm({ title: t.destroyTitle(version), text: t.destroyHint, action: t.destroy, name: secret.name })))
-    return;
+/** @param {Secret} secret @param {number} version @param {boolean} isInUse */
+async function destroy(secret, version, isInUse) {
+  const text = isInUse ? await withLosses(secret, t.destroyHint) : t.destroyHint;
+  if (!(await confirm({ title: t.destroyTitle(version), text, action: t.destroy, name: secret.name }))) return;
   await changeVersions(secret, 'destroy', [version]);
   refresh();
   toast(t.destroyedVersion(version));

@@ -6,7 +6,7 @@ import { href } from '../../lib/paths.js';
 import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { secrets } from '../../texts/secrets.js';
-import { changesOf } from '../changes.js';
+import { changesOf, stillThere } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { button, errorText } from '../fields.js';
 import { drawUses, readUses } from '../operations/workloads.js';
@@ -133,7 +133,7 @@ async function markAsDone(secret, custom, known) {
   delete rest.rotation_due_version;
   delete rest.rotation_due_fields;
   const path = apiPath(secret, 'metadata');
-  const body = changesOf({ custom_metadata: custom }, { custom_metadata: rest }, (await read(path)).data);
+  const body = changesOf({ custom_metadata: custom }, { custom_metadata: rest }, (await stillThere(read(path))).data);
   if (Object.keys(body).length) await write(path, body);
   refresh();
 }

@@ -1,21 +1,21 @@
-// Asks where secrets and folders are to be copied or moved, and says what becomes of their history.
+// Asks where secrets and folders are to be copied or moved, and says what that will do.
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
-import { rights } from '../../lib/rights.js';
 import { go, place, refresh } from '../../lib/router.js';
-import { signal } from '../../lib/signals.js';
+import { effect, onEnd, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { tools } from '../../texts/secret-tools.js';
+import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
-import { inBatches } from '../batches.js';
 import { button, check, form } from '../fields.js';
 import { message } from '../states.js';
 import { runForEach } from './bulk-run.js';
-import { secretAt, secretNeeds } from './kv.js';
+import { secretAt } from './kv.js';
+import { areNotable, lossesOf, lossesView, obstaclesOf, obstaclesView } from './losses.js';
 import { pathField } from './path-field.js';
 import { secretTree } from './secret-tree.js';
-import { transfer } from './transfer.js';
+import { planTransfer, transfer } from './transfer.js';
 import { secretsIn } from './walk.js';
 
 const t = tools.transfer;
@@ -34,13 +34,6 @@ export function prefixes(paths, parent, typed) {
   return [typed === asFolder ? parent : paths[0], typed];
 }
 
-/** If only some are, the report names them. @param {string[]} targets */
-async function areAllForbidden(targets) {
-  const mayCreate = async (/** @type {string} */ path) => (await rights(secretNeeds(await secretAt(path)))).create;
-  if (!targets.length || (await mayCreate(targets[0]))) return false;
-  return !(await inBatches(targets.slice(1), mayCreate)).includes(true);
-}
-
 /** @param {string[]} paths of secrets and folders in one folder @param {boolean} isMove */
 export async function askToTransfer(paths, isMove) {
   const [first, walk] = await Promise.all([secretAt(paths[0]), secretsIn(paths)]);
@@ -56,6 +49,10 @@ export async function askToTransfer(paths, isMove) {
   /** @param {string} path @param {string} target */
   const isWithin = (path, target) => (path.endsWith('/') ? target.startsWith(path) : target === path);
 
+  const options = () => ({ isMove, withHistory: withHistory.peek() });
+  /** Why secrets have to stay, by their paths. */
+  const obstacles = signal(/** @type {Map<string, string>} */ (new Map()));
+
   /** @type {string | undefined} */
   const chosen = await openDialog(title, (close) => {
     const { element, typed, error, read } = pathField(isSingle ? t.path : t.folder, {
@@ -63,13 +60,30 @@ export async function askToTransfer(paths, isMove) {
       value: isSingle ? first.full : first.folder,
       hint: t.pathHint,
     });
+    const left = new AbortController();
+    onEnd(() => left.abort());
+    const isStuck = signal(false);
+    effect(() => {
+      void [typed.value, withHistory.value];
+      isStuck.value = false;
+    });
     const submit = async () => {
       const to = read();
       if (!to) return;
-      const targets = walk.found.map((path) => targetOf(path, to));
-      if (paths.some((path) => isWithin(path, targetOf(path, to)))) error.value = t.samePlace;
-      else if (await areAllForbidden(targets)) error.value = t.mayNotCreate(targets[0]);
-      else close(to);
+      if (paths.some((path) => isWithin(path, targetOf(path, to)))) return void (error.value = t.samePlace);
+      const wanted = options();
+      const check = (/** @type {string} */ path) => planTransfer(path, targetOf(path, to), wanted);
+      const stay = (obstacles.value = await obstaclesOf(walk.found, check, left.signal));
+      const going = walk.found.filter((path) => !stay.has(path));
+      isStuck.value = stay.size > 0 && going.length === 0;
+      if (isStuck.peek() || left.signal.aborted) return;
+      const losses = await lossesOf(isMove ? going : [], (path) => targetOf(path, to));
+      // The answers take time, and are only about what the form had.
+      if (left.signal.aborted || read() !== to || wanted.withHistory !== withHistory.peek()) return;
+      const text = h('div', { class: 'stack' }, obstaclesView(stay), lossesView(losses));
+      const action = stay.size ? t.others(label, going.length) : t.anyway;
+      const question = { title, text, action, isDangerous: isMove, isWide: true, isDoubt: true };
+      if ((stay.size === 0 && !areNotable(losses)) || (await confirm(question))) close(to);
     };
     const example = walk.found[0] ?? first.full;
     return form(
@@ -90,11 +104,12 @@ export async function askToTransfer(paths, isMove) {
       () => secretTree().mountOf(`${typed.value}/`)?.type === 'cubbyhole' && message('warning', t.cubbyhole),
       walk.denied.length > 0 && message('warning', tools.bulk.partly(walk.denied)),
       message('info', isMove ? t.moveHint : t.copyHint),
+      () => isStuck.value && h('div', { role: 'alert' }, obstaclesView(obstacles.value)),
     );
   });
   if (!chosen) return;
-  const options = { isMove, withHistory: withHistory.peek() };
-  const hasWorked = await runForEach(title, walk, (path) => transfer(path, targetOf(path, chosen), options));
+  const move = (/** @type {string} */ path) => transfer(path, targetOf(path, chosen), options());
+  const hasWorked = await runForEach(title, walk, move, obstacles.peek());
   if (!hasWorked || place.peek().path !== `secrets/${first.full}`) return refresh();
   await go(href(`secrets/${targetOf(first.full, chosen)}`), { replace: isMove });
 }

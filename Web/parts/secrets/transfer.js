@@ -1,36 +1,31 @@
 // Copies or moves one secret, like `coffer kv cp` and `coffer kv mv`. Nothing is overwritten, and an original is
 // removed only after its copy has been read back.
 
-import { read, remove, write } from '../../lib/api.js';
+import { remove, write } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
 import { rights } from '../../lib/rights.js';
 import { tools } from '../../texts/secret-tools.js';
 import { errorText } from '../fields.js';
-import { apiPath, dueMark, hasPassed, readMetadata, readSecret, secretAt, secretNeeds, writeSecret } from './kv.js';
-import { rotationStatus } from './secret-details.js';
+import { noteMove } from './favourites.js';
+import { apiPath, dueMark, findMetadata, isLive, readMetadata, readSecret, secretAt, secretNeeds, writeSecret } from './kv.js';
+import { effectiveSettings, engineSettings, NO_SETTINGS, rotationStatus } from './secret-details.js';
 
 /** @typedef {import('./kv.js').Secret} Secret */
 /** @typedef {import('./merge.js').Values} Values */
 /** @typedef {Record<string, boolean>} Rights */
-/**
- * @typedef {object} Original
- * @property {import('./kv.js').Content} current
- * @property {import('./kv.js').Metadata | null} metadata null without the history
- * @property {Values[]} versions the oldest first
- * @property {number[]} deleted versions that could still be undeleted
- * @property {Values | null} settings null if all have their defaults
- */
+/** @typedef {import('./kv.js').Metadata} Metadata */
+/** @typedef {{ isMove: boolean, withHistory: boolean }} Options */
 
 const t = tools.transfer;
 
 /**
+ * Finds out what a transfer would do. It changes nothing, and reads values only where the metadata is forbidden.
  * @param {string} from
  * @param {string} to
- * @param {{ isMove: boolean, withHistory: boolean }} options
- * @returns {Promise<import('./bulk-run.js').Success>}
- * @throws {Error} that says what was done, and why the rest was not
+ * @param {Options} options
+ * @throws {Error} that says why it is not possible
  */
-export async function transfer(from, to, { isMove, withHistory }) {
+export async function planTransfer(from, to, { isMove, withHistory }) {
   const [source, target] = await Promise.all([secretAt(from), secretAt(to)]);
   const [here, there] = await Promise.all([rights(secretNeeds(source)), rights(secretNeeds(target))]);
   const hasHistory = withHistory && source.isVersioned;
@@ -40,23 +35,69 @@ export async function transfer(from, to, { isMove, withHistory }) {
   if (!there.create) throw new Error(t.mayNotCreate(to));
   if (!there.read && (isMove || !target.isVersioned)) throw new Error(t.mayNotCheck(to));
 
-  const original = await readOriginal(source, hasHistory);
-  const { versions, settings, deleted, current } = original;
+  const metadata = here.metadata ? await findMetadata(source) : null;
+  const newest = metadata?.versions[0] ?? (source.isVersioned && !here.metadata ? await readSecret(source) : null);
+  // A copy of the older versions would make one of them current again.
+  if (source.isVersioned && !(newest && ('values' in newest ? newest.values : isLive(newest))))
+    throw new Error(t.noValue);
+  const history = hasHistory ? metadata : null;
+  const others = (history?.versions ?? []).slice(1).toReversed();
+  const older = others.filter(isLive).map(({ version }) => version);
+  const deleted = others.filter((one) => !isLive(one) && !one.isDestroyed).map(({ version }) => version);
+  const known = history?.custom.rotation_due_fields ? (await rotationStatus(source)).known_fields : undefined;
+  const settings = history && settingsOf(history, older.length + 1, known);
   if (isMove && deleted.length) throw new Error(t.deletedVersions(deleted));
-  if (!target.isVersioned && (versions.length > 1 || settings)) throw new Error(t.noHistoryThere);
-  if ((versions.length > 1 && !there.update) || (settings && !there.editMetadata))
-    throw new Error(t.mayNotWriteHistory);
+  if (!target.isVersioned && (older.length || settings)) throw new Error(t.noHistoryThere);
+  if ((older.length && !there.update) || (settings && !there.editMetadata)) throw new Error(t.mayNotWriteHistory);
   if (await exists(target, there)) throw new Error(t.exists(to));
+
+  const engine = target.isVersioned ? await engineSettings(target) : null;
+  // The secret's own settings apply from its second version on. An unknown engine may keep only one version.
+  const own = history && older.length ? history : { maxVersions: 0, deleteAfter: '0s', needsCas: false };
+  const limits = effectiveSettings(own, engine ?? { ...NO_SETTINGS, max_versions: 1 });
+  if (isMove && limits.seconds && !newest?.deleted) throw new Error(t.wouldExpire);
+  // A limit that was lowered removes versions only at the next write, so the original can have more.
+  const isCrowded = older.length >= limits.versions;
+  const isLimitNew = !own.maxVersions && source.mount.path !== target.mount.path;
+  if (isCrowded && engine && (isLimitNew || !there.editMetadata)) throw new Error(t.keepsFewer(limits.versions));
+  return { source, target, there, history, older, deleted, settings, needsRoom: isCrowded && there.editMetadata };
+}
+
+/**
+ * @param {string} from
+ * @param {string} to
+ * @param {Options} options
+ * @returns {Promise<import('./bulk-run.js').Success>}
+ * @throws {Error} that says what was done, and why the rest was not
+ */
+export async function transfer(from, to, options) {
+  const { isMove } = options;
+  const { source, target, there, history, older, deleted, settings, needsRoom } = await planTransfer(from, to, options);
+  const current = await readSecret(source);
+  if (!current.values) throw new Error(current.isDenied ? t.mayNotRead : t.noValue);
+  if (history && history.current !== current.version) throw new Error(t.changed);
+  const versions = [];
+  for (const version of older) {
+    const { values, isDenied } = await readSecret(source, { version });
+    if (!values) throw new Error(isDenied ? t.mayNotReadHistory : t.changed);
+    versions.push(values);
+  }
+  versions.push(current.values);
 
   let written = await writeSecret(target, versions[0], 0);
   try {
     // The settings limit the number of versions, so they come before the others.
-    if (settings) await write(apiPath(target, 'metadata'), settings);
+    const room = needsRoom && { max_versions: versions.length };
+    if (settings || room) await write(apiPath(target, 'metadata'), { ...settings, ...room });
     for (let cas = 1; cas < versions.length; cas += 1) written = await writeSecret(target, versions[cas], cas);
+    if (room) await write(apiPath(target, 'metadata'), { max_versions: history?.maxVersions });
     if (there.read) await verify(target, versions);
     const expires = Boolean(written.data?.deletion_time);
     if (isMove && expires && !current.deleted) throw new Error(t.expires);
-    if (isMove) await removeUnchanged(source, original);
+    if (isMove) {
+      await removeUnchanged(source, current, history);
+      noteMove(from, to);
+    }
     const warnings = [
       deleted.length > 0 && t.leftOut(deleted),
       expires ? t.expires : current.deleted && t.expiresNoMore,
@@ -68,30 +109,8 @@ export async function transfer(from, to, { isMove, withHistory }) {
   }
 }
 
-/** @param {Secret} source @param {boolean} hasHistory @returns {Promise<Original>} */
-async function readOriginal(source, hasHistory) {
-  const current = await readSecret(source);
-  // A copy of the older versions would make one of them current again.
-  if (!current.values) throw new Error(current.isDenied ? t.mayNotRead : t.noValue);
-  const metadata = hasHistory ? await readMetadata(source) : null;
-  /** @type {Original} */
-  const original = { current, metadata, versions: [current.values], deleted: [], settings: null };
-  for (const { version, deleted, isDestroyed } of metadata?.versions ?? []) {
-    if (version >= current.version || isDestroyed) continue;
-    if (hasPassed(deleted)) {
-      original.deleted.unshift(version);
-      continue;
-    }
-    const { values, isDenied } = await readSecret(source, { version });
-    if (!values) throw new Error(isDenied ? t.mayNotReadHistory : t.changed);
-    original.versions.unshift(values);
-  }
-  const known = metadata?.custom.rotation_due_fields ? (await rotationStatus(source)).known_fields : undefined;
-  return { ...original, settings: metadata && settingsOf(metadata, original.versions.length, known) };
-}
-
 /**
- * @param {import('./kv.js').Metadata} metadata
+ * @param {Metadata} metadata
  * @param {number} count of the versions of the copy
  * @param {string[]} [known] the fields that still keep the secret due
  */
@@ -109,7 +128,7 @@ function settingsOf({ settings, current, custom: all }, count, known) {
 
 /** Where the person may read nothing, check-and-set refuses the write. @param {Secret} target @param {Rights} can */
 async function exists(target, can) {
-  if (can.metadata) return (await read(apiPath(target, 'metadata'), { accept: [404] })).status !== 404;
+  if (can.metadata) return (await findMetadata(target)) !== null;
   return can.read && !(await readSecret(target)).isAbsent;
 }
 
@@ -119,8 +138,8 @@ async function verify(target, versions) {
   if (versions.length > 1 && !(await readSecret(target, { version: 1 })).values) throw new Error(t.fewerVersions);
 }
 
-/** @param {Secret} source @param {Original} original */
-async function removeUnchanged(source, { current, metadata }) {
+/** @param {Secret} source @param {import('./kv.js').Content} current @param {Metadata | null} metadata */
+async function removeUnchanged(source, current, metadata) {
   if (metadata && !isEqual(await readMetadata(source), metadata)) throw new Error(t.changed);
   if (!isEqual(await readSecret(source), current)) throw new Error(t.changed);
   await remove(apiPath(source, 'metadata'));

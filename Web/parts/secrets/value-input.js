@@ -23,8 +23,10 @@ const hasPadding = (text) => withoutUsualEnd(text) !== text.trim();
  */
 export function valueInput(first, changed, attributes) {
   const state = signal({ text: first, isInParts: false });
+  const hasLostReturns = signal(false);
   const replace = (/** @type {string} */ text) => {
     changed(text);
+    element.dataset.edited = '';
     state.value = { text, isInParts: false };
   };
 
@@ -40,6 +42,7 @@ export function valueInput(first, changed, attributes) {
     const insert = (/** @type {ClipboardEvent | DragEvent} */ event) => {
       const { value, selectionStart, selectionEnd } = input;
       const added = withLineFeeds(textOf(event));
+      hasLostReturns.value = added !== textOf(event);
       const next = value.slice(0, selectionStart) + added + value.slice(selectionEnd);
       // A full part still has room for a short addition.
       if (!isLong(added) && partsOf(next).length <= 2) return;
@@ -74,7 +77,7 @@ export function valueInput(first, changed, attributes) {
     ];
   };
 
-  return h('div', { class: 'stack tight' }, () => {
+  const content = () => {
     const { text, isInParts } = state.value;
     if (isInParts || !isLong(text)) return area(text);
     // Somebody who selects all and pastes must not replace one part without knowing it.
@@ -85,5 +88,12 @@ export function valueInput(first, changed, attributes) {
       button(t.edit, () => (state.value = { text, isInParts: true })),
       button(t.clear, () => replace('')),
     );
-  });
+  };
+  const element = h(
+    'div',
+    { class: 'stack tight' },
+    content,
+    () => hasLostReturns.value && h('span', { class: 'hint caution', role: 'status' }, t.pastedReturns),
+  );
+  return element;
 }

@@ -7,6 +7,7 @@ import { href } from '../../lib/paths.js';
 import { forgetRights } from '../../lib/rights.js';
 import { go, guardWith, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
+import { isHidden } from '../../parts/changes.js';
 import { copyButton } from '../../parts/clipboard.js';
 import { codeEditor } from '../../parts/code-editor.js';
 import { confirm } from '../../parts/confirm.js';
@@ -65,24 +66,20 @@ export function render({ place: { rest: name }, data: text, can }) {
   const save = async (/** @type {string} */ next) => {
     if (!(await confirmConsequences({ name, policy: next }))) return;
     await requireConsent([{ path: `sys/policies/acl/${name}`, body: { policy: next } }]);
-    const newest = await readPolicy(name);
+    // Null if it is deleted, and undefined if the person may no longer read it.
+    const newest = await readPolicy(name).catch((error) => (isHidden(error) ? undefined : Promise.reject(error)));
     const isContested = newest !== text && newest !== next;
-    const theirs = h(
-      'div',
-      { class: 'stack tight' },
-      h('p', null, newest === null ? t.deletedMeanwhile : t.changedMeanwhile),
-      newest !== null && h('pre', { class: 'code-block' }, newest),
-    );
+    const theirs = newest
+      ? h('div', { class: 'stack tight' }, h('p', null, t.changedMeanwhile), h('pre', { class: 'code-block' }, newest))
+      : h('p', null, newest === null ? t.deletedMeanwhile : t.hiddenMeanwhile);
     if (isContested && !(await confirm({ title: t.contested, text: theirs, action: t.replace })))
       throw new Error(secrets.edit.notSaved);
     // The question may have been open for a long time.
-    await (isContested ? replacePolicy(name, newest, next) : writePolicy(name, next));
+    await (isContested && newest !== undefined ? replacePolicy(name, newest, next) : writePolicy(name, next));
     guardWith(null);
     refresh();
-    toast(t.saved(name), async () => {
-      await replacePolicy(name, next, newest ?? text);
-      refresh();
-    });
+    const undo = newest ? () => replacePolicy(name, next, newest).then(refresh) : undefined;
+    toast(t.saved(name), undo);
   };
   // Made once, so that a look at the holders keeps what was typed.
   const rules = can.edit

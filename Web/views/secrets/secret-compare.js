@@ -31,11 +31,13 @@ export async function load({ rest, query }, signal) {
   const [before, after, newest] = await Promise.all(
     [from, to, ''].map((version) => readSecret(secret, { version, signal })),
   );
-  return { secret, before, after, newest, authors: await authorsOf(secret) };
+  // A version that is no longer kept does not tell its number.
+  const numbers = [before.version || Number(from), after.version || Number(to)];
+  return { secret, numbers, before, after, newest, authors: await authorsOf(secret) };
 }
 
 /** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
-export function render({ data: { secret, before, after, newest, authors }, can }) {
+export function render({ data: { secret, numbers, before, after, newest, authors }, can }) {
   const address = href(`secrets/${secret.full}`);
   const isComplete = before.values && after.values;
   return h(
@@ -48,7 +50,7 @@ export function render({ data: { secret, before, after, newest, authors }, can }
         'div',
         { class: 'titles' },
         pathTitle(secret.full),
-        h('div', { class: 'muted' }, t.versions(before.version, after.version, authors)),
+        h('div', { class: 'muted' }, t.versions(numbers[0], numbers[1], authors)),
       ),
       h(
         'div',

@@ -124,6 +124,7 @@ export function editor({ secret, content, can, cancel, done, check, start }) {
         await check?.();
         const values = read();
         if (!isChanged() && content.values) return cancel();
+        if (!isChanged() && (content.isDenied || content.version)) throw new Error(t.noFields);
         await saveSecret(secret, content, values, can);
         guardWith(null);
         await secretTree().refresh(secret.full);

@@ -7,7 +7,7 @@ import { signal } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { isMoreThanName, textOf } from '../../parts/secrets/env-paste.js';
 import { errorBox, field } from '../../parts/fields.js';
-import { isPlainPath, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
+import { isPlainPath, secretAt, secretNeeds, withoutPadding } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
 import { secrets } from '../../texts/secrets.js';
 import { editor } from './secret-edit.js';
@@ -28,7 +28,7 @@ export function render({ place: { rest }, can }) {
   /** @type {import('../../parts/secrets/kv.js').Secret} */
   const secret = /** @type {any} */ ({});
   const rename = async (/** @type {string} */ text) => {
-    name.value = text.replace(/^\/+|\/+$/g, '');
+    name.value = withoutPadding(text).replace(/^\/+|\/+$/g, '');
     Object.assign(secret, await secretAt(rest + name.value));
   };
   void rename('');
@@ -52,7 +52,7 @@ export function render({ place: { rest }, can }) {
     editor({
       secret,
       content,
-      can: { ...can, read: false },
+      can,
       cancel: () => go(href(`secrets/${rest}`)),
       check: async () => {
         if (!name.peek()) throw new Error(t.noSecretName);

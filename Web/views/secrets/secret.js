@@ -98,7 +98,7 @@ export function render({ data: { secret, content, newest }, can }) {
       linkButton(content.values ? t.edit : t.write, edit, { kind: 'primary', icon: icon('edit') }),
     content.values && can.wrap && button(t.share, () => void attempt(share), { icon: icon('link') }),
     !content.isAbsent && pinButton(secret.full),
-    menu({ name: t.more, items: async () => (await actions()).more(secret, content, can) }),
+    menu({ name: t.more, items: async () => (await actions()).more(secret, content, can, isOld) }),
   );
   const panels = lazily(async () => {
     const { secretPanels } = await import('../../parts/secrets/secret-panels.js');

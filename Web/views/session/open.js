@@ -5,6 +5,7 @@ import { h } from '../../lib/dom.js';
 import { fragment } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { form } from '../../parts/fields.js';
+import { valuesOfWrapped } from '../../parts/secrets/wrapped.js';
 import { failure, message } from '../../parts/states.js';
 import { time } from '../../parts/time.js';
 import { valueRow } from '../../parts/value-row.js';
@@ -29,9 +30,8 @@ export function render({ data }) {
   const isUsed = signal(!data?.creation_time);
   const unwrap = async () => {
     try {
-      const answer = await write('sys/wrapping/unwrap', {}, { token: fragment() });
-      // A wrapped read of a versioned secret has the values one level deeper.
-      values.value = answer.data?.data && answer.data.metadata ? answer.data.data : answer.data;
+      const answer = await write('sys/wrapping/unwrap', {}, { token: fragment(), isSecret: true });
+      values.value = valuesOfWrapped(data.creation_path, answer);
     } catch (error) {
       if (!(error instanceof ApiError) || error.status !== 400) throw error;
       isUsed.value = true;

@@ -207,6 +207,12 @@ class Person(webdriver.Browser):
         return self.run("""const element = document.activeElement;
           return element.getAttribute('aria-label') ?? element.labels?.[0]?.innerText ?? element.textContent""")
 
+    @property
+    def dialog(self):
+        """The text of the uppermost dialog. Empty without one."""
+        self.await_quiet()
+        return self.run("return instruments.topLayer().innerText ?? ''")
+
     def request_id(self):
         """That of the refusal which the page shows."""
         return self.wait("no request ID", lambda: re.search(r"Request ([0-9a-f-]{36})", self.text))[1]

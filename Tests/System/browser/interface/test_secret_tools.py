@@ -62,10 +62,12 @@ def test_moves_a_folder_with_its_history_and_loses_nothing(site, person):
     site.root.write("secret/data/billing/production/known", data={"key": "old", "port": "2"})
     person.log_in(to="/ui/secrets/secret/billing/")
     press(person, "Actions for production/", "Move or rename")
-    for path, answer in (("sys/x", "Begin the path with"), ("secret/live", "2 done, 2 not done")):
+    for path, answer in (("sys/x", "Begin the path with"), ("secret/live", "Not possible for 2 secrets")):
         person.fill("New path", path)
         person.confirm("Move")
         person.await_text(answer)
+    person.confirm("Move the other 2")
+    person.await_text("2 done, 2 not done")
     assert "secret/live/smtp already exists" in person.text and "Deleted versions would be lost (1)" in person.text
     assert names_in(site, "billing/production") == ["smtp", "stripe"]
     assert site.root.read("secret/data/live/smtp")["data"] == {"key": "theirs"}
@@ -87,7 +89,8 @@ def test_keeps_the_original_if_the_other_engine_would_lose_something(site, perso
         person.fill("New path", path)
         person.confirm("Move")
         person.await_text(reason)
-        person.confirm("Close")
+        person.confirm("Cancel")
+        assert site.root.answer("GET", path + "metadata/database").status == 404
     values = site.root.read("secret/data/billing/production/database")["data"]
     press(person, "More actions", "Move or rename", "Include versions and metadata")
     person.await_text("are deleted permanently")

@@ -200,12 +200,14 @@ def test_a_login_at_keycloak_continues_an_edit(site, person, tmp_path):
     type_password()
     lose_session_in_edit(site, person, "auth/oidc/oidc/callback")
 
-    # Keycloak's own session ends too, so it asks for the password again. The test opens the second tab, to prepare it.
+    # Keycloak's own session ends too, so it asks for the password again.
     keycloak.administer("realms/home/users/ada/logout", {"all": True})
-    person.run("window.open = address => { window.asked = address }")
+    # The second tab stops at another page, where it can be told about the certificate.
+    person.run("const real = open; open = (to, ...rest) => { window.asked = to; real('/v1/sys/health', ...rest) }")
     person.press("Continue to the provider")
     asked = person.wait("no provider", lambda: person.run("return window.asked"))
-    person.open_tab("/v1/sys/health")
+    (second,) = person.wait("no second tab", lambda: set(person.windows()) - {editor})
+    person.switch(second)
     accept_certificate()
     person.open(asked)
     type_password()

@@ -359,6 +359,12 @@ export const guides = {
     /** @param {string} user */
     created: (user) => `PostgreSQL has created ${user}`,
     dropped: 'the user is dropped',
+    tested:
+      'Coffer can create and drop users. The test has not logged in as one, and has not read a table: try that with ' +
+      'the command of the next step.',
+    /** @param {string} name */
+    sharedUser: (name) =>
+      `The connection ${name} logs in as this user, and a new password would lock it out. Choose another user.`,
     open: 'Get credentials',
     command: {
       name: 'Command',

@@ -76,6 +76,8 @@ export const identity = {
     deleteGroupHint: 'Its members lose the policies of the group at once.',
     /** @param {string} name */
     deleted: (name) => `Deleted ${name}`,
+    /** @param {string} name */
+    gone: (name) => `Somebody has deleted ${name} in the meantime.`,
   },
 
   aliases: {
@@ -120,6 +122,7 @@ export const identity = {
     force: (name) => `If both have a key for the same MFA method, keep that of ${name}`,
     /** @param {string} source @param {string} target */
     warning: (source, target) => `${source} is deleted, and its tokens get the access of ${target}. There is no undo.`,
+    one: 'one of the entities',
     outdated: 'One of the entities has changed meanwhile. Nothing was merged.',
     reload: 'Show the newest',
     /** @param {string} source @param {string} target */

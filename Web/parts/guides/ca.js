@@ -210,7 +210,7 @@ export const ca = {
     mount: (answers) => engine(answers.mount, INTERMEDIATE_TTL),
     needs: () => [],
     find: async (answers) => ((await hasIssuer(answers.mount)) ? t.connected(answers.mount) : null),
-    questions: (ask) => [
+    questions: async (ask) => () => [
       ask.text('organisation'),
       ask.text('address', { rule: 'url' }),
       more(

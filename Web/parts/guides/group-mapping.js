@@ -3,6 +3,7 @@
 import { create, remove, write } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
 import { guides } from '../../texts/guides.js';
+import { readExisting } from '../identity/existing.js';
 import { differences, mountAt, noting, stored } from './items.js';
 import { existing } from './plan.js';
 
@@ -80,9 +81,10 @@ export function externalGroup(mount, alias, policies) {
 export function admission(path, claim, values) {
   /** @type {string[]} */
   let added = [];
+  let isOwn = false;
   /** A write without the two types would reset them. @param {(bound: string[]) => string[]} edit */
   const edited = async (edit) => {
-    const { role_type, bound_claims_type, bound_claims } = (await stored(path)) ?? {};
+    const { role_type, bound_claims_type, bound_claims } = await readExisting(path);
     return {
       role_type,
       bound_claims_type,
@@ -108,7 +110,11 @@ export function admission(path, claim, values) {
       return bound.length ? { state: 'extend' } : existing([t.unbound(claim)]);
     },
     change: async () => ({ path, body: (await stored(path)) && (await edited(extend)) }),
-    create: async () => write(path, await edited(extend)),
-    undo: async () => write(path, await edited((bound) => bound.filter((one) => !added.includes(one)))),
+    create: async () => noting(write(path, await edited(extend)), () => (isOwn = true)),
+    async undo() {
+      if (isOwn && (await stored(path)))
+        await write(path, await edited((bound) => bound.filter((one) => !added.includes(one))));
+      isOwn = false;
+    },
   };
 }

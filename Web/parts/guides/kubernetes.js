@@ -65,7 +65,10 @@ const connection = {
     const found = written.has(configOf(answers)) ? null : await stored(configOf(answers));
     return found && guides.connected(answers.mount, found.kubernetes_host);
   },
-  questions: (ask) => [ask.choice('where'), () => (ask.answer('where').value === 'inside' ? inside : outside)(ask)],
+  questions: async (ask) => () => [
+    ask.choice('where'),
+    () => (ask.answer('where').value === 'inside' ? inside : outside)(ask),
+  ],
   items: (answers) => [configuration(answers)],
   probe: {
     table: 'auth',

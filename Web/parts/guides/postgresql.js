@@ -1,9 +1,13 @@
 // The guide to dynamic credentials for PostgreSQL.
 
-import { namespaceVariable, quoted, read, remove, write } from '../../lib/api.js';
+import { list, namespaceVariable, quoted, read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { may, readIfAllowed } from '../../lib/rights.js';
 import { guides } from '../../texts/guides.js';
+import { inBatches } from '../batches.js';
+import { readExisting } from '../identity/existing.js';
+import { forgetMounts, mounts } from '../mounts/mounts.js';
 import { CHARACTERS, randomPassword } from '../secrets/password.js';
 import { HOUR, differences, mount, noting, policy, record, stored } from './items.js';
 import { existing } from './plan.js';
@@ -96,7 +100,10 @@ function allowedRole(answers) {
     const found = await stored(path);
     return found ? (found.allowed_roles ?? []) : undefined;
   };
-  const extended = async () => ({ allowed_roles: [...((await allowed()) ?? []), answers.application] });
+  const extended = async () => ({
+    allowed_roles: [...((await readExisting(path)).allowed_roles ?? []), answers.application],
+  });
+  let isOwn = false;
   return {
     kind: t.allowed,
     name: nameOf(answers),
@@ -109,29 +116,57 @@ function allowedRole(answers) {
       return { state: roles.includes(answers.application) || roles.includes('*') ? 'present' : 'extend' };
     },
     change: async () => ({ path, body: (await allowed()) ? await extended() : null }),
-    create: async () => write(path, await extended()),
-    undo: async () => write(path, { allowed_roles: (await allowed())?.filter((name) => name !== answers.application) }),
+    create: async () => noting(write(path, await extended()), () => (isOwn = true)),
+    async undo() {
+      const roles = isOwn ? await allowed() : undefined;
+      if (roles?.includes(answers.application))
+        await write(path, { allowed_roles: roles.filter((name) => name !== answers.application) });
+      isOwn = false;
+    },
   };
 }
 
 /** @param {Answers} answers */
 const privileges = (answers) => snippet(t.group(answers.database), createGroup(answers), { file: 'privileges.sql' });
 
-/** @type {import('./wizard.js').Connection} */
-const connection = {
-  title: t.second,
-  mount: (answers) => mount('secret', answers.mount, { type: 'database' }),
-  needs: (answers) => [[configOf(answers), 'read']],
-  async find(answers) {
-    const found = await stored(configOf(answers));
-    if (found && found.plugin_name !== PLUGIN) throw new Error(t.otherPlugin(nameOf(answers)));
-    return found && t.connected(nameOf(answers), found.connection_details.connection_url);
-  },
-  questions: (ask) => [
+/** @typedef {{ name: string, user: string, host: string }} Login */
+
+/** Where and as whom the visible connections to PostgreSQL log in. @returns {Promise<Login[]>} */
+async function loginsInUse() {
+  const inMount = async (/** @type {{ path: string }} */ { path }) => {
+    const names = (await may(`${path}config/`, false, 'list')) ? await list(`${path}config`, { quiet: true }) : [];
+    const found = await inBatches(names, (name) => readIfAllowed(`${path}config/${name}`));
+    return names.flatMap((name, index) => {
+      const { username: user, connection_url: url = '' } = found[index]?.connection_details ?? {};
+      const host = /^postgres(?:ql)?:\/\/(?:[^@]*@)?([^/?]+)/.exec(url)?.[1];
+      return host ? { name: path + name, user, host } : [];
+    });
+  };
+  forgetMounts();
+  return (await Promise.all((await mounts()).filter(({ type }) => type === 'database').map(inMount))).flat();
+}
+
+/** Without a host, it may be any server. @param {Login[]} logins @param {Answers} answers */
+function sharing(logins, { user, host }) {
+  const serverAt = (/** @type {string} */ address) => address.toLowerCase().replace(/:5432$/, '');
+  return logins.find((login) => login.user === user && (!host || serverAt(login.host) === serverAt(host)));
+}
+
+/** A rotation changes the password for all connections of a user. @param {import('./questions.js').Questions} ask */
+async function connectionQuestions(ask) {
+  const logins = await loginsInUse();
+  const own = `coffer_${nameOf(ask.answers)}`.slice(0, 60);
+  for (let number = 1; sharing(logins, ask.answers); number += 1)
+    ask.answer('user').value = number > 1 ? `${own}_${number}` : own;
+  const objection = () => {
+    const other = ask.answers.rotation === 'rotate' && sharing(logins, ask.answers);
+    return other ? t.sharedUser(other.name) : '';
+  };
+  return () => [
     pair(ask.text('host', { rule: 'host' }), ask.choice('tls')),
     () => ask.answer('tls').value === 'verify-full' && ask.text('authority', { rule: 'certificate', isOptional: true }),
     pair(
-      ask.text('user', { rule: 'identifier' }),
+      ask.text('user', { rule: 'identifier', objection }),
       ask.text('password', { isSecret: true, suggestion: randomPassword(32, Object.values(CHARACTERS)) }),
     ),
     ask.choice('rotation'),
@@ -144,7 +179,20 @@ const connection = {
         privileges({ ...ask.answers, user }),
       ];
     },
-  ],
+  ];
+}
+
+/** @type {import('./wizard.js').Connection} */
+const connection = {
+  title: t.second,
+  mount: (answers) => mount('secret', answers.mount, { type: 'database' }),
+  needs: (answers) => [[configOf(answers), 'read']],
+  async find(answers) {
+    const found = await stored(configOf(answers));
+    if (found && found.plugin_name !== PLUGIN) throw new Error(t.otherPlugin(nameOf(answers)));
+    return found && t.connected(nameOf(answers), found.connection_details.connection_url);
+  },
+  questions: connectionQuestions,
   items: connectionItems,
   probe: {
     table: 'secret',
@@ -194,6 +242,7 @@ export const postgresql = {
       ['sys/leases/revoke', 'update'],
     ],
     introduction: () => h('p', null, t.test),
+    success: t.tested,
     async *run(answers) {
       const { data, body } = await read(credentialsOf(answers));
       yield finding(t.credentials, t.created(data.username));

@@ -1,11 +1,12 @@
 // Tries a connection in a mount of its own, so that a wrong answer leaves nothing behind.
 
 import { ApiError, remove, write } from '../../lib/api.js';
+import { may } from '../../lib/rights.js';
 import { guides as t } from '../../texts/guides.js';
 import { capitalised, errorText } from '../fields.js';
 import { FieldError } from '../forms/values.js';
 import { warn } from '../toast.js';
-import { noting } from './items.js';
+import { noting, stored } from './items.js';
 import { lacking } from './plan.js';
 
 /** @typedef {import('./questions.js').Answers} Answers */
@@ -17,9 +18,35 @@ import { lacking } from './plan.js';
  * @property {Record<string, string>} questions by the field or the finding that the server objects to
  */
 
+/** Names the trial of this tab, and outlasts a reload. */
+const STORED = 'coffer.trial';
+/** Longer than any trial, whose requests have a time limit. */
+const ABANDONED = 900_000;
+
+/** A tab that is reloaded or closed during a trial cannot remove its mount. */
+export async function removeAbandonedTrials() {
+  const own = sessionStorage.getItem(STORED);
+  const tables = await stored('sys/internal/ui/mounts');
+  for (const [table, folder] of [
+    ['auth', 'sys/auth'],
+    ['secret', 'sys/mounts'],
+  ]) {
+    for (const [path, { description }] of Object.entries(tables[table] ?? {})) {
+      const [, mount, begun] = /^(.+-trial-(\d+))\/$/.exec(path) ?? [];
+      if (!mount || description !== t.probe.description) continue;
+      const api = `${folder}/${mount}`;
+      if ((api === own || Date.now() - Number(begun) > ABANDONED) && (await may(api, table === 'auth', 'delete')))
+        await removeTrial(api, mount);
+    }
+  }
+}
+
+/** @param {string} api @param {string} mount */
+const removeTrial = (api, mount) => remove(api, { quiet: true }).catch(() => warn(t.probe.leftOver(mount)));
+
 /** @param {Probe} probe @param {Answers} answers @throws {FieldError} */
 export async function tryConnection({ table, type, configuration, questions }, answers) {
-  const mount = `${answers.mount}-trial-${crypto.getRandomValues(new Uint32Array(1))[0]}`;
+  const mount = `${answers.mount}-trial-${Date.now()}`;
   const [api, item] = [`sys/${table === 'auth' ? 'auth' : 'mounts'}/${mount}`, configuration({ ...answers, mount })];
   const check = table === 'auth' && `auth/${mount}/config/check`;
   /** @type {import('./plan.js').Need[]} */
@@ -27,6 +54,7 @@ export async function tryConnection({ table, type, configuration, questions }, a
   if (check) needs.push([api, 'sudo'], [check, 'update']);
   if ((await lacking(needs)).length) return warn(t.probe.forbidden);
   let isMounted = false;
+  sessionStorage.setItem(STORED, api);
   try {
     await noting(write(api, { type, description: t.probe.description }), () => (isMounted = true));
     const change = check && (await item.change?.());
@@ -41,6 +69,6 @@ export async function tryConnection({ table, type, configuration, questions }, a
       ? new FieldError(questions[error.field], errorText(error))
       : error;
   } finally {
-    if (isMounted) await remove(api).catch(() => warn(t.probe.leftOver(mount)));
+    if (isMounted) await removeTrial(api, mount);
   }
 }

@@ -14,7 +14,11 @@ export const groupOf = ({ application, access }) => `${application}_${access}`;
 export const createManager = (user, password) =>
   `CREATE ROLE ${identifier(user)} LOGIN CREATEROLE PASSWORD ${literal(password)};`;
 
-/** One transaction, so that an existing role of the same name gains nothing. @param {Answers} answers */
+/**
+ * One statement, so that nothing is granted in another database or to an existing role of the same name, whatever
+ * `psql` does after an error.
+ * @param {Answers} answers
+ */
 export function createGroup(answers) {
   const [group, schema] = [identifier(groupOf(answers)), identifier(answers.schema)];
   const grants =
@@ -24,15 +28,18 @@ export function createGroup(answers) {
           ['USAGE', 'SEQUENCES'],
         ]
       : [['SELECT', 'TABLES']];
-  return [
-    'BEGIN;',
+  const database = literal(answers.database);
+  const statements = [
+    `IF current_database() <> ${database} THEN`,
+    `  RAISE 'Run this in the database %, not in %', ${database}, current_database();`,
+    'END IF;',
     `CREATE ROLE ${group};`,
     `GRANT CONNECT ON DATABASE ${identifier(answers.database)} TO ${group};`,
     `GRANT USAGE ON SCHEMA ${schema} TO ${group};`,
     ...grants.map(([privileges, objects]) => `GRANT ${privileges} ON ALL ${objects} IN SCHEMA ${schema} TO ${group};`),
     `GRANT ${group} TO ${identifier(answers.user)} WITH ADMIN OPTION;`,
-    'COMMIT;',
-  ].join('\n');
+  ];
+  return ['DO $$ BEGIN', ...statements.map((line) => `  ${line}`), 'END $$;'].join('\n');
 }
 
 /** @param {Answers} answers */

@@ -73,7 +73,7 @@ const connection = {
     if (found && !found.oidc_client_id) throw new Error(t.noClient(answers.mount));
     return found && guides.connected(answers.mount, found.oidc_discovery_url);
   },
-  questions: (ask) => [
+  questions: async (ask) => () => [
     snippet({ name: t.redirects, about: t.register[ask.answers.provider] }, redirectURIs(ask.answers).join('\n')),
     ask.text('issuer', { rule: 'url' }),
     pair(ask.text('client'), ask.text('clientSecret', { isSecret: true })),

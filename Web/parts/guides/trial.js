@@ -44,16 +44,17 @@ export async function* trialLogin({ client_token: token, policies, mfa_requireme
  * A failure removes what the guide has created, and the next attempt creates it again.
  * @param {Child} introduction
  * @param {{ test: () => Findings, run: import('./run.js').Run, back: Node, next: () => unknown,
- *   startsAtOnce?: boolean }} options
+ *   startsAtOnce?: boolean, success?: string }} options
  */
-export function trial(introduction, { test, run, back, next, startsAtOnce }) {
+export function trial(introduction, { test, run, back, next, startsAtOnce, success = t.verdicts.good }) {
+  const verdicts = { ...t.verdicts, good: success };
   const removal = signal('');
   const findings = signal(/** @type {Finding[]} */ ([]));
   const verdict = signal(/** @type {'good' | 'warning' | 'error' | null} */ (null));
   const status = h(
     'div',
     { role: 'status' },
-    () => verdict.value && message(verdict.value, t.verdicts[verdict.value], ' ', removal.value),
+    () => verdict.value && message(verdict.value, verdicts[verdict.value], ' ', removal.value),
   );
   const submit = async () => {
     verdict.value = null;

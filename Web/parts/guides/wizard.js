@@ -27,7 +27,7 @@ import { trial } from './trial.js';
  * @property {(answers: Answers) => Item} mount
  * @property {(answers: Answers) => Need[]} needs
  * @property {(answers: Answers, written: import('./plan.js').Written) => Promise<string | null>} find describes it
- * @property {(ask: Questions) => Child} questions
+ * @property {(ask: Questions) => Promise<() => Child>} questions loads what they need
  * @property {(answers: Answers) => Item[]} items
  * @property {import('./probe.js').Probe} [probe]
  */
@@ -40,8 +40,8 @@ import { trial } from './trial.js';
  * @property {(answers: Answers) => Item[]} items
  * @property {(answers: Answers) => Promise<Child>} [preparation] what the other system needs before the test
  * @property {{ needs: (answers: Answers) => Need[], introduction: (ask: Questions) => Child,
- *   run: (answers: Answers) => import('./trial.js').Findings, startsAtOnce?: boolean }} test Only one that needs
- *   nothing from the person starts at once.
+ *   run: (answers: Answers) => import('./trial.js').Findings, startsAtOnce?: boolean, success?: string }} test Only one
+ *   that needs nothing from the person starts at once. One that cannot try everything says in `success` what it has.
  * @property {(answers: Answers) => Promise<Child>} usage
  */
 /** @typedef {{ title: string, open: () => Promise<() => Child>, isUnsaved?: boolean }} Step `open` loads its data. */
@@ -87,7 +87,9 @@ export function wizard(guide) {
       if (missing) throw new Error(missing);
       const { state } = await mount(answers).inspect(written);
       connected = state === 'missing' ? null : await find(answers, written);
-      return () => (connected ? asking(message('info', connected), back()) : asking(questions(ask), back(), probe));
+      if (connected) return () => asking(message('info', connected), back());
+      const fields = await questions(ask);
+      return () => asking(fields(), back(), probe);
     },
   });
   const openReview = async () => {
@@ -118,6 +120,7 @@ export function wizard(guide) {
         back: change(),
         next,
         startsAtOnce: test.startsAtOnce,
+        success: test.success,
       });
   };
   const openUsage = async () => {

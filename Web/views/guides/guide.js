@@ -3,6 +3,7 @@
 import { ca } from '../../parts/guides/ca.js';
 import { kubernetes } from '../../parts/guides/kubernetes.js';
 import { postgresql } from '../../parts/guides/postgresql.js';
+import { removeAbandonedTrials } from '../../parts/guides/probe.js';
 import { secret } from '../../parts/guides/secret.js';
 import { sso } from '../../parts/guides/sso.js';
 import { wizard } from '../../parts/guides/wizard.js';
@@ -27,6 +28,8 @@ export function title(place) {
 export function render({ place }) {
   const guide = guideAt(place);
   if (!guide) return absent.render();
+  // The next visit tries again.
+  removeAbandonedTrials().catch(() => {});
   return page(
     { title: title(place), about: t[guide.id].about, above: [[t.title, 'setup/guides']], isNarrow: true },
     wizard(guide),

@@ -1,10 +1,14 @@
 """Each guide with a wrong input at each step. Whatever fails, the server is afterwards as it was."""
 
+import os
+import socket
+import subprocess
+
 import pytest
 
 from harness.issuer import Issuer
 
-from .test_guides import POD_ADDRESS, answer, pass_test, paste, prepare_cluster
+from .test_guides import POD_ADDRESS, USERS_ONLY, answer, connect_postgresql, pass_test, paste, prepare_cluster
 
 REMOVED = "Everything that the guide had created is removed again"
 ERROR_AT_FOCUS = "return document.activeElement.closest('.field')?.querySelector('.problem')?.innerText ?? ''"
@@ -118,9 +122,67 @@ def test_postgresql(site, person, is_unchanged, postgresql):
     person.await_text(REMOVED)
     assert is_unchanged() and postgresql.query("SELECT 1", "coffer", "first") == ["1"]
     postgresql.query(privileges)
-    pass_test(person)
+    pass_test(person, verdict=USERS_ONLY)
     with pytest.raises(RuntimeError, match="password authentication failed"):
         postgresql.query("SELECT 1", "coffer", "first")
+
+
+def paste_into_psql(postgresql, database, text):
+    """Its errors. After one, psql goes on, and with this setting so does a transaction."""
+    command = [os.path.join(postgresql.bin, "psql"), "-Xq", "-v", "ON_ERROR_ROLLBACK=on"]
+    url = f"postgresql://root:rootpw@127.0.0.1:{postgresql.port}/{database}"
+    return subprocess.run([*command, url], input=text, capture_output=True, text=True, check=True).stderr
+
+
+def test_a_second_database_gets_its_own_user_and_grants(site, person, postgresql):
+    postgresql.query("CREATE DATABASE billing")
+    postgresql.query("CREATE TABLE invoices AS SELECT 7 AS id", dbname="billing")
+    person.log_in(to="/ui/setup/guides")
+    connect_postgresql(person, postgresql)
+    person.press("Done")
+    person.press("Connect PostgreSQL")
+    answer(person, {"Application": "ledger", "Database": "billing"})
+    person.choose("TLS", "No encryption")
+    snippets = [person.value(f"SQL for the {name}") for name in ("user", "privileges")]
+    errors = paste_into_psql(postgresql, "postgres", "\n".join(snippets))
+    assert "Run this in the database billing, not in postgres" in errors and errors.count("ERROR") == 1
+    assert postgresql.query("SELECT rolname FROM pg_roles WHERE rolname LIKE 'ledger%'") == []
+
+    answer(person, {"Host and port": f"127.0.0.1:{postgresql.port}", "Coffer’s user": "coffer"})
+    is_refused_at(person, "Coffer’s user", "database/postgres logs in as this user")
+    answer(person, {"Coffer’s user": "coffer_billing"})
+    person.press("Create")
+    person.press("Run the test")
+    person.await_text('role "ledger_reader" does not exist')
+    assert paste_into_psql(postgresql, "billing", person.value("SQL for the privileges")) == ""
+    pass_test(person, verdict=USERS_ONLY)
+    for role, database, table, row in (("ledger", "billing", "invoices", "7"), ("shop", "postgres", "orders", "42")):
+        login = site.root.read(f"database/creds/{role}")
+        assert postgresql.query(f"SELECT id FROM {table}", login["username"], login["password"], dbname=database) == [
+            row
+        ]
+
+
+def test_a_reload_during_the_check_of_a_provider_leaves_no_mount(site, person, is_unchanged):
+    description = "A guide tries a connection here. You can disable it."
+    person.log_in(to="/ui/setup/guides/sso")
+    answer(person, {"Group of administrators": "owners"})
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.settimeout(60)
+        issuer = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        answer(person, {"Issuer URL": issuer, "Client ID": "coffer", "Client secret": "s3cret"})
+        with silent.accept()[0]:
+            assert not is_unchanged()
+            # An unloading page can sometimes send a last request.
+            with person.cut_off("sys/auth/*"):
+                person.go("/v1/sys/health")
+    site.root.write("sys/auth/oidc-trial-1", type="oidc", description=description)
+    running = f"oidc-trial-{person.run('return Date.now()')}"
+    site.root.write(f"sys/auth/{running}", type="oidc", description=description)
+    site.root.write("sys/auth/own-trial-2", type="oidc")
+    person.go("/ui/setup/guides/sso")
+    person.element("Continue")
+    assert set(site.root.read("sys/auth")) == {"token/", f"{running}/", "own-trial-2/"}
 
 
 def test_certificate_authority(site, person, is_unchanged):

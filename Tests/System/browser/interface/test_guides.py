@@ -14,6 +14,7 @@ from harness.webdriver import ELEMENT
 from .terminal import run_pasted
 
 POD_ADDRESS = "http://coffer.coffer.svc:8200"
+USERS_ONLY = "The test has not logged in as one, and has not read a table"
 
 
 def begin(person, guide):
@@ -33,10 +34,10 @@ def answer(person, fields):
     person.press("Continue")
 
 
-def pass_test(person, starts_at_once=False):
+def pass_test(person, starts_at_once=False, verdict="Everything works"):
     if not starts_at_once:
         person.press("Run the test")
-    person.await_text("Everything works")
+    person.await_text(verdict)
     person.press("Continue")
 
 
@@ -104,7 +105,7 @@ def connect_postgresql(person, database):
     person.press("Create")
     database.query(person.value("SQL for the privileges"))
     assert password not in person.run("return JSON.stringify(sessionStorage)")
-    pass_test(person)
+    pass_test(person, verdict=USERS_ONLY)
     assert not database.users()
     with pytest.raises(RuntimeError, match="password authentication failed"):
         database.query("SELECT 1", "coffer", password)
@@ -291,7 +292,7 @@ def test_adds_a_second_application_to_a_database(site, person, postgresql):
     person.press("Continue")
     person.press("Create")
     postgresql.query(person.value("SQL for the privileges"))
-    pass_test(person)
+    pass_test(person, verdict=USERS_ONLY)
     application = site.root.login("auth/token/create", policies=["back-office-database"])
     assert run_pasted(application, person.value("Command") + " -c 'DELETE FROM orders'") == "DELETE 1\n"
     assert set(site.root.read("database/config/postgres")["allowed_roles"]) == {"shop", "back-office"}

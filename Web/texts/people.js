@@ -23,6 +23,11 @@ export const people = {
     ownEntry:
       'You cannot change your own entry: the default policy lets you only read it, and its rule is more specific than ' +
       'your others. Join a group, or ask another administrator. Nothing was changed.',
+    unsettled:
+      'The server has stopped answering, so it is unknown whether the change is complete. Nothing was undone. Try ' +
+      'again when the server is back.',
+    /** @param {string} path */
+    stays: (path) => `${path} was created for this, and stays for the next attempt.`,
     /** @param {string} reason */
     undone: (reason) => `${reason} The steps before were undone.`,
     /** @param {string} reason */
@@ -52,6 +57,10 @@ export const people = {
     needsEnrolment: (name) => `${name} is added, but needs a second factor to log in. Enrol them under “MFA”.`,
     /** @param {string} reason */
     cannotLogIn: (reason) => `The colleague is added, but a trial login failed: ${reason}`,
+    /** @param {string} name */
+    unsettled: (name) =>
+      `The server has stopped answering, so ${name} may be added in part. If the list has ${name} when the server is ` +
+      'back, delete that entry and its user before you try again.',
     /** @param {string} reason @param {string} name */
     leftOver: (reason, name) => `${reason} The unfinished entry for ${name} remains. Delete it before you try again.`,
   },

@@ -1,6 +1,5 @@
 // Deletes a role. Its tokens would outlast it, so the question offers to revoke them.
 
-import { remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { applications } from '../../texts/applications.js';
 import { forms } from '../../texts/forms.js';
@@ -8,6 +7,7 @@ import { confirm } from '../confirm.js';
 import { check } from '../fields.js';
 import { confirmOwned } from '../ownership/owners.js';
 import { bullets } from '../page.js';
+import { settledRemoval } from '../people/steps.js';
 import { resultDialog } from '../people/task-dialog.js';
 import { message } from '../states.js';
 import { toast, warn } from '../toast.js';
@@ -36,7 +36,7 @@ export async function deleteRole(role) {
   if (!(await confirmOwned([{ path: role.path, body: null }]))) return false;
   // The role tells which older tokens are its own. It goes before them, or programs would log in again.
   const found = await askSources(role);
-  (await remove(role.path)).warnings.forEach(warn);
+  (await settledRemoval(role.path)).forEach(warn);
   toast(forms.deleted(role.name));
   if (!found.live_tokens) return true;
   const change = revokes ? { revocation: await revokeTokens(role, found) } : { removed: {} };

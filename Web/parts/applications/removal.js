@@ -1,17 +1,18 @@
 // "Remove access" and "Revoke its tokens" for an application. No policy is edited.
 
-import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
 import { applications } from '../../texts/applications.js';
 import { people } from '../../texts/people.js';
 import { check } from '../fields.js';
 import { loaded } from '../forms/loaded.js';
+import { readExisting } from '../identity/existing.js';
 import { bullets } from '../page.js';
-import { allOrNothing, applyEdit, previewEdits, requireLasting } from '../people/edits.js';
+import { applyEdit, previewEdits, requireLasting } from '../people/edits.js';
 import { sourceList, sourceText } from '../people/remove-access.js';
 import { confirmRemoval } from '../people/remove-policies.js';
 import { endAll } from '../people/sources.js';
+import { allOrNothing } from '../people/steps.js';
 import { resultDialog, taskDialog } from '../people/task-dialog.js';
 import { consequences } from '../policies/consequences.js';
 import { message } from '../states.js';
@@ -39,7 +40,7 @@ export async function revokeRoleTokens(role) {
 
 /** @param {Role} role @param {import('../people/sources.js').Scope} [scope] @returns {Promise<unknown>} */
 export async function removeRoleAccess(role, scope = {}) {
-  const [answer, { data: fields }] = await Promise.all([askSources(role, scope), read(role.path, { quiet: true })]);
+  const [answer, fields] = await Promise.all([askSources(role, scope), readExisting(role.path, role.name)]);
   const isNarrow = Boolean(scope.path || scope.policies);
   // Without the server's list, the role's own policies can still be taken away.
   const grants = answer.grants ?? [{ kind: 'role', policies: fields.token_policies ?? [] }];

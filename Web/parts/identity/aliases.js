@@ -1,6 +1,5 @@
 // The names by which auth methods know an entity or an external group.
 
-import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
@@ -13,12 +12,13 @@ import { message } from '../states.js';
 import { table } from '../table.js';
 import { pickedFrom } from './directory.js';
 import { changed, discard, edit } from './editing.js';
+import { readExisting, requireExisting } from './existing.js';
 import { aliasText, entities, methodOf, nameOf } from './identity.js';
 import { sectionWith, withTile } from './lists.js';
 import { rowActions } from './row-actions.js';
 
 /** @typedef {import('./identity.js').Alias} Alias */
-/** @typedef {{ kind: 'entity' | 'group', id: string, aliases: Alias[] }} Owner */
+/** @typedef {{ kind: 'entity' | 'group', id: string, name: string, aliases: Alias[] }} Owner */
 /** @typedef {import('./directory.js').Directory} Directory */
 
 const t = identity.aliases;
@@ -65,7 +65,7 @@ export function aliasSection(owner, directory, canAdd) {
 }
 
 /** @param {Owner} owner @param {Directory} directory */
-async function add({ kind, id, aliases }, { mounts }) {
+async function add({ kind, id, name, aliases }, { mounts }) {
   const offered = mounts?.filter((mount) =>
     kind === 'group'
       ? !WITHOUT_GROUPS.includes(mount.type)
@@ -79,14 +79,18 @@ async function add({ kind, id, aliases }, { mounts }) {
     omit: ['id', 'canonical_id'],
     preset: { canonical_id: id },
     fields: { name: t[kind].name, mount_accessor: pickedFrom(offered, t[kind].methodHelp) },
-    check: (changes) => (kind === 'group' ? hasNoAlias(id) : isFree(changes.mount_accessor, changes.name)),
+    async check(changes) {
+      if (kind === 'group') return hasNoAlias(id, name);
+      await requireExisting(`identity/entity/id/${id}`, name);
+      return isFree(changes.mount_accessor, changes.name);
+    },
   });
   if (result) await changed(t.added);
 }
 
-/** The server would replace it. @param {string} id */
-async function hasNoAlias(id) {
-  if ((await read(`identity/group/id/${id}`)).data.alias.id) throw new Error(texts.changedMeanwhile(t.title));
+/** The server would replace it. @param {string} id @param {string} name */
+async function hasNoAlias(id, name) {
+  if ((await readExisting(`identity/group/id/${id}`, name)).alias.id) throw new Error(texts.changedMeanwhile(t.title));
   return true;
 }
 

@@ -6,6 +6,7 @@ import { may, readIfAllowed } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { plainType } from '../mounts/mounts.js';
 import { foreignName, linkIfReadable } from '../policies/holders.js';
+import { requireExisting } from './existing.js';
 import { choicesOf, isProgram, listWithInfo, nameOf, sortedByName } from './identity.js';
 
 /** @typedef {import('./identity.js').Entity} Entity */
@@ -72,10 +73,16 @@ export const everybody = ({ entities, newcomers }) => entities && sortedByName([
 /** Those who can be members of a group here. @param {Directory} directory */
 export const possibleMembers = ({ entities, above }) => entities && [...entities, ...above];
 
-/** Gives a user the entity that the first login would create. @param {Entity} someone @returns {Promise<Entity>} */
+/**
+ * Gives a user the entity that the first login would create. That of a deleted user would go to the next of this name.
+ * @param {Entity} someone
+ * @returns {Promise<Entity>}
+ */
 export async function withEntity(someone) {
   const [alias] = someone.aliases ?? [];
-  if (someone.id || !alias) return someone;
+  if (!someone.isAbove)
+    await requireExisting(someone.id ? `identity/entity/id/${someone.id}` : userPath(alias), nameOf(someone));
+  if (someone.id) return someone;
   const { name, mount_accessor } = alias;
   const known = await write('identity/lookup/entity', { alias_name: name, alias_mount_accessor: mount_accessor });
   const id = known.data?.id ?? (await write('identity/entity-alias', { name, mount_accessor })).data.canonical_id;

@@ -1,10 +1,12 @@
 // Creates, changes and deletes entities and groups.
 
 import { remove } from '../../lib/api.js';
+import { isEqual } from '../../lib/json.js';
 import { href } from '../../lib/paths.js';
 import { forgetRights } from '../../lib/rights.js';
 import { go, refresh } from '../../lib/router.js';
 import { identity } from '../../texts/identity.js';
+import { changesOf } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { formDialog } from '../forms/form-dialog.js';
 import { savedText } from '../forms/object-form.js';
@@ -13,12 +15,14 @@ import { confirmOwned } from '../ownership/owners.js';
 import { confirmConsequences } from '../policies/consequences.js';
 import { toast } from '../toast.js';
 import { pickedFrom, possibleMembers } from './directory.js';
+import { readExisting, requireExisting } from './existing.js';
 import { listWithInfo, nameOf } from './identity.js';
 
 /** @typedef {import('./directory.js').Directory} Directory */
 /** @typedef {Parameters<typeof formDialog>[1]} FormOptions */
 
 const t = identity.people;
+const LISTS = ['policies', 'member_entity_ids', 'member_group_ids'];
 
 /** A change of identities can change the person's own rights. @param {string} news @param {string} [next] a page */
 export async function changed(news, next, navigation = { replace: false }) {
@@ -29,6 +33,8 @@ export async function changed(news, next, navigation = { replace: false }) {
 
 /** @param {string} name @param {FormOptions} options @param {string} [about] */
 export async function edit(name, options, about) {
+  // The form would offer to create it.
+  await requireExisting(options.path, name);
   const result = await formDialog(t.editTitle(name), options, about);
   if (result) await changed(savedText(result.answer, name));
 }
@@ -51,6 +57,25 @@ export const unusedName = (path, field, message) => async (changes) => {
   if ((await listWithInfo(path)).some(({ name }) => name.toLowerCase() === wanted))
     throw new FieldError(field, message);
   return true;
+};
+
+/**
+ * A form merges its lists with what others have saved since it was opened. So this asks about the merged ones, and
+ * asks again if they change during the question.
+ * @template {Record<string, any>} T
+ * @param {T} shown the lists when the form opens
+ * @param {() => Promise<T>} readLists
+ * @param {(changes: Record<string, any>, newest: T) => Promise<boolean>} ask
+ * @returns {NonNullable<FormOptions['check']>}
+ */
+export const checkOfMerged = (shown, readLists, ask) => async (changes) => {
+  const typed = Object.fromEntries(Object.keys(shown).map((name) => [name, changes[name] ?? shown[name]]));
+  for (let newest = await readLists(); ;) {
+    if (!(await ask({ ...changes, ...changesOf(shown, typed, newest) }, newest))) return false;
+    const asked = newest;
+    newest = await readLists();
+    if (isEqual(newest, asked)) return true;
+  }
 };
 
 /** @type {Partial<FormOptions>} */
@@ -83,7 +108,7 @@ export const editEntity = (entity) => edit(nameOf(entity), { ...ENTITY, path: `i
 /** @param {{ id?: string, type: string }} group @param {Directory} directory @returns {Partial<FormOptions>} */
 const groupForm = ({ id, type }, directory) => ({
   design: 'group',
-  usual: ['name', 'policies', 'member_entity_ids', 'member_group_ids'],
+  usual: ['name', ...LISTS],
   required: ['name'],
   omit: ['id', 'type', ...(type === 'external' ? ['member_entity_ids', 'member_group_ids'] : [])],
   fields: {
@@ -112,9 +137,12 @@ export async function newGroup(type, directory) {
 }
 
 /** @param {import('./identity.js').WholeGroup} group @param {Directory} directory */
-export const editGroup = (group, directory) =>
-  edit(group.name, {
-    ...groupForm(group, directory),
-    path: `identity/group/id/${group.id}`,
-    check: (changes) => confirmGroup(group.id, changes),
-  });
+export async function editGroup(group, directory) {
+  const path = `identity/group/id/${group.id}`;
+  const readLists = async () => {
+    const stored = await readExisting(path, group.name);
+    return Object.fromEntries(LISTS.map((name) => [name, stored[name] ?? []]));
+  };
+  const check = checkOfMerged(await readLists(), readLists, (changes) => confirmGroup(group.id, changes));
+  await edit(group.name, { ...groupForm(group, directory), path, check });
+}

@@ -6,7 +6,6 @@ import { icon } from '../../lib/icons.js';
 import { may } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { identity } from '../../texts/identity.js';
-import { changesOf } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { formDialog } from '../forms/form-dialog.js';
 import { loaded } from '../forms/loaded.js';
@@ -15,7 +14,7 @@ import { badges } from '../page.js';
 import { filteredTable } from '../policies/holders.js';
 import { message } from '../states.js';
 import { everybody, loadDirectory, pickedFrom, resolved } from './directory.js';
-import { changed, discard, edit } from './editing.js';
+import { changed, checkOfMerged, discard, edit } from './editing.js';
 import { loadEnrolments } from './enrolment.js';
 import { listWithInfo, nameOf } from './identity.js';
 import { withTile } from './lists.js';
@@ -115,18 +114,19 @@ export async function newEnforcement(names) {
 }
 
 /** @param {string} name @returns {Promise<Rule>} */
-const storedRule = async (name) => ({
-  ...EMPTY,
-  ...(await listWithInfo(ENFORCEMENTS)).find((one) => one.name === name),
-});
+async function storedRule(name) {
+  const found = (await listWithInfo(ENFORCEMENTS)).find((one) => one.name === name);
+  if (!found) throw new Error(identity.people.gone(name));
+  return { ...EMPTY, ...found };
+}
 
 /** @param {string} name @param {Names} names */
 async function editEnforcement(name, names) {
-  const shown = await storedRule(name);
-  const check = async (/** @type {Partial<Rule>} */ changes) => {
-    const newest = await storedRule(name);
-    return confirmLockout({ ...newest, ...changesOf(shown, { ...shown, ...changes }, newest) });
-  };
+  const check = checkOfMerged(
+    await storedRule(name),
+    () => storedRule(name),
+    (changes, newest) => confirmLockout({ ...newest, ...changes }),
+  );
   await edit(name, { ...formWith(names), path: `${ENFORCEMENTS}/${name}`, check }, t.about);
 }
 

@@ -1,6 +1,6 @@
 // Merges a duplicate into an entity, after showing what moves and what is lost.
 
-import { read, write } from '../../lib/api.js';
+import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { isEqual } from '../../lib/json.js';
 import { signal } from '../../lib/signals.js';
@@ -12,6 +12,7 @@ import { loaded } from '../forms/loaded.js';
 import { badges, facts } from '../page.js';
 import { message } from '../states.js';
 import { changed } from './editing.js';
+import { readExisting } from './existing.js';
 import { aliasText, choicesOf, isProgram, methodOf, nameOf } from './identity.js';
 import { groupBadges } from './lists.js';
 
@@ -21,7 +22,7 @@ import { groupBadges } from './lists.js';
 const t = identity.merge;
 
 /** @param {string[]} ids @returns {Promise<WholeEntity[]>} */
-const readAll = (ids) => Promise.all(ids.map(async (id) => (await read(`identity/entity/id/${id}`)).data));
+const readAll = (ids) => Promise.all(ids.map((id) => readExisting(`identity/entity/id/${id}`, t.one)));
 
 /** @param {WholeEntity} target @param {Directory} directory */
 export const mergeInto = (target, directory) =>

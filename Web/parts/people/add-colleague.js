@@ -1,13 +1,13 @@
 // Creates a user with a password, and the entity that carries the name and the groups.
 
-import { create, read, remove, write } from '../../lib/api.js';
+import { create, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { people } from '../../texts/people.js';
 import { checkboxes, radios } from '../choices.js';
 import { button, errorText, field } from '../fields.js';
-import { mount, mountAt } from '../guides/items.js';
+import { mount, mountAt, stored } from '../guides/items.js';
 import { loadDirectory, personAt } from '../identity/directory.js';
 import { choicesOf, nameOf } from '../identity/identity.js';
 import { copyable } from '../identity/lists.js';
@@ -18,6 +18,7 @@ import { valueRow } from '../value-row.js';
 import { applyEdit, membersOf, requireLasting, requireRights } from './edits.js';
 import { allowedBy, giveAccess } from './give-access.js';
 import { joinableGroups } from './groups.js';
+import { settled, settledRemoval, Unsettled } from './steps.js';
 import { taskDialog } from './task-dialog.js';
 
 /** @typedef {{ name: string, method: string, password: string, groupIds: string[] }} Colleague */
@@ -116,22 +117,23 @@ async function enrol(colleague) {
   const login = mount('auth', method, { type: 'userpass', config: { listing_visibility: 'unauth' } });
   if ((await login.inspect(new Map())).state === 'missing') await login.create(new Map());
   const taken = new Error(t.taken(name));
-  const { id } = (await create('identity/entity', { name }, { taken })).data;
+  const unsettled = (/** @type {unknown} */ error) =>
+    Promise.reject(error instanceof Unsettled ? new Error(t.unsettled(name)) : error);
+  const { id } = await settled(
+    create('identity/entity', { name }, { taken }).then(({ data }) => data),
+    () => stored(`identity/entity/name/${name}`).then((entity) => entity?.aliases.length === 0 && entity),
+  ).catch(unsettled);
   try {
-    await create(
-      'identity/entity-alias',
-      {
-        name,
-        canonical_id: id,
-        mount_accessor: (await mountAt('auth', method))?.accessor,
-      },
-      { taken },
-    );
+    const alias = { name, canonical_id: id, mount_accessor: (await mountAt('auth', method))?.accessor };
+    await create('identity/entity-alias', alias, { taken });
     for (const group of groupIds) await applyEdit({ ...membersOf(group), add: [id] });
-    await create(user.path, user.body, { taken });
+    await settled(create(user.path, user.body, { taken }), () => stored(user.path));
   } catch (error) {
+    if (error instanceof Unsettled) return unsettled(error);
     // The alias and the memberships go with it.
-    await remove(`identity/entity/id/${id}`).catch(() => Promise.reject(new Error(t.leftOver(errorText(error), name))));
+    await settledRemoval(`identity/entity/id/${id}`).catch(() =>
+      Promise.reject(new Error(t.leftOver(errorText(error), name))),
+    );
     throw error;
   }
   return id;

@@ -1,10 +1,10 @@
 // Makes somebody an administrator of the page's namespace.
 
-import { create, remove } from '../../lib/api.js';
+import { create } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { people } from '../../texts/people.js';
-import { ADMINISTRATOR, ADMINISTRATORS, administratorPolicy, stored } from '../guides/items.js';
+import { ADMINISTRATOR, ADMINISTRATORS, administratorPolicy, differences, stored } from '../guides/items.js';
 import { everybody, loadDirectory, withEntity } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { copyable } from '../identity/lists.js';
@@ -12,8 +12,9 @@ import { confirmSurprises } from '../policies/consequences.js';
 import { holdersPath, readReview } from '../policies/review.js';
 import { message } from '../states.js';
 import { addColleague } from './add-colleague.js';
-import { allOrNothing, applyEdit, membersOf, previewEdits, requireLasting, requireRights } from './edits.js';
+import { applyEdit, membersOf, previewEdits, requireLasting, requireRights } from './edits.js';
 import { personPicker } from './recipients.js';
+import { allOrNothing, creation } from './steps.js';
 import { resultDialog, taskDialog } from './task-dialog.js';
 
 const t = people.appoint;
@@ -101,7 +102,13 @@ async function admit({ id, isAbove }) {
   if (!isAbove && !(await confirmSurprises(await previewEdits(id, edits, creations), 'give'))) return null;
   const isUndone = await requireLasting(edits, creations);
   await allOrNothing([
-    ...creations.map((one) => () => create(one.path, one.body ?? {}).then(() => () => remove(one.path))),
+    ...creations.map(({ path, body: fields }) =>
+      creation(
+        path,
+        () => create(path, fields ?? {}),
+        (found) => differences(fields ?? {}, found).length === 0,
+      ),
+    ),
     ...edits.map((edit) => () => applyEdit(edit)),
   ]);
   return isUndone;

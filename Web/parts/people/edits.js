@@ -5,16 +5,16 @@ import { asText, isEqual } from '../../lib/json.js';
 import { may } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
-import { errorText } from '../fields.js';
 import { subjectAt } from '../forms/subject.js';
 import { updateOf } from '../forms/update.js';
 import { bodyOf, isEmpty } from '../forms/values.js';
+import { readExisting } from '../identity/existing.js';
 import { requireConsent } from '../ownership/owners.js';
 import { changesOf, previewOf } from '../policies/consequences.js';
+import { settled, Unsettled } from './steps.js';
 
 /** @typedef {{ path: string, field: string, add?: any[], remove?: string[], forFiles?: Pick<Write, 'needs' | 'inApplication'> }} Edit */
 /** @typedef {import('../ownership/owners.js').Write} Write */
-/** @typedef {() => Promise<() => Promise<unknown>>} Step It returns what undoes it. */
 
 const t = people.edits;
 
@@ -26,7 +26,7 @@ export const policiesOf = (entityId) => ({ path: `identity/entity/id/${entityId}
 
 /** A write to a user or a role resets some fields that it omits. @param {string} path */
 async function storedAt(path) {
-  if (!path.startsWith('auth/')) return { data: (await read(path, { quiet: true })).data, resent: {} };
+  if (!path.startsWith('auth/')) return { data: await readExisting(path), resent: {} };
   const subject = await subjectAt(path, false);
   if (subject.state !== 'stored') throw new Error(subject.state === 'unread' ? t.needs(path) : t.deleted(path));
   const { data, fields } = subject;
@@ -52,18 +52,22 @@ async function sideEffects(path, before) {
   return Object.keys({ ...before, ...after }).filter((name) => !/^(token_)?policies$/.test(name) && !isSame(name));
 }
 
-/** Reads the list just before, because a dialog may have been open for long. @param {Edit} edit @returns {ReturnType<Step>} */
+/**
+ * Reads the list just before, because a dialog may have been open for long.
+ * @param {Edit} edit
+ * @returns {ReturnType<import('./steps.js').Step>}
+ */
 export async function applyEdit(edit) {
-  const { body, stored } = await writeFor(edit);
-  await write(edit.path, body);
+  const stored = await save(edit);
   /** @type {string[]} */
   const before = stored[edit.field] ?? [];
   const add = before.filter((name) => edit.remove?.includes(name.toLowerCase()));
   const inverse = { ...edit, add, remove: edit.add?.filter((name) => !before.includes(name)) };
-  const changed = await sideEffects(edit.path, stored);
-  if (changed.length === 0) return () => applyEdit(inverse);
+  const unsettled = (/** @type {unknown} */ error) => Promise.reject(new Unsettled(error));
+  const changed = await sideEffects(edit.path, stored).catch(unsettled);
+  if (changed.length === 0) return async () => void (await applyEdit(inverse));
   // The other fields stay as they are, because somebody else may have changed them.
-  await write(edit.path, (await writeFor(inverse)).body);
+  await save(inverse).catch(unsettled);
   throw new Error(
     t.sideEffects(
       edit.path,
@@ -72,16 +76,18 @@ export async function applyEdit(edit) {
   );
 }
 
-/** Makes all steps, or none. @param {Step[]} steps */
-export async function allOrNothing(steps) {
-  const undoing = [];
-  try {
-    for (const step of steps) undoing.unshift(await step());
-  } catch (error) {
-    if (undoing.length === 0) throw error;
-    for (const undo of undoing) await undo().catch(() => Promise.reject(new Error(t.halfDone(errorText(error)))));
-    throw new Error(t.undone(errorText(error)), { cause: error });
-  }
+/** @param {Edit} edit @returns {Promise<Record<string, any>>} the object as it was */
+async function save(edit) {
+  const { path, field, add = [], remove = [] } = edit;
+  const { body, stored } = await writeFor(edit);
+  const isMade = async () => {
+    const object = (await read(path, { quiet: true, accept: [404] })).data;
+    const has = (/** @type {string} */ name) =>
+      object[field]?.some((/** @type {string} */ one) => one.toLowerCase() === name.toLowerCase());
+    return object && add.every(has) && !remove.some(has);
+  };
+  await settled(write(path, body), isMade);
+  return stored;
 }
 
 /** @param {Edit} edit */

@@ -1,6 +1,6 @@
 // Gives a person, a group or an application access to secrets, or existing policies. No stored policy is edited.
 
-import { read, remove } from '../../lib/api.js';
+import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal, untracked } from '../../lib/signals.js';
 import { applications } from '../../texts/applications.js';
@@ -24,18 +24,11 @@ import { ruleList } from '../policies/rules.js';
 import { pathField } from '../secrets/path-field.js';
 import { secretTree } from '../secrets/secret-tree.js';
 import { message } from '../states.js';
-import {
-  allOrNothing,
-  applyEdit,
-  membersOf,
-  policiesOf,
-  previewEdits,
-  requireLasting,
-  requireRights,
-} from './edits.js';
+import { applyEdit, membersOf, policiesOf, previewEdits, requireLasting, requireRights } from './edits.js';
 import { joinableGroups } from './groups.js';
 import { personRecipient, recipientPicker } from './recipients.js';
 import { isAbsent, policyFor, policyText, rulesAt, targetOf, typedForm } from './secret-policy.js';
+import { allOrNothing, creation } from './steps.js';
 import { taskDialog } from './task-dialog.js';
 
 /** @typedef {import('../identity/identity.js').Entity} Entity */
@@ -170,13 +163,17 @@ async function giveSecrets(recipient, target, level) {
       recipient.before && h('p', null, t.olderTokens),
     ];
   const { name, policy, isNew } = await policyFor(target, level, plan?.policy ?? wanted);
-  const creation = { path: `sys/policies/acl/${name}`, body: { policy } };
+  const needed = { path: `sys/policies/acl/${name}`, body: { policy } };
   const inApplication = level === 'read' && target.key ? applicationLines(target) : undefined;
-  const edit = { ...list, add: [name], forFiles: { needs: [creation], inApplication } };
-  await requireRights([edit], isNew ? [creation.path] : []);
+  const edit = { ...list, add: [name], forFiles: { needs: [needed], inApplication } };
+  await requireRights([edit], isNew ? [needed.path] : []);
   if (!(await confirmSurprises(plan, 'give'))) return;
-  const isUndone = await (entityId ? requireLasting([], isNew ? [creation] : []) : requireLasting([edit]));
-  const create = () => replacePolicy(name, null, policy).then(() => () => remove(creation.path));
+  const isUndone = await (entityId ? requireLasting([], isNew ? [needed] : []) : requireLasting([edit]));
+  const create = creation(
+    needed.path,
+    () => replacePolicy(name, null, policy),
+    (stored) => stored.policy.trim() === policy.trim(),
+  );
   await allOrNothing([...(isNew ? [create] : []), () => applyEdit(edit)]);
   const result = await ask();
   return () => [
@@ -185,7 +182,7 @@ async function giveSecrets(recipient, target, level) {
     recipient.after?.('give'),
     h('p', { class: 'muted' }, t.through(name)),
     !!plan?.repeated?.length && h('div', { class: 'muted' }, t.repeated, ruleList(plan.repeated)),
-    !isUndone && recipient.kind === 'application' && linesForFiles(list.path, [creation]),
+    !isUndone && recipient.kind === 'application' && linesForFiles(list.path, [needed]),
   ];
 }
 

@@ -1,6 +1,5 @@
 // Who can be given access: a person, a group, or an application, which is a role.
 
-import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { isEqual } from '../../lib/json.js';
 import { signal } from '../../lib/signals.js';
@@ -12,6 +11,7 @@ import { radios } from '../choices.js';
 import { field, select } from '../fields.js';
 import { loaded } from '../forms/loaded.js';
 import { everybody, withEntity } from '../identity/directory.js';
+import { readExisting, requireExisting } from '../identity/existing.js';
 import { choicesOf, isProgram, nameOf } from '../identity/identity.js';
 import { policiesOf } from './edits.js';
 
@@ -44,13 +44,17 @@ export const personRecipient = (someone) => ({
 export const groupRecipient = ({ id, name }) => ({
   kind: 'group',
   name: t.theGroup(name),
-  prepare: async () => ({ list: { path: `identity/group/id/${id}`, field: 'policies' }, entityId: '' }),
+  async prepare() {
+    const path = `identity/group/id/${id}`;
+    await requireExisting(path, t.theGroup(name));
+    return { list: { path, field: 'policies' }, entityId: '' };
+  },
   after: (change) => h('p', null, t.members[change]),
 });
 
 /** Access is given only to those whom the dialog has shown. @param {Role} role @returns {Recipient} */
 export function roleRecipient(role) {
-  const readRole = async () => (await read(role.path, { quiet: true })).data;
+  const readRole = () => readExisting(role.path, role.name);
   let fields = /** @type {Record<string, any>} */ ({});
   /** Null until they are shown. */
   let admission = /** @type {import('../../lib/json.js').Json} */ (null);

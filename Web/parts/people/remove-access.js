@@ -9,8 +9,9 @@ import { nameOf } from '../identity/identity.js';
 import { bullets } from '../page.js';
 import { confirmSurprises } from '../policies/consequences.js';
 import { message } from '../states.js';
-import { allOrNothing, applyEdit, previewEdits, requireLasting } from './edits.js';
+import { applyEdit, previewEdits, requireLasting } from './edits.js';
 import { endAll, sourcesOf } from './sources.js';
+import { allOrNothing } from './steps.js';
 import { resultDialog, taskDialog } from './task-dialog.js';
 
 /** @typedef {import('./sources.js').Source} Source */

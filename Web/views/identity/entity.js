@@ -80,7 +80,7 @@ export function render({ data, can }) {
     h(
       'div',
       { class: 'stack wide' },
-      aliasSection({ kind: 'entity', id, aliases }, directory, can.addAlias),
+      aliasSection({ kind: 'entity', id, name: nameOf(entity), aliases }, directory, can.addAlias),
       can.map &&
         section(
           map.ofPerson,

@@ -62,7 +62,11 @@ export function render({ data: { group, directory }, can }) {
       ],
     },
     type === 'external' &&
-      aliasSection({ kind: 'group', id, aliases: alias.id === undefined ? [] : [alias] }, directory, can.addAlias),
+      aliasSection(
+        { kind: 'group', id, name, aliases: alias.id === undefined ? [] : [alias] },
+        directory,
+        can.addAlias,
+      ),
     detailsOf(group, [
       [t.policies, policyBadges(group.policies ?? [])],
       [t.parents, groupBadges(group.parent_group_ids, directory)],

@@ -45,6 +45,7 @@ export const map = {
   workload: 'Workload',
   policy: 'Policy',
   directly: 'Directly',
+  inherited: 'Through a subgroup',
   groupHere: 'A group of this namespace',
   everything: 'Everything else',
   effects: /** @type {Record<string, (actions: string[]) => string>} */ ({

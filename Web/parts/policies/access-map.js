@@ -135,17 +135,21 @@ function drawing(paths, columns) {
       return follow(edge, own);
     });
     const frame = { viewBox: `0 0 10 ${height * ROW}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' };
-    return h('div', { class: 'edges' }, svg('svg', frame, ...edges));
+    return h('div', { class: 'edges', style: `grid-column: ${2 * column}` }, svg('svg', frame, ...edges));
   };
   return h(
     'div',
-    { class: 'card access-map only-wide' },
+    // A stop takes two rows, so that a column can begin at half a stop.
+    { class: 'card access-map only-wide', style: `--rows: ${2 * height}` },
     t.columns.map((title, column) => [column > 0 && h('span'), h('span', { class: 'small muted' }, title)]),
     columns.map((stops, column) => [
       column > 0 && drawEdges(column),
       h(
         'ul',
-        { 'aria-label': t.columns[column] },
+        {
+          'aria-label': t.columns[column],
+          style: `grid-area: ${2 + height - stops.length} / ${2 * column + 1} / span ${2 * stops.length}`,
+        },
         stops.map((stop) => h('li', null, drawStop(stop, column))),
       ),
     ]),

@@ -44,9 +44,11 @@ function kindOf({ kind, workload }) {
 /** @param {Holder} holder @returns {Stop} */
 const stopOf = (holder) => ({
   name: holder.person ?? holder.name ?? holderName(holder),
-  about: [holder.workload ? t.workload : (t.kinds[holder.kind] ?? t.kinds.role), holder.mount]
-    .filter(Boolean)
-    .join(' in '),
+  about: holder.inherited
+    ? t.inherited
+    : [holder.workload ? t.workload : (t.kinds[holder.kind] ?? t.kinds.role), holder.mount]
+        .filter(Boolean)
+        .join(' in '),
   kind: kindOf(holder),
   address: addressOf(holder),
   look: holder.kind === 'access_role' ? 'approval' : undefined,

@@ -17,6 +17,7 @@ import { table } from '../table.js';
  * @typedef {object} Holder One that the person's policies hide has only its kind.
  * @property {Kind} kind
  * @property {boolean} [hidden]
+ * @property {boolean} [inherited] of a group among the sources: the entity is only in one of its subgroups
  * @property {boolean} [represented] by the row of its entity
  * @property {string} [name]
  * @property {string} [person] what people call an entity
@@ -164,7 +165,12 @@ export function sourceList({ sources, more_sources: more, direct, namespace }, i
         : [
             `${kindOf(source)} `,
             nameOf({ namespace, ...source }),
-            h('span', { class: 'muted' }, placeOf(source), inherited.includes(source.id ?? '') && t.nested),
+            h(
+              'span',
+              { class: 'muted' },
+              placeOf(source),
+              (source.inherited || inherited.includes(source.id ?? '')) && t.nested,
+            ),
           ],
     ),
     // Tokens come last, so everything after the first one is a token, too.

@@ -85,3 +85,33 @@ def test_an_orphan_token_is_drawn_with_few_requests(root, person):
     person.follow("/ui/access/map?path=secret/wiki/db")
     assert paths(person) == {"token-backup > Directly > p0 > secret/wiki/db: read"}
     assert len(api_calls(person)) - before <= 5, api_calls(person)[before:]
+
+
+def test_names_a_parent_group_as_such_and_shows_long_names_in_full(site, person):
+    root = site.root
+    root.write("secret/data/db", data={"password": "s3cret"})
+    names = [f"read-secret-billing-production-payments-{end}" for end in ("database", "mail")]
+    for name in names:
+        root.write(f"sys/policies/acl/{name}", policy='path "secret/data/db" { capabilities = ["read"] }')
+    ann, bob = (root.write("identity/entity", name=name)["id"] for name in ("ann", "bob"))
+    inner = root.write("identity/group", name="inner", member_entity_ids=[ann])["id"]
+    outer = root.write(
+        "identity/group", name="outer", policies=names, member_entity_ids=[bob], member_group_ids=[inner]
+    )
+    assert root.read(f"identity/entity/id/{ann}")["inherited_group_ids"] == [outer["id"]]
+    root.write("sys/auth/approle", type="approle")
+    root.write("auth/approle/role/job", token_policies=names)
+
+    person.log_in(to="/ui/access/applications/approle/job")
+    person.await_text(names[0])
+    cut = """return [...document.querySelectorAll('.stop.of-policy')].map(stop => [stop.querySelector('b').innerText,
+      [stop, ...stop.children].some(one => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight)])"""
+    assert sorted(person.run(cut)) == [[name, False] for name in names]
+
+    person.follow("/ui/secrets/secret/db")
+    person.act("click", "Access", "[role=tab]")
+    person.element("Remove access: ann")
+    rows = """return Object.fromEntries([...document.querySelectorAll('tbody tr:has(.sources)')]
+      .map(row => [row.cells[0].innerText.trim(), row.querySelector('.sources').innerText]))"""
+    sources = person.run(rows)
+    assert (sources["ann"], sources["bob"]) == ("Group outer, through a subgroup", "Group outer")

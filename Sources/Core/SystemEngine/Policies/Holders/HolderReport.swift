@@ -108,17 +108,25 @@ final class HolderReport {
   }
 
   /// The fields `sources` and `more_sources`. Tokens come last, because there can be thousands.
-  func sources(_ holders: [PolicyHolder]) -> JSONObject {
+  /// - Parameter inherited: the IDs of the groups that count only through a subgroup.
+  func sources(_ holders: [PolicyHolder], inherited: [String] = []) -> JSONObject {
+    func describe(_ source: PolicyHolder) -> JSONValue {
+      var fields = description(of: source)
+      if source.kind == .group, inherited.contains(source.id) { fields["inherited"] = true }
+      return .object(fields)
+    }
     let all = (holders.filter { $0.kind != .token } + holders.filter { $0.kind == .token }).distinct
     return [
-      "sources": .array(all.prefix(Self.maxSources).map { .object(description(of: $0)) }),
+      "sources": .array(all.prefix(Self.maxSources).map(describe)),
       "more_sources": .int(all.reduce(max(0, all.count - Self.maxSources)) { $0 + $1.omittedTokens }),
     ]
   }
 
   /// The same without the holder of the row, and with the field `direct`.
   func sources(_ holders: [PolicyHolder], of holder: PolicyHolder, isDirect: Bool) -> JSONObject {
-    var fields = sources(holders.filter { $0 !== holder })
+    let others = holders.filter { $0 !== holder }
+    let isMember = holder.kind == .entity && others.contains { $0.kind == .group }
+    var fields = sources(others, inherited: isMember ? identity.inheritedGroupIDs(of: holder.id) : [])
     fields["direct"] = .bool(isDirect)
     return fields
   }

@@ -60,6 +60,8 @@ extension SystemEngine {
         entities. For routes with their own conditions, such as `sys/access/request/NAME`, only live tokens are \
         tried. When one of these limits applies, `complete` is false and `gaps` says what is missing.
 
+        A group among the `sources` of an entity has `inherited` if the entity is only in one of its subgroups.
+
         A row names up to 20 `sources`, and `more_sources` counts the others. Once a report has named 2,000 tokens \
         as sources, it names only one for each further entity and set of policies. A namespace runs one report \
         about all its holders at a time. Another one waits up to a minute, and then gets status 503.

@@ -18,6 +18,7 @@ extension ApprovalTally {
       "id": .string(requester.entityID), "name": .string(requester.name),
       "display_name": .string(request.requester.displayName), "person": .string(requester.person),
     ]
+    if !requester.isEnabled { data["requester_disabled"] = true }
     let access = request.access ?? ApprovalRequest.Access()
     data["role"] = .string(access.role)
     data["policies"] = .strings(access.policies)

@@ -55,10 +55,10 @@ package struct ApprovalDesk {
     return true
   }
 
-  /// The descriptions by accessor.
+  /// The descriptions by accessor. Nobody needs to decide about a request that its author cannot perform any more.
   package func inbox() throws -> JSONObject {
     JSONObject(
-      try store.open(concerning: caller, now: call.now).map {
+      try store.open(concerning: caller, now: call.now).filter(\.requester.isEnabled).map {
         ($0.request.accessor, .object($0.description(for: caller)))
       }
     )

@@ -7,6 +7,8 @@ struct Signer {
   var entityID: String
   var name: String = ""
   var person: String = ""
+  /// False if the entity is deleted or disabled.
+  var isEnabled: Bool = false
   /// Empty if the entity is deleted or disabled, or has no alias left.
   var groupIDs: [NamespaceID: StringSet] = [:]
 

@@ -50,6 +50,7 @@ extension Namespace {
     signer.entityID = entity.id
     signer.name = entity.name
     signer.person = home.identity.personName(of: entity.id)
+    signer.isEnabled = !entity.isDisabled
     if entity.isDisabled || entity.aliases.isEmpty { return signer }
     for membership in memberships(ofEntity: entity.id, from: home.id) {
       signer.groupIDs[membership.namespace.id] = StringSet(membership.groups.map(\.id))

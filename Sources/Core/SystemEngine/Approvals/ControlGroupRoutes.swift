@@ -30,6 +30,8 @@ extension SystemEngine {
         - `kind`: `request`, or `access` for temporary access.
         - `status`, `approved`: `pending`, `approved`, `denied` or `withdrawn`; whether it is `approved`.
         - `request_entity`: `id`, `name`, `person`, and the token's `display_name`, such as `userpass-ann`.
+        - `requester_disabled`: present only while the requester's entity is disabled or deleted. Lists leave such \
+        a request out.
         - `policy_rules`: for approvers of temporary access: the paths and capabilities of each policy.
         - `request_operation`, `request_path`: what will be performed, relative to the namespace.
         - `reason`, `role`, `policies`, `access_ttl`: for temporary access, with seconds; otherwise `""`, `""`, \

@@ -3,7 +3,6 @@
 export const approvals = {
   title: 'Approvals',
   about: 'Requests that need a second person, and access that ends by itself.',
-  reload: 'Reload',
   none: 'No open requests',
   noneHint: 'Your own requests appear here, and those that your groups may approve.',
   ofOthers: 'Requests of others',
@@ -52,6 +51,8 @@ export const approvals = {
   youApproved: 'You have approved this request.',
   waiting: 'Send the link to somebody who may approve. Keep this tab open: only it can continue afterwards.',
   elsewhere: 'Continue in the tab or terminal where you asked.',
+  /** @param {string} name */
+  abandoned: (name) => `${name} is disabled or deleted, so nobody can perform this request.`,
   link: 'the link',
   copyLink: 'Copy the link',
   /** @param {string} state @param {string} name @param {string} reason */

@@ -73,6 +73,10 @@ export const home = {
     done: 'Checked: the root token no longer works.',
     stillValid: 'The server has accepted the revocation, but still knows the token. Try again.',
   },
+  /** @param {string} role */
+  temporary: (role) => `You are using the temporary access ${role}.`,
+  /** @param {string} time */
+  ends: (time) => `It ends on ${time} at the latest, and you then log in again.`,
   pinned: 'Pinned',
   recent: 'Recent',
   engines: 'Your secrets',

@@ -36,4 +36,10 @@ export const namespaces = {
   /** @param {string} name */
   deleteTitle: (name) => `Delete ${name}?`,
   deleteHint: 'This revokes its tokens and leases, and deletes its secrets, policies and people. It cannot be undone.',
+  rootOnly: {
+    title: 'Only the root namespace has this page',
+    text: 'It is about the whole server.',
+    forTenants: 'It is about the whole server, and needs a login to the root namespace.',
+    open: 'Open it in the root namespace',
+  },
 };

@@ -3,7 +3,6 @@
 export const operations = {
   health: {
     title: 'Health',
-    reload: 'Reload',
     lastHour: 'The last hour',
     noCharts: 'There are no measurements yet',
     noChartsHint: 'The server measures every ten seconds, and forgets values after an hour.',
@@ -104,7 +103,6 @@ export const operations = {
   kubernetes: {
     title: 'Kubernetes',
     about: 'The resources and pods that get secrets.',
-    readAt: 'Read from the cluster',
     hidden: 'You may not see the cluster',
     hiddenHint: 'This needs read and sudo on sys/kubernetes/status.',
     unknown: 'The state of Kubernetes is unknown',
@@ -290,8 +288,7 @@ export const operations = {
       own_logins:
         'The server has rotated these logins of its own since the snapshot, so the restore locks it out. Afterwards, ' +
         'set a new password in each system, and write it to:',
-      accounts:
-        'These accounts were rotated since the snapshot, so their restored passwords are dead:',
+      accounts: 'These accounts were rotated since the snapshot, so their restored passwords are dead:',
       unknown: 'It is unknown whether these were rotated since the snapshot:',
     },
     /** @param {number} count */

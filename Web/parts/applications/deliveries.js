@@ -4,8 +4,8 @@ import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { applications } from '../../texts/applications.js';
 import { mounts } from '../mounts/mounts.js';
-import { gapOf, readStatus } from '../operations/kubernetes.js';
-import { loaded } from '../operations/loaded.js';
+import { gapOf, INTERVAL, readStatus } from '../operations/kubernetes.js';
+import { followed } from '../operations/loaded.js';
 import { resourceTable } from '../operations/resources.js';
 import { section } from '../page.js';
 import { message } from '../states.js';
@@ -14,13 +14,14 @@ const t = applications.cluster;
 
 /** Nothing if the server watches no cluster. @param {import('./roles.js').Role} role */
 export const deliveries = (role) =>
-  loaded(
+  followed(
     (signal) => Promise.all([readStatus(signal), mounts()]),
     ([status, engines]) => {
       if (status?.state === 'no_cluster') return null;
       if (!status) return section(t.title, message('info', t.forbidden));
       return section(t.title, gapOf(status), status.resources && resourcesOf(role, status.resources, engines));
     },
+    { interval: INTERVAL },
   );
 
 /**

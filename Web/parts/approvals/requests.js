@@ -13,6 +13,7 @@ import { duration } from '../time.js';
  * @property {'request' | 'access'} kind
  * @property {'pending' | 'approved' | 'denied' | 'withdrawn'} status
  * @property {Decision} request_entity
+ * @property {boolean} [requester_disabled]
  * @property {Record<string, import('../policies/rules.js').Rule[] | null>} [policy_rules] only for approvers
  * @property {string} request_operation
  * @property {string} request_path

@@ -5,6 +5,7 @@ import { namespace } from '../../lib/paths.js';
 import { place } from '../../lib/router.js';
 import { isExpired, person } from '../../lib/session.js';
 import { effect, onEnd, signal, untracked } from '../../lib/signals.js';
+import { whileWatched } from '../live.js';
 
 /** @typedef {import('./requests.js').HeldRequest} HeldRequest */
 
@@ -34,9 +35,6 @@ export function followWaiting() {
     void place.value;
     void untracked(update);
   });
-  const timer = setInterval(() => document.hidden || update(), INTERVAL);
-  onEnd(() => {
-    clearInterval(timer);
-    waiting.value = [];
-  });
+  whileWatched(INTERVAL, update);
+  onEnd(() => (waiting.value = []));
 }

@@ -10,7 +10,7 @@ const t = operations.kubernetes;
 
 /**
  * @typedef {{ state: 'complete' | 'partial' | 'no_cluster' | 'forbidden' | 'failed', error: string,
- *   forbidden: string[], read_at: string | null }} Reading
+ *   forbidden: string[] }} Reading
  * @typedef {{ kind: string, namespace: string, name: string, state: 'Ready' | 'NotReady' | 'Unknown' | 'NoAgent',
  *   cause: string, paths: string[], paths_are_complete: boolean, secret: string, workloads: string[],
  *   roles: { mount: string, name: string }[] }} Resource
@@ -18,10 +18,15 @@ const t = operations.kubernetes;
  */
 
 const STATUS = 'sys/kubernetes/status';
+/** Between two readings of a page. Each makes the server list the whole cluster. */
+export const INTERVAL = 30_000;
 
 /** @param {AbortSignal} signal @returns {Promise<Status | null>} null without the rights */
 export async function readStatus(signal) {
-  return (await may(STATUS, true, 'read')) ? (await read(STATUS, { signal })).data : null;
+  if (!(await may(STATUS, true, 'read'))) return null;
+  // Without the time of reading, the same state is the same answer.
+  const { state, error, forbidden, resources } = (await read(STATUS, { signal })).data;
+  return { state, error, forbidden, resources };
 }
 
 /** Why a list is missing or incomplete. @param {Reading} reading */

@@ -2,6 +2,7 @@
 
 import { h } from '../../lib/dom.js';
 import { untracked } from '../../lib/signals.js';
+import { live } from '../live.js';
 import { loadContent } from '../states.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
@@ -18,3 +19,26 @@ export function loaded(load, draw, placeholder) {
     content.value ? untracked(content.value) : placeholder,
   );
 }
+
+/**
+ * The same for state that changes while the page is open.
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} load
+ * @param {(data: T, readAt: { value: number }) => Child} draw
+ * @param {{ placeholder?: Child, interval?: number }} [options]
+ */
+export const followed = (load, draw, { placeholder, interval } = {}) =>
+  loaded(
+    load,
+    (first) => {
+      const { problem, part, readAt } = live(first, load, interval);
+      return [
+        problem,
+        part(
+          (data) => data,
+          (data) => draw(data, readAt),
+        ),
+      ];
+    },
+    placeholder,
+  );

@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { operations } from '../../texts/operations.js';
-import { filterBox, fits } from '../filter.js';
+import { fits } from '../filter.js';
 import { isVersioned, locate } from '../mounts/mounts.js';
 import { empty } from '../states.js';
 import { table } from '../table.js';
@@ -36,36 +36,32 @@ const lines = (items) =>
 const note = (text) => text && h('span', { class: 'small muted' }, text);
 
 /** @param {Resource[]} resources @param {Mount[]} engines */
-export function resourceTable(resources, engines, { isFiltered = false } = {}) {
-  const filter = signal('');
+export function resourceTable(resources, engines, filter = signal('')) {
   const sorted = [...resources].sort((one, other) => rankOf(one) - rankOf(other));
   const matches = (/** @type {Resource} */ { name, kind, namespace, state, secret, paths, workloads }) =>
     fits(filter.value, [name, kind, namespace, t.states[state], secret, ...paths, ...workloads]);
-  return [
-    isFiltered && filterBox(filter, t.filter),
-    table({
-      rows: () => sorted.filter(matches),
-      empty: empty({ icon: 'search', title: t.noMatch }),
-      columns: [
-        {
-          label: t.resource,
-          sort: ({ name }) => name,
-          content: ({ name, kind }) => lines([h('b', null, name), note(kind)]),
-        },
-        { label: t.namespace, sort: ({ namespace }) => namespace, content: ({ namespace }) => namespace || '–' },
-        {
-          label: t.state,
-          sort: rankOf,
-          content: ({ state, cause }) =>
-            lines([h('span', { class: `badge ${COLOURS[state]}` }, t.states[state]), note(cause)]),
-        },
-        {
-          label: t.paths,
-          content: ({ paths, paths_are_complete: isComplete }) =>
-            lines([...paths.map((one) => secretLink(one, engines)), ...(isComplete ? [] : [note(t.morePaths)])]),
-        },
-        { label: t.workloads, content: ({ workloads }) => lines(workloads) },
-      ],
-    }),
-  ];
+  return table({
+    rows: () => sorted.filter(matches),
+    empty: empty({ icon: 'search', title: t.noMatch }),
+    columns: [
+      {
+        label: t.resource,
+        sort: ({ name }) => name,
+        content: ({ name, kind }) => lines([h('b', null, name), note(kind)]),
+      },
+      { label: t.namespace, sort: ({ namespace }) => namespace, content: ({ namespace }) => namespace || '–' },
+      {
+        label: t.state,
+        sort: rankOf,
+        content: ({ state, cause }) =>
+          lines([h('span', { class: `badge ${COLOURS[state]}` }, t.states[state]), note(cause)]),
+      },
+      {
+        label: t.paths,
+        content: ({ paths, paths_are_complete: isComplete }) =>
+          lines([...paths.map((one) => secretLink(one, engines)), ...(isComplete ? [] : [note(t.morePaths)])]),
+      },
+      { label: t.workloads, content: ({ workloads }) => lines(workloads) },
+    ],
+  });
 }

@@ -14,6 +14,7 @@ import { isApplication, readReport, reportPath, roleAt } from '../../parts/appli
 import { askSources } from '../../parts/applications/sources.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { loaded } from '../../parts/forms/loaded.js';
+import { ageAndReload } from '../../parts/live.js';
 import { facts, page, section } from '../../parts/page.js';
 import { giveAccessTo } from '../../parts/people/give-access.js';
 import { roleRecipient } from '../../parts/people/recipients.js';
@@ -71,6 +72,7 @@ export function render({ data }) {
       about: t.page.about(t.page.kinds[role.used_by], role.mount),
       above: [isApplication(role) ? [t.title, 'access/applications'] : [people.title, 'access/people']],
       actions: [
+        ageAndReload(),
         mayChange &&
           button(
             people.give.action,

@@ -11,6 +11,7 @@ import { loaded } from '../../parts/forms/loaded.js';
 import { loadDirectory } from '../../parts/identity/directory.js';
 import { isProgram } from '../../parts/identity/identity.js';
 import { entityTable, overview } from '../../parts/identity/lists.js';
+import { ageAndReload } from '../../parts/live.js';
 import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
@@ -35,6 +36,7 @@ export function render({ data, can }) {
       title: t.title,
       about: t.about,
       actions: [
+        ageAndReload(),
         can.methods && linkButton(t.methods, href('access/logins')),
         can.guides && linkButton(t.connect, href('setup/guides/kubernetes'), { kind: 'primary', icon: icon('plus') }),
       ],

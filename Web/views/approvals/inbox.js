@@ -3,11 +3,12 @@
 import { HeldError, request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
-import { go, refresh } from '../../lib/router.js';
+import { go } from '../../lib/router.js';
 import { requester, statusBadge, subject } from '../../parts/approvals/requests.js';
 import { openDialog } from '../../parts/dialog.js';
 import { button, field, form } from '../../parts/fields.js';
 import { objectList } from '../../parts/forms/object-list.js';
+import { ageAndReload, live } from '../../parts/live.js';
 import { badges, page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
@@ -25,7 +26,10 @@ export const path = 'approvals';
 export const title = () => t.title;
 
 /** @param {unknown} _place @param {AbortSignal} signal */
-export async function load(_place, signal) {
+export const load = (_place, signal) => readState(signal);
+
+/** @param {AbortSignal} signal @returns {Promise<[HeldRequest[], Role[]]>} */
+async function readState(signal) {
   const entries = async (/** @type {string} */ list) => {
     const { data } = await request('LIST', list, { signal, accept: [404] });
     return (data?.keys ?? []).map((/** @type {string} */ name) => ({ ...data.key_info[name], name }));
@@ -34,21 +38,30 @@ export async function load(_place, signal) {
 }
 
 /** @param {{ data: [HeldRequest[], Role[]] }} shown */
-export const render = ({ data: [requests, roles] }) =>
-  page(
-    { title: t.title, about: t.about, actions: [button(t.reload, refresh)] },
-    requests.length === 0 && empty({ icon: 'check', title: t.none, text: t.noneHint }),
-    requestTable(
-      t.ofOthers,
-      requests.filter(({ own }) => !own),
+export function render({ data }) {
+  const { readAt, problem, part } = live(data, readState);
+  return page(
+    { title: t.title, about: t.about, actions: ageAndReload(readAt) },
+    problem,
+    part(
+      ([requests]) => requests.length === 0,
+      (isEmpty) => isEmpty && empty({ icon: 'check', title: t.none, text: t.noneHint }),
     ),
-    requestTable(
-      t.own,
-      requests.filter(({ own }) => own),
+    part(
+      ([requests]) => requests.filter(({ own }) => !own),
+      (rows) => requestTable(t.ofOthers, rows),
     ),
-    roles.length > 0 && section(t.access, roleTable(roles)),
+    part(
+      ([requests]) => requests.filter(({ own }) => own),
+      (rows) => requestTable(t.own, rows),
+    ),
+    part(
+      ([, roles]) => roles,
+      (roles) => roles.length > 0 && section(t.access, roleTable(roles)),
+    ),
     objectList({ path: 'sys/access/roles/', title: t.roles, about: t.rolesHint, newLabel: t.newRole }),
   );
+}
 
 /** @param {string} heading @param {HeldRequest[]} rows */
 const requestTable = (heading, rows) =>

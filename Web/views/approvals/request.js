@@ -6,14 +6,17 @@ import { asText } from '../../lib/json.js';
 import { href, namespace } from '../../lib/paths.js';
 import { go, refresh } from '../../lib/router.js';
 import { begin, person } from '../../lib/session.js';
-import { onEnd, signal } from '../../lib/signals.js';
+import { signal } from '../../lib/signals.js';
 import { discard, perform, ticketOf } from '../../parts/approvals/held.js';
 import { inOrder, personName, requester, statusBadge, subject } from '../../parts/approvals/requests.js';
 import { copyButton } from '../../parts/clipboard.js';
 import { openDialog } from '../../parts/dialog.js';
 import { button, field, form, linkButton } from '../../parts/fields.js';
+import { age, live } from '../../parts/live.js';
+import { forgetMounts } from '../../parts/mounts/mounts.js';
 import { badges, facts, page, section } from '../../parts/page.js';
 import { policyRules } from '../../parts/policies/rules.js';
+import { secretTree } from '../../parts/secrets/secret-tree.js';
 import { empty, message } from '../../parts/states.js';
 import { time } from '../../parts/time.js';
 import { valueRow } from '../../parts/value-row.js';
@@ -35,17 +38,39 @@ const describe = async (accessor, options) =>
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
 export const load = ({ params }, signal) => describe(params.accessor, { signal });
 
+/** @param {boolean} isPage */
+const gone = (isPage) =>
+  empty({ icon: 'clock', isPage, title: t.gone, text: t.goneHint, action: linkButton(t.toInbox, href('approvals')) });
+
 /** @param {{ data: HeldRequest | null }} shown */
-export function render({ data: held }) {
-  if (!held) {
-    const action = linkButton(t.toInbox, href('approvals'));
-    return h('div', { class: 'page' }, empty({ icon: 'clock', isPage: true, title: t.gone, text: t.goneHint, action }));
-  }
-  if (held.own && held.status === 'pending') followChanges(held);
+export function render({ data: first }) {
+  if (!first) return h('div', { class: 'page' }, gone(true));
   const result = signal(/** @type {Answer | null} */ (null));
-  const fields = held.kind === 'request' ? (held.request_data ?? {}) : {};
+  /** The server forgets a request that is performed. @type {(signal: AbortSignal) => Promise<HeldRequest | null>} */
+  const readAgain = async (signal) =>
+    (await describe(first.accessor, { quiet: true, signal })) ?? (result.peek() && data.peek());
+  const { data, readAt, problem, part } = live(first, readAgain, POLL_INTERVAL);
+  const whole = (/** @type {HeldRequest | null} */ held) => held;
   return page(
-    { title: subject(held), about: statusBadge(held), above: [[t.title, 'approvals']], isNarrow: true },
+    {
+      title: subject(first),
+      about: part(whole, (held) => held && statusBadge(held)),
+      above: [[t.title, 'approvals']],
+      actions: [age(readAt)],
+      isNarrow: true,
+    },
+    problem,
+    part(whole, (held) =>
+      held ? [details(held), () => !result.value && nextStep(held, (answer) => (result.value = answer))] : gone(false),
+    ),
+    () => result.value && drawResult(result.value),
+  );
+}
+
+/** @param {HeldRequest} held */
+function details(held) {
+  const fields = held.kind === 'request' ? (held.request_data ?? {}) : {};
+  return [
     facts([
       [t.who, requester(held)],
       [t.reason, held.reason],
@@ -61,27 +86,14 @@ export function render({ data: held }) {
     held.policy_rules && section(t.allows, policyRules(Object.entries(held.policy_rules), t.absentPolicy)),
     Object.keys(fields).length > 0 &&
       section(t.fields, h('pre', { class: 'code-block', tabindex: 0 }, inOrder(asText(fields)))),
-    () => (result.value ? drawResult(result.value) : nextStep(held, (answer) => (result.value = answer))),
-  );
-}
-
-/** @param {HeldRequest} held */
-function followChanges(held) {
-  const leaving = new AbortController();
-  const poll = async () => {
-    const now = await describe(held.accessor, { quiet: true, signal: leaving.signal }).catch(() => held);
-    if (leaving.signal.aborted) return;
-    if (JSON.stringify(now) !== JSON.stringify(held)) refresh();
-    else setTimeout(poll, POLL_INTERVAL);
-  };
-  setTimeout(poll, POLL_INTERVAL);
-  onEnd(() => leaving.abort());
+  ];
 }
 
 /** @param {HeldRequest} held @param {(answer: Answer) => void} performed */
 function nextStep(held, performed) {
   const { accessor, denial, status } = held;
   if (denial) return message('info', t.ended(t.states[status], personName(denial), denial.reason));
+  if (held.requester_disabled) return message('warning', t.abandoned(requester(held)));
   const approve = async () => {
     await write('sys/control-group/authorize', { accessor });
     refresh();
@@ -129,7 +141,10 @@ function drawResult({ data, auth, wrap_info: wrapping }) {
   const values = Object.entries(token ? { [t.token]: token } : ((isVersionedSecret ? data.data : data) ?? {}));
   const use = async () => {
     await begin(auth, person.peek()?.namespace);
+    // The person is the same, but sees other engines and folders.
+    forgetMounts();
     await go(href('home'));
+    await secretTree().refreshAll();
   };
   return [
     message('good', values.length ? t.shownOnce : t.done),

@@ -10,6 +10,7 @@ import { confirm } from '../../parts/confirm.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { inventoryTable, textColumn, timeColumn, withDetail } from '../../parts/inventories/inventory-table.js';
 import { leases } from '../../parts/inventories/leases.js';
+import { ageAndReload } from '../../parts/live.js';
 import { locate, mounts } from '../../parts/mounts/mounts.js';
 import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
@@ -86,6 +87,7 @@ export function render({ place, data: { listing, scope, seesOthers, revocable },
       about: isOwn ? t.aboutOwn : t.about,
       above: folder ? [[t.title, path]] : [],
       actions: [
+        ageAndReload(),
         !folder && seesOthers && linkButton(isOwn ? t.all : t.own, href(path, isOwn ? {} : { own: '' })),
         // Tokens have a page of their own, and ending all of them would also end this session.
         folder &&

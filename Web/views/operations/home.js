@@ -1,6 +1,7 @@
 // What a person works with, what is left to do, and one line of health. What comes late has its place already, or
 // stands last, so that nothing moves.
 
+import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
 import { href, namespace } from '../../lib/paths.js';
@@ -16,7 +17,8 @@ import { mounts, plainType } from '../../parts/mounts/mounts.js';
 import { loaded } from '../../parts/operations/loaded.js';
 import { page, section } from '../../parts/page.js';
 import { favourites } from '../../parts/secrets/favourites.js';
-import { empty } from '../../parts/states.js';
+import { empty, message } from '../../parts/states.js';
+import { exactTime } from '../../parts/time.js';
 import { home as t } from '../../texts/home.js';
 
 /** @typedef {import('../../parts/mounts/mounts.js').Mount} Mount */
@@ -31,13 +33,14 @@ const BUILT_IN = ['cubbyhole', 'identity', 'system', 'token'];
 /** @param {unknown} _place @param {AbortSignal} signal */
 export async function load(_place, signal) {
   const engines = await mounts();
-  const [can, auth] = await Promise.all([
+  const [can, auth, temporary] = await Promise.all([
     rights({
       mount: ['sys/mounts/secret', 'update'],
       appoint: ['identity/group', 'update'],
       doctor: ['sys/doctor', 'read'],
     }),
     readIfAllowed('sys/auth', signal),
+    temporaryAccess(signal),
   ]);
   /** @type {string[][]} */
   const types = [engines, Object.values(auth ?? {})].map((all) => all.map(({ type }) => plainType(type)));
@@ -46,18 +49,26 @@ export async function load(_place, signal) {
   const server = { types: types.flat(), isNew, hasRootToken };
   const steps =
     isNew || hasRootToken ? await (await import('../../parts/home/checklist.js')).checklist(server, signal) : null;
-  return { engines, can, steps };
+  return { engines, can, steps, temporary };
+}
+
+/** The role and the end of the session's token, if an approval has issued it. @param {AbortSignal} signal */
+async function temporaryAccess(signal) {
+  const { entity, expires: end } = person.peek() ?? {};
+  if (!entity || !end) return null;
+  const { data } = await read('auth/token/lookup-self', { signal, namespace: '', quiet: true, accept: [403] });
+  const role = /(?:^|\/)sys\/access\/request\/(.+)$/.exec(data?.path ?? '')?.[1];
+  return role ? { role, end } : null;
 }
 
 const appoint = async () => (await import('../../parts/people/appoint.js')).appoint();
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place, data: { engines, can, steps } }) {
+export function render({ place, data: { engines, can, steps, temporary } }) {
   const canAppoint = namespace !== '' && can.appoint;
   if (canAppoint && place.query.has('appoint')) void attempt(() => go(href('home'), { replace: true }).then(appoint));
   const { pinned, recent } = favourites();
-  const loadHealth = async (/** @type {AbortSignal} */ signal) =>
-    (await import('../../parts/home/health-line.js')).healthLine(signal);
+  const checking = () => h('div', { class: 'health-line' }, h('div', { class: 'health' }, t.checking));
   const loadRest = (/** @type {AbortSignal} */ signal) =>
     Promise.all([
       import('../../parts/home/open-work.js').then(({ openWork }) => openWork(signal)),
@@ -66,7 +77,13 @@ export function render({ place, data: { engines, can, steps } }) {
     ]);
   return page(
     { title: t.title, actions: [canAppoint && button(t.appoint, appoint)] },
-    can.doctor && loaded(loadHealth, (draw) => draw(), h('div', { class: 'health' }, t.checking)),
+    temporary && message('warning', h('b', null, t.temporary(temporary.role)), ' ', t.ends(exactTime(temporary.end))),
+    can.doctor &&
+      loaded(
+        () => import('../../parts/home/health-line.js'),
+        ({ healthLine }) => healthLine(checking()),
+        checking(),
+      ),
     h(
       'div',
       { class: 'with-panels wide' },

@@ -1,14 +1,15 @@
 // The Kubernetes resources and pods that get secrets.
 
-import { icon } from '../../lib/icons.js';
-import { refresh } from '../../lib/router.js';
-import { button } from '../../parts/fields.js';
+import { namespace } from '../../lib/paths.js';
+import { computed, signal } from '../../lib/signals.js';
+import { filterBox } from '../../parts/filter.js';
+import { ageAndReload, live } from '../../parts/live.js';
 import { mounts } from '../../parts/mounts/mounts.js';
-import { gapOf, readStatus } from '../../parts/operations/kubernetes.js';
+import { onlyInRoot } from '../../parts/namespaces/root-only.js';
+import { gapOf, INTERVAL, readStatus } from '../../parts/operations/kubernetes.js';
 import { resourceTable } from '../../parts/operations/resources.js';
 import { page } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
-import { time } from '../../parts/time.js';
 import { operations } from '../../texts/operations.js';
 
 /** @typedef {import('../../parts/mounts/mounts.js').Mount} Mount */
@@ -19,25 +20,32 @@ export const path = 'inventory/kubernetes';
 const t = operations.kubernetes;
 export const title = () => t.title;
 
-/** @param {unknown} _place @param {AbortSignal} signal @returns {Promise<Data>} */
-export const load = (_place, signal) => Promise.all([readStatus(signal), mounts()]);
+/** @param {AbortSignal} signal @returns {Promise<Data>} */
+const readState = (signal) => Promise.all([readStatus(signal), mounts()]);
 
-/** @param {{ data: Data }} shown */
-export function render({ data: [status, engines] }) {
-  if (!status)
-    return page({ title: t.title, about: t.about }, empty({ icon: 'lock', title: t.hidden, text: t.hiddenHint }));
-  const { resources, read_at: readAt } = status;
-  const reload = button(null, refresh, { icon: icon('reload'), name: operations.health.reload });
+/** @param {unknown} _place @param {AbortSignal} signal */
+export const load = (_place, signal) => (namespace ? null : readState(signal));
+
+/** @param {{ data: Data | null }} shown */
+export function render({ data: first }) {
+  if (!first) return onlyInRoot(t.title, path);
+  const { data, readAt, problem, part } = live(first, readState, INTERVAL);
+  const filter = signal('');
+  const hasResources = computed(() => Boolean(data.value[0]?.resources?.length));
+  const draw = (/** @type {Data} */ [status, engines]) =>
+    status
+      ? [
+          gapOf(status),
+          status.resources &&
+            (status.resources.length
+              ? resourceTable(status.resources, engines, filter)
+              : empty({ icon: 'cube', title: t.none, text: t.noneHint })),
+        ]
+      : empty({ icon: 'lock', title: t.hidden, text: t.hiddenHint });
   return page(
-    {
-      title: t.title,
-      about: [t.about, resources && readAt && [' ', t.readAt, ' ', time(readAt), '.']],
-      actions: [reload],
-    },
-    gapOf(status),
-    resources &&
-      (resources.length
-        ? resourceTable(resources, engines, { isFiltered: true })
-        : empty({ icon: 'cube', title: t.none, text: t.noneHint })),
+    { title: t.title, about: t.about, actions: ageAndReload(readAt) },
+    problem,
+    () => hasResources.value && filterBox(filter, t.filter),
+    part((all) => all, draw),
   );
 }

@@ -3,13 +3,15 @@
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
 import { go, refresh } from '../../lib/router.js';
 import { checkServer } from '../../lib/session.js';
 import { command } from '../../parts/command.js';
 import { confirm } from '../../parts/confirm.js';
 import { button } from '../../parts/fields.js';
+import { ageAndReload, live } from '../../parts/live.js';
+import { onlyInRoot } from '../../parts/namespaces/root-only.js';
 import { facts, page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
@@ -26,7 +28,12 @@ export const title = () => t.title;
 export const needs = () => ({ seal: ['sys/seal', 'sudo'], rotate: ['sys/rotate', 'sudo'] });
 
 /** @param {unknown} _place @param {AbortSignal} signal */
-export async function load(_place, signal) {
+export const load = (_place, signal) => (namespace ? null : readState(signal));
+
+/** @typedef {{ seal: any, backends: any[], key: any, sets: [string, any][] }} State */
+
+/** @param {AbortSignal} signal @returns {Promise<State>} */
+async function readState(signal) {
   const can = await rights({ key: ['sys/key-status', 'read'], sets: ['sys/unseal-keys', 'root'] });
   const ask = async (/** @type {string} */ path) => (await read(path, { signal, accept: [400, 404] })).body;
   const [seal, backends, key, sets] = await Promise.all([
@@ -36,31 +43,51 @@ export async function load(_place, signal) {
     can.sets ? ask('sys/unseal-keys') : null,
   ]);
   const info = /** @type {Record<string, any>} */ (sets?.data?.key_info ?? {});
-  return { seal, backends: backends?.backends ?? [], key: key?.data, sets: Object.entries(info) };
+  return {
+    seal,
+    backends: backends?.backends ?? [],
+    key: key?.data && { term: key.data.term, install_time: key.data.install_time },
+    sets: Object.entries(info),
+  };
 }
 
-/** @param {{ data: { seal: any, backends: any[], key: any, sets: [string, any][] }, can: Record<string, boolean> }} shown */
-export function render({ data: { seal, backends, key, sets }, can }) {
+async function rotate() {
+  await write('sys/rotate');
+  refresh();
+  toast(t.rotated);
+}
+
+async function sealServer() {
+  if (!(await confirm({ title: t.sealTitle, text: t.sealHint, action: t.sealAction, name: t.sealName }))) return;
+  await write('sys/seal');
+  await checkServer();
+  await go(href('start'), { replace: true });
+}
+
+/** @param {{ data: State | null, can: Record<string, boolean> }} shown */
+export function render({ data, can }) {
+  if (!data) return onlyInRoot(t.title, path);
+  const { readAt, problem, part } = live(data, readState);
+  const actions = [
+    ageAndReload(readAt),
+    can.seal && button(t.seal, sealServer, { kind: 'danger', icon: icon('lock') }),
+  ];
+  return page(
+    { title: t.title, about: t.about, actions },
+    problem,
+    part(
+      (state) => state,
+      (state) => sections(state, can),
+    ),
+  );
+}
+
+/** @param {State} state @param {Record<string, boolean>} can */
+function sections({ seal, backends, key, sets }, can) {
   const isRecovery = seal.recovery_seal;
   const lacksKeys = isRecovery && seal.n === 0;
   const threshold = isRecovery ? t.recoveryThreshold : t.threshold;
-  const rotate = async () => {
-    await write('sys/rotate');
-    refresh();
-    toast(t.rotated);
-  };
-  const sealServer = async () => {
-    if (!(await confirm({ title: t.sealTitle, text: t.sealHint, action: t.sealAction, name: t.sealName }))) return;
-    await write('sys/seal');
-    await checkServer();
-    await go(href('start'), { replace: true });
-  };
-  return page(
-    {
-      title: t.title,
-      about: t.about,
-      actions: [can.seal && button(t.seal, sealServer, { kind: 'danger', icon: icon('lock') })],
-    },
+  return [
     section(
       t.backends,
       table({
@@ -122,5 +149,5 @@ export function render({ data: { seal, backends, key, sets }, can }) {
         t.command,
       ),
     ),
-  );
+  ];
 }

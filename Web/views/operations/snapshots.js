@@ -3,10 +3,12 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { refresh } from '../../lib/router.js';
+import { namespace } from '../../lib/paths.js';
 import { cluster } from '../../lib/session.js';
 import { download } from '../../parts/download.js';
 import { button } from '../../parts/fields.js';
+import { ageAndReload, live } from '../../parts/live.js';
+import { onlyInRoot } from '../../parts/namespaces/root-only.js';
 import { withUnit } from '../../parts/operations/chart.js';
 import { restoreDialog } from '../../parts/operations/restore.js';
 import { editSchedule, scheduleTable } from '../../parts/operations/schedule-table.js';
@@ -31,7 +33,7 @@ export const needs = () => ({
 
 /** Null for a server without Raft. @param {unknown} _place @param {AbortSignal} signal */
 export async function load(_place, signal) {
-  if ((await read('sys/seal-status', { signal, quiet: true })).body.storage_type !== 'raft') return null;
+  if (namespace || (await read('sys/seal-status', { signal, quiet: true })).body.storage_type !== 'raft') return null;
   const [schedules, canSchedule] = await Promise.all([readSchedules(signal), mayUseSchedule('new', 'update')]);
   return { schedules, canSchedule };
 }
@@ -45,26 +47,30 @@ async function save() {
 
 /** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
 export function render({ data, can }) {
+  if (namespace) return onlyInRoot(t.title, path);
   if (!data)
     return page({ title: t.title, about: t.about }, empty({ icon: 'database', title: t.none, text: t.noneHint }));
-  const { schedules, canSchedule } = data;
+  const { readAt, problem, part } = live(data.schedules, readSchedules);
   const actions = [
+    ageAndReload(readAt),
     can.restore && button(t.restore, () => restoreDialog(can.force), { icon: icon('upload') }),
     can.save && button(t.download, save, { kind: 'primary', icon: icon('download') }),
   ];
+  const add = () => button(operations.schedules.add, () => editSchedule(), { icon: icon('plus') });
   return page(
     { title: t.title, about: t.about, actions },
-    section(
-      operations.schedules.title,
-      h(
-        'div',
-        { class: 'toolbar' },
-        canSchedule && button(operations.schedules.add, () => editSchedule(), { icon: icon('plus') }),
-        button(null, refresh, { icon: icon('reload'), name: operations.health.reload }),
-      ),
-      schedules ? scheduleTable(schedules) : h('p', { class: 'muted' }, operations.schedules.hidden),
+    problem,
+    part(
+      (schedules) => schedules,
+      (schedules) => [
+        section(
+          operations.schedules.title,
+          data.canSchedule && h('div', { class: 'toolbar' }, add()),
+          schedules ? scheduleTable(schedules) : h('p', { class: 'muted' }, operations.schedules.hidden),
+        ),
+        schedules?.map(({ name }) => storedSnapshots(name, can)),
+      ],
     ),
-    schedules?.map(({ name }) => storedSnapshots(name, can)),
     h('p', { class: 'muted' }, t.keepHint),
   );
 }

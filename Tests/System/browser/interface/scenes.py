@@ -211,6 +211,11 @@ def failing(path, *names):
     return step
 
 
+def unconfirmed(_, person):
+    with person.cut_off("sys/seal-status"):
+        person.let_pass(minutes=2)
+
+
 def search(_, person):
     person.press("Search or paste a path")
     person.await_text("Server settings")
@@ -405,6 +410,7 @@ WITH_DATA = [
     ("health-accept", "/ui/operations/health", ["Accept"]),
     ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
+    ("operations-health-unknown", "/ui/operations/health", [unconfirmed]),
     ("operations-overdue", "/ui/inventory/old-secrets", []),
     ("unused", "/ui/inventory/unused", [contents.visit_unused]),
     ("operations-seals", "/ui/operations/seals", []),

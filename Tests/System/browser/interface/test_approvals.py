@@ -88,3 +88,41 @@ def test_a_field_cannot_turn_the_text_of_the_approver_around(site, person):
     held = ann.request("POST", "secret/data/db", {"data": {"left\N{RIGHT-TO-LEFT OVERRIDE}right": "a"}})["wrap_info"]
     person.log_in(bob.token, to="/ui/approvals/" + held["accessor"])
     person.await_text("u202eright")
+
+
+def test_home_shows_temporary_access_and_what_it_opens(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    site.root.write("secret/data/db", data={"password": "s3cret"})
+    person.log_in(ann.token)
+    person.await_text("You cannot see any shared secrets")
+    assert "temporary" not in person.text
+    person.press("Approvals")
+    person.press("Request db-admin")
+    person.fill("Reason", "incident 42")
+    person.press("Send the request")
+    person.await_text("Send the link")
+    bob.write("sys/control-group/authorize", accessor=waiting_for(bob)[0])
+    person.let_pass(minutes=0.1)
+    person.press("Start the access")
+    person.let_pass(minutes=0.1)
+    end = Client(site.server, person.value("token")).read("auth/token/lookup-self")["expire_time"]
+    person.press("Use the token in this tab")
+    person.element("secret/")
+    shown = person.run("return document.querySelector('main .message').innerText.match(/ends on (.*) at the/)[1]")
+    assert abs(person.run("return Date.parse(arguments[0]) - Date.parse(arguments[1])", shown, end)) < 60_000
+    assert "You are using the temporary access db-admin" in person.text
+
+
+def test_the_requests_of_an_offboarded_person_leave_the_inbox(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    held = ann.request("POST", "sys/access/request/db-admin", {"reason": "incident 42"})["wrap_info"]
+    person.log_in(to="/ui/access/people/" + ann.read("auth/token/lookup-self")["entity_id"])
+    person.press("Offboard")
+    person.confirm("Offboard")
+    person.await_text("Checked: ann cannot log in")
+    assert bob.answer("LIST", "sys/control-group/requests").status == 404
+    person.log_in(bob.token, to="/ui/approvals")
+    person.await_text("No open requests")
+    person.follow("/ui/approvals/" + held["accessor"])
+    person.await_text("ann is disabled or deleted")
+    assert not person.has("Approve")

@@ -134,3 +134,15 @@ def test_a_mount_that_has_become_a_namespace_shows_no_token(site, person):
     site.root.write("sys/namespaces/old")
     person.press("lookup-self")
     person.await_text("not to an engine")
+
+
+def test_pages_about_the_whole_server_lead_to_the_root(site, person):
+    site.root.write("sys/namespaces/team")
+    site.root.is_refused("GET", "team/sys/key-status", status=400, error="only available in root")
+    person.log_in(to="/ui/home?namespace=team")
+    for page in ("operations/snapshots", "operations/health", "inventory/kubernetes", "operations/seals"):
+        person.await_quiet()
+        person.follow(f"/ui/{page}?namespace=team")
+        person.await_text("Only the root namespace has this page")
+    person.press("Open it in the root namespace")
+    person.await_text(f"Version\n{site.root.read('sys/key-status')['term']}")

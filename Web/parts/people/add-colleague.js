@@ -125,7 +125,9 @@ async function enrol(colleague) {
   ).catch(unsettled);
   try {
     const alias = { name, canonical_id: id, mount_accessor: (await mountAt('auth', method))?.accessor };
-    await create('identity/entity-alias', alias, { taken });
+    await settled(create('identity/entity-alias', alias, { taken }), () =>
+      stored(`identity/entity/id/${id}`).then((entity) => entity?.aliases[0]),
+    );
     for (const group of groupIds) await applyEdit({ ...membersOf(group), add: [id] });
     await settled(create(user.path, user.body, { taken }), () => stored(user.path));
   } catch (error) {

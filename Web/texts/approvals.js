@@ -51,8 +51,7 @@ export const approvals = {
   youApproved: 'You have approved this request.',
   waiting: 'Send the link to somebody who may approve. Keep this tab open: only it can continue afterwards.',
   elsewhere: 'Continue in the tab or terminal where you asked.',
-  /** @param {string} name */
-  abandoned: (name) => `${name} is disabled or deleted, so nobody can perform this request.`,
+  abandoned: 'The person who asked is disabled or deleted, so nobody can perform this request.',
   link: 'the link',
   copyLink: 'Copy the link',
   /** @param {string} state @param {string} name @param {string} reason */

@@ -93,7 +93,7 @@ function details(held) {
 function nextStep(held, performed) {
   const { accessor, denial, status } = held;
   if (denial) return message('info', t.ended(t.states[status], personName(denial), denial.reason));
-  if (held.requester_disabled) return message('warning', t.abandoned(requester(held)));
+  if (held.requester_disabled) return message('warning', t.abandoned);
   const approve = async () => {
     await write('sys/control-group/authorize', { accessor });
     refresh();

@@ -212,6 +212,7 @@ def failing(path, *names):
 
 
 def unconfirmed(_, person):
+    person.await_text("Read just now")
     with person.cut_off("sys/seal-status"):
         person.let_pass(minutes=2)
 

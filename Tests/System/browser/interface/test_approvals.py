@@ -124,5 +124,5 @@ def test_the_requests_of_an_offboarded_person_leave_the_inbox(site, person):
     person.log_in(bob.token, to="/ui/approvals")
     person.await_text("No open requests")
     person.follow("/ui/approvals/" + held["accessor"])
-    person.await_text("ann is disabled or deleted")
+    person.await_text("The person who asked is disabled or deleted")
     assert not person.has("Approve")

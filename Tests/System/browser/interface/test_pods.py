@@ -13,7 +13,7 @@ from server.configuration.test_applications import KEY, app, apply
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
 # The resource, the state and the workloads of each row.
-ROWS = """return [...document.querySelectorAll('[aria-label="Secrets and pods"] tbody tr')].map(({cells}) =>
+ROWS = """return [...document.querySelectorAll('[aria-label^="Secrets and pods"] tbody tr')].map(({cells}) =>
   [cells[0].querySelector('b').innerText, cells[2].querySelector('.badge').innerText, cells[4].innerText.trim()])"""
 STATES = {"Ready": "ready", "NotReady": "out of sync"}
 

@@ -3,7 +3,6 @@
 export const operations = {
   health: {
     title: 'Health',
-    reload: 'Reload',
     lastHour: 'The last hour',
     noCharts: 'There are no measurements yet',
     noChartsHint: 'The server measures every ten seconds, and forgets values after an hour.',
@@ -109,7 +108,6 @@ export const operations = {
   kubernetes: {
     title: 'Kubernetes',
     about: 'The resources and pods that get secrets.',
-    readAt: 'Read from the cluster',
     hidden: 'You may not see the cluster',
     hiddenHint: 'This needs read and sudo on sys/kubernetes/status.',
     unknown: 'The state of Kubernetes is unknown',

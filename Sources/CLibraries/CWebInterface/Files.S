@@ -128,6 +128,7 @@
   FILE("parts/identity/enforcements.js") \
   FILE("parts/identity/enrolment.js") \
   FILE("parts/identity/entity-merge.js") \
+  FILE("parts/identity/existing.js") \
   FILE("parts/identity/identity.js") \
   FILE("parts/identity/lists.js") \
   FILE("parts/identity/lockout.js") \
@@ -149,6 +150,8 @@
   FILE("parts/inventories/refusals.js") \
   FILE("parts/inventories/refused-login.js") \
   FILE("parts/inventories/share.js") \
+  FILE("parts/keeping-place.js") \
+  FILE("parts/live.js") \
   FILE("parts/menu.js") \
   FILE("parts/mounts/approle.js") \
   FILE("parts/mounts/auth-methods.js") \
@@ -163,6 +166,7 @@
   FILE("parts/mounts/plugins.js") \
   FILE("parts/name-picker.js") \
   FILE("parts/namespaces/picker.js") \
+  FILE("parts/namespaces/root-only.js") \
   FILE("parts/operations/acceptance.js") \
   FILE("parts/operations/attention.js") \
   FILE("parts/operations/chart.js") \
@@ -199,6 +203,7 @@
   FILE("parts/people/remove-policies.js") \
   FILE("parts/people/secret-policy.js") \
   FILE("parts/people/sources.js") \
+  FILE("parts/people/steps.js") \
   FILE("parts/people/task-dialog.js") \
   FILE("parts/people/withdrawal.js") \
   FILE("parts/policies/access-map.js") \
@@ -236,6 +241,7 @@
   FILE("parts/secrets/grid-data.js") \
   FILE("parts/secrets/kv-settings.js") \
   FILE("parts/secrets/kv.js") \
+  FILE("parts/secrets/losses.js") \
   FILE("parts/secrets/merge-dialog.js") \
   FILE("parts/secrets/merge.js") \
   FILE("parts/secrets/password-dialog.js") \
@@ -259,6 +265,7 @@
   FILE("parts/secrets/upload.js") \
   FILE("parts/secrets/value-input.js") \
   FILE("parts/secrets/walk.js") \
+  FILE("parts/secrets/wrapped.js") \
   FILE("parts/session/expired.js") \
   FILE("parts/session/login.js") \
   FILE("parts/session/oidc.js") \
@@ -291,6 +298,7 @@
   FILE("texts/home.js") \
   FILE("texts/identity.js") \
   FILE("texts/inventories.js") \
+  FILE("texts/live.js") \
   FILE("texts/namespaces.js") \
   FILE("texts/operations.js") \
   FILE("texts/ownership.js") \

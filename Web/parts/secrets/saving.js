@@ -18,7 +18,7 @@ import { authorsOf } from './summaries.js';
 const t = secrets.edit;
 
 /** @param {unknown} error */
-const isOvertaken = (error) => error instanceof ApiError && (error.isTaken || /check-and-set/.test(error.message));
+const isOvertaken = (error) => error instanceof ApiError && (error.isTaken || error.code === 'version_conflict');
 
 /** Version 1 of the engine has only values to compare. @param {Content} one @param {Content} other */
 const isSame = (one, other) => one.created === other.created && isEqual(one.values, other.values);

@@ -15,6 +15,7 @@ import { askSources } from '../../parts/applications/sources.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { loaded } from '../../parts/forms/loaded.js';
 import { HISTORY, withHistory } from '../../parts/inventories/history.js';
+import { ageAndReload } from '../../parts/live.js';
 import { facts, page, section } from '../../parts/page.js';
 import { giveAccessTo } from '../../parts/people/give-access.js';
 import { roleRecipient } from '../../parts/people/recipients.js';
@@ -85,6 +86,7 @@ export function render({ data }) {
       about: t.page.about(t.page.kinds[role.used_by], role.mount),
       above: [isApplication(role) ? [t.title, 'access/applications'] : [people.title, 'access/people']],
       actions: [
+        ageAndReload(),
         mayChange &&
           button(
             people.give.action,

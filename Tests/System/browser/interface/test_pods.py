@@ -18,7 +18,7 @@ ROWS = """return [...document.querySelectorAll('[aria-label^="Secrets and pods"]
 STATES = {"Ready": "ready", "NotReady": "out of sync"}
 
 
-def test_secrets_and_pods_follow_the_cluster(cluster, binary, site, person, tmp_path):
+def test_secrets_and_pods_follow_the_cluster(cluster, binary, site, request, tmp_path):
     def kubectl(words, **options):
         return cluster.kubectl("-n", "ledger", *words.split(), **options)
 
@@ -59,6 +59,11 @@ def test_secrets_and_pods_follow_the_cluster(cluster, binary, site, person, tmp_
         assert base64.b64decode(kubectl("get secret ledger -o=jsonpath={.data.key}")).decode() == key
         until(lambda: ["ledger", "ready", "Deployment/ledger"] in reported(), "the server knows the pod")
 
+        # Chromium aborts its requests when an address of its network changes, as it does when a pod starts.
+        until(
+            lambda: "tentative" not in cluster.attempt("ip", "address").stdout, "the pod's links have their addresses"
+        )
+        person = request.getfixturevalue("person")
         person.address = site.address_of(server)
         person.log_in(server.root, to="/ui/access/applications/kubernetes/ledger")
         person.await_text("Deployment/ledger")

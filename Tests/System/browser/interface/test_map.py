@@ -105,7 +105,8 @@ def test_names_a_parent_group_as_such_and_shows_long_names_in_full(site, person)
     person.log_in(to="/ui/access/applications/approle/job")
     person.await_text(names[0])
     cut = """return [...document.querySelectorAll('.stop.of-policy')].map(stop => [stop.querySelector('b').innerText,
-      [stop, stop.querySelector('b')].some(one => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight)])"""
+      [stop, stop.querySelector('b')]
+        .some(one => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight)])"""
     assert sorted(person.run(cut)) == [[name, False] for name in names]
 
     person.follow("/ui/secrets/secret/db")

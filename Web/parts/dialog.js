@@ -19,6 +19,7 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
     /** @type {T | undefined} */
     let result;
     let isClosed = false;
+    let mustReopen = false;
     const close = (/** @type {T | undefined} */ value) => {
       [result, isClosed] = [value, true];
       element.close();
@@ -54,9 +55,16 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
           'aria-label': title,
           onclick: follow,
           // A phone's Back button. The event of a file input bubbles up to here, too.
-          oncancel: (/** @type {Event} */ event) => event.target === element && event.cancelable && dismiss(event),
+          oncancel: (/** @type {Event} */ event) => {
+            if (event.target !== element) return;
+            if (event.cancelable) void dismiss(event);
+            else mustReopen = isFirm || draftIn(element) !== undefined;
+          },
           onclose: () => {
-            if (!isClosed && element.isConnected && (isFirm || draftIn(element))) return element.showModal();
+            if (mustReopen && !isClosed) {
+              mustReopen = false;
+              return element.showModal();
+            }
             end();
             element.remove();
             resolve(result);

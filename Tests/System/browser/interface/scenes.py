@@ -316,7 +316,7 @@ WITH_DATA = [
     ("secret-deleted", deleted, []),
     ("secret-absent", "/ui/secrets/secret/nothing", []),
     ("secret-failed", SECRET, [failing("secret/data/*")]),
-    ("secret-action-failed", SECRET, [failing("secret/delete/*", "More actions", "Delete version 3")]),
+    ("secret-action-failed", SECRET, [failing("secret/delete/*", "More actions", "Delete version 3", "Delete version 3")]),
     ("absent", "/ui/nothing", []),
     ("search", SECRET, [search]),
     ("search-nothing", SECRET, [search, typing("Search or paste a path", "nowhere", "Nothing found")]),

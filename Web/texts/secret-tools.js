@@ -103,7 +103,8 @@ export const tools = {
   losses: {
     title: 'These lose access',
     /** @param {string[]} names */
-    names: (names) => [...names.slice(0, 50), ...(names.length > 50 ? [`and ${names.length - 50} more`] : [])].join(', '),
+    names: (names) =>
+      [...names.slice(0, 50), ...(names.length > 50 ? [`and ${names.length - 50} more`] : [])].join(', '),
     unknown: 'Not everybody who loses access is known',
     forbidden: 'You may not see who has access. That needs read and sudo on sys/policies/who-can.',
     /** @param {number} count @param {number} all */

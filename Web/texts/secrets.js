@@ -4,7 +4,8 @@
 const grouped = (count) => (count < 1000 ? String(count) : count.toLocaleString('en'));
 
 /** @param {string[]} names */
-const allFields = (names) => `all fields that you had (${names.length > 20 ? grouped(names.length) : names.join(', ')})`;
+const allFields = (names) =>
+  `all fields that you had (${names.length > 20 ? grouped(names.length) : names.join(', ')})`;
 
 export const secrets = {
   browse: {

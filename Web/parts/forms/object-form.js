@@ -17,7 +17,7 @@ import { NAME, words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { membersView } from './members.js';
-import { pathFor, requireAbsent, saveChanges, saveNew } from './saving.js';
+import { mergedChanges, pathFor, requireAbsent, saveChanges, saveNew } from './saving.js';
 import { pathOf, subjectAt } from './subject.js';
 import { Conflict } from './update.js';
 import { FieldError, isEmpty, NAME_FIELD } from './values.js';
@@ -143,7 +143,11 @@ function editor(subject, options, reload) {
       if (!(await mayChange(pathOf(subject)))) return null;
       const attachments = changedPolicies(subject, changes);
       withdrawn = attachments.removed;
-      if (attachments.intents.length && !(await confirmAttachments(subject, changes, attachments.intents))) return null;
+      if (
+        attachments.intents.length &&
+        !(await confirmAttachments(subject, await mergedChanges(subject, changes), attachments.intents))
+      )
+        return null;
       return [await saveChanges(subject, changes), subject.path];
     }
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;

@@ -59,13 +59,16 @@ export function saveNew({ kind, route, fields }, path, changes, { mustBeAbsent, 
   return create(path, body, { showsWarnings, taken: new FieldError(NAME_FIELD, t.exists) });
 }
 
+/** What a write would send now, with what others have saved meanwhile. @param {Subject} subject @param {Values} changes */
+export async function mergedChanges(subject, changes) {
+  if (subject.state === 'unread') return changes;
+  const newest = await stillThere(readObject(subject, true));
+  return updateOf(subject, valuesIn(subject.fields, subject.data), changes, newest);
+}
+
 /** @param {Subject} subject @param {Values} changes */
 export async function saveChanges(subject, changes) {
-  const { path, fields, state, data, kind } = subject;
-  if (state === 'unread') {
-    if (subject.replaces || kind.isImmutable) await confirmReplacing(path);
-    return write(path, bodyOf(fields, changes));
-  }
-  const newest = await stillThere(readObject(subject, true));
-  return write(path, bodyOf(fields, updateOf(subject, valuesIn(fields, data), changes, newest)));
+  const { path, fields, state, kind } = subject;
+  if (state === 'unread' && (subject.replaces || kind.isImmutable)) await confirmReplacing(path);
+  return write(path, bodyOf(fields, await mergedChanges(subject, changes)));
 }

@@ -142,9 +142,20 @@ async function namedSecrets() {
     if (!found || found.mount.type !== 'kv') return [];
     const prefix = isVersioned(found.mount) ? 'data/' : '';
     const label = found.mount.path + found.path.slice(prefix.length);
-    return found.path.startsWith(prefix) ? { label, hint: t.secret, icon: 'key', address: href(`secrets/${label}`) } : [];
+    return found.path.startsWith(prefix)
+      ? { label, hint: t.secret, icon: 'key', address: href(`secrets/${label}`) }
+      : [];
   });
 }
 
 /** Each asks only for what the person may list. @type {Source[]} */
-export const SOURCES = [policies, people, identityGroups, engineRoles, transitKeys, authMethodsAndRoles, engines, namedSecrets];
+export const SOURCES = [
+  policies,
+  people,
+  identityGroups,
+  engineRoles,
+  transitKeys,
+  authMethodsAndRoles,
+  engines,
+  namedSecrets,
+];

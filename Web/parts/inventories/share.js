@@ -64,6 +64,13 @@ function result({ link, problem }, close) {
       button(texts.close, () => close()),
     ),
     !problem &&
-      h('p', { class: 'muted' }, t.later, ' ', h('a', { href: href('inventory/shares') }, inventories.shares.title), '.'),
+      h(
+        'p',
+        { class: 'muted' },
+        t.later,
+        ' ',
+        h('a', { href: href('inventory/shares') }, inventories.shares.title),
+        '.',
+      ),
   ];
 }

@@ -87,7 +87,8 @@ export function transferActions(paths, isVersioned, can) {
 async function deleteEach(paths, isPermanent) {
   const walk = await secretsIn(paths);
   const title = t.deleteTitle(t.subject(paths, walk.found.length));
-  const routeOf = async (/** @type {string} */ path) => apiPath(await secretAt(path), isPermanent ? 'metadata' : 'data');
+  const routeOf = async (/** @type {string} */ path) =>
+    apiPath(await secretAt(path), isPermanent ? 'metadata' : 'data');
   const routes = await Promise.all(walk.found.map(routeOf));
   /** @type {Map<string, string>} */
   const obstacles = new Map();

@@ -44,7 +44,9 @@ export const setPinned = (path, pinned) => change('pinned', path, pinned);
 /** Both lists follow a secret. @param {string} from @param {string} [to] nothing if it was deleted */
 export function noteMove(from, to) {
   const { pinned, recent } = favourites();
-  const moved = (/** @type {string[]} */ paths) => [...new Set(paths.flatMap((one) => (one === from ? (to ?? []) : one)))];
+  const moved = (/** @type {string[]} */ paths) => [
+    ...new Set(paths.flatMap((one) => (one === from ? (to ?? []) : one))),
+  ];
   store({ pinned: moved(pinned), recent: moved(recent) });
 }
 

@@ -14,7 +14,16 @@ import { copy } from '../clipboard.js';
 import { confirm } from '../confirm.js';
 import { fitsEnv, writeEnv } from './env-file.js';
 import { noteMove } from './favourites.js';
-import { apiPath, changeVersions, findMetadata, isLive, needsApproval, readSecret, secretNeeds, writeSecret } from './kv.js';
+import {
+  apiPath,
+  changeVersions,
+  findMetadata,
+  isLive,
+  needsApproval,
+  readSecret,
+  secretNeeds,
+  writeSecret,
+} from './kv.js';
 import { areNotable, lossesOf, lossesView } from './losses.js';
 import { secretTree } from './secret-tree.js';
 import { toast } from '../toast.js';
@@ -56,7 +65,8 @@ export function more(secret, content, can, isOld) {
         label: secret.isVersioned ? t.deleteVersion(content.version) : t.deleteAll,
         icon: 'trash',
         kind: 'danger',
-        action: () => (secret.isVersioned ? deleteVersion(secret, content.version, !isOld, can) : deleteUnversioned(secret, can)),
+        action: () =>
+          secret.isVersioned ? deleteVersion(secret, content.version, !isOld, can) : deleteUnversioned(secret, can),
       },
     !values &&
       can.undelete &&
@@ -89,7 +99,9 @@ export const withLosses = async (secret, text) =>
 /** A deletion with an undo asks only if somebody loses access. @param {Secret} secret @param {string} action */
 async function mayDelete(secret, action) {
   const losses = await lossesOf([secret.full]);
-  return !areNotable(losses) || confirm({ title: action, text: h('div', { class: 'stack' }, lossesView(losses)), action });
+  return (
+    !areNotable(losses) || confirm({ title: action, text: h('div', { class: 'stack' }, lossesView(losses)), action })
+  );
 }
 
 /** @param {Secret} secret @param {number} version @param {boolean} isCurrent @param {Record<string, boolean>} can */

@@ -67,10 +67,7 @@ export function effectiveSettings(own, engine) {
  */
 export function details(secret, can, known, engine, rotation) {
   const { owner, rotation_interval: interval, ...custom } = known.custom;
-  const { versions, seconds, needsCas } = effectiveSettings(
-    known,
-    engine ?? NO_SETTINGS,
-  );
+  const { versions, seconds, needsCas } = effectiveSettings(known, engine ?? NO_SETTINGS);
   return h(
     'div',
     { class: 'stack' },

@@ -106,7 +106,12 @@ function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroye
           action: () => deleteVersion(secret, version, isCurrent, can),
         },
       !isDestroyed &&
-        can.destroy && { label: t.destroy, icon: 'warning', kind: 'danger', action: () => destroy(secret, version, isCurrent && !isDeleted) },
+        can.destroy && {
+          label: t.destroy,
+          icon: 'warning',
+          kind: 'danger',
+          action: () => destroy(secret, version, isCurrent && !isDeleted),
+        },
     ].filter(Boolean)
   );
 }

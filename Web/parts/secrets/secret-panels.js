@@ -5,6 +5,7 @@ import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
+import { access } from '../../texts/access.js';
 import { secrets } from '../../texts/secrets.js';
 import { changesOf, stillThere } from '../changes.js';
 import { confirm } from '../confirm.js';
@@ -72,7 +73,9 @@ async function readers(secret, can, link) {
   const rest = all.filter((row) => row.kind !== 'group' && !named.includes(row));
   const tokens = rest.filter(({ kind }) => kind === 'token').length;
   const line = (/** @type {(typeof all)[number]} */ row) => {
-    const groups = row.sources.filter(({ kind }) => kind === 'group').map(({ name = '' }) => name);
+    const groups = row.sources
+      .filter(({ kind }) => kind === 'group')
+      .map(({ name = '', inherited }) => name + (inherited ? access.review.nested : ''));
     const isCertain = row.allowed.includes('read');
     return h(
       'li',

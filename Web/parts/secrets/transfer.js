@@ -7,7 +7,17 @@ import { rights } from '../../lib/rights.js';
 import { tools } from '../../texts/secret-tools.js';
 import { errorText } from '../fields.js';
 import { noteMove } from './favourites.js';
-import { apiPath, dueMark, findMetadata, isLive, readMetadata, readSecret, secretAt, secretNeeds, writeSecret } from './kv.js';
+import {
+  apiPath,
+  dueMark,
+  findMetadata,
+  isLive,
+  readMetadata,
+  readSecret,
+  secretAt,
+  secretNeeds,
+  writeSecret,
+} from './kv.js';
 import { effectiveSettings, engineSettings, NO_SETTINGS, rotationStatus } from './secret-details.js';
 
 /** @typedef {import('./kv.js').Secret} Secret */

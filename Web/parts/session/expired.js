@@ -29,11 +29,7 @@ export async function logInAgain() {
       return [
         h('p', null, texts.expired.text),
         loginForm({ methods: all, namespace, isDialog: true, done: () => close(true) }),
-        h(
-          'div',
-          null,
-          button(texts.expired.leave, leave, { kind: 'quiet' }),
-        ),
+        h('div', null, button(texts.expired.leave, leave, { kind: 'quiet' })),
       ];
     },
     { isFirm: true },

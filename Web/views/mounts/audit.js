@@ -3,6 +3,7 @@
 import { read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
+import { namespace } from '../../lib/paths.js';
 import { may } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
@@ -11,6 +12,7 @@ import { confirm } from '../../parts/confirm.js';
 import { button, field, form, select } from '../../parts/fields.js';
 import { formDialog, showAnswer } from '../../parts/forms/form-dialog.js';
 import { ANY_NAME } from '../../parts/forms/subject.js';
+import { onlyInRoot } from '../../parts/namespaces/root-only.js';
 import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
@@ -32,6 +34,7 @@ export const needs = () => ({ hash: ['sys/audit-hash/device', 'update'] });
 
 /** @param {unknown} _place @param {AbortSignal} signal */
 export async function load(_place, signal) {
+  if (namespace) return { devices: [], canEnable: false };
   const { data } = await read('sys/audit', { signal });
   /** @type {Promise<Device>[]} */
   const entries = Object.keys(data)
@@ -46,48 +49,50 @@ export async function load(_place, signal) {
 
 /** @param {{ data: { devices: Device[], canEnable: boolean }, can: Record<string, boolean> }} shown */
 export const render = ({ data: { devices, canEnable }, can }) =>
-  page(
-    {
-      title: t.title,
-      about: t.about,
-      actions: [canEnable && button(t.enable, enable, { kind: 'primary', icon: icon('plus') })],
-    },
-    table({
-      rows: devices,
-      empty: empty({ icon: 'warning', title: t.none, text: t.noneHint }),
-      columns: [
+  namespace
+    ? onlyInRoot(title(), path)
+    : page(
         {
-          label: t.path,
-          sort: ({ path }) => path,
-          content: (device) =>
-            h(
-              'span',
-              { class: 'row' },
-              h('span', { class: 'tile' }, mountIcon(device.type)),
-              button(device.path, () => showOptions(device), { kind: 'link' }),
-            ),
+          title: t.title,
+          about: t.about,
+          actions: [canEnable && button(t.enable, enable, { kind: 'primary', icon: icon('plus') })],
         },
-        { label: t.type, sort: ({ type }) => type, content: ({ type }) => type },
-        {
-          label: t.target,
-          content: ({ options }) => h('code', null, options?.file_path ?? options?.address ?? options?.uri ?? '–'),
-        },
-        { label: t.description, content: ({ description }) => description || '–' },
-        {
-          label: mounts.disable,
-          isActions: true,
-          content: ({ path, canDisable }) =>
-            canDisable &&
-            button(null, () => disable(path, devices.length === 1), {
-              kind: 'quiet',
-              icon: icon('trash'),
-              name: mounts.disableTitle(path),
-            }),
-        },
-      ],
-    }),
-    can.hash && devices.length > 0 && section(t.find, h('p', { class: 'muted' }, t.findHint), finder(devices)),
-  );
+        table({
+          rows: devices,
+          empty: empty({ icon: 'warning', title: t.none, text: t.noneHint }),
+          columns: [
+            {
+              label: t.path,
+              sort: ({ path }) => path,
+              content: (device) =>
+                h(
+                  'span',
+                  { class: 'row' },
+                  h('span', { class: 'tile' }, mountIcon(device.type)),
+                  button(device.path, () => showOptions(device), { kind: 'link' }),
+                ),
+            },
+            { label: t.type, sort: ({ type }) => type, content: ({ type }) => type },
+            {
+              label: t.target,
+              content: ({ options }) => h('code', null, options?.file_path ?? options?.address ?? options?.uri ?? '–'),
+            },
+            { label: t.description, content: ({ description }) => description || '–' },
+            {
+              label: mounts.disable,
+              isActions: true,
+              content: ({ path, canDisable }) =>
+                canDisable &&
+                button(null, () => disable(path, devices.length === 1), {
+                  kind: 'quiet',
+                  icon: icon('trash'),
+                  name: mounts.disableTitle(path),
+                }),
+            },
+          ],
+        }),
+        can.hash && devices.length > 0 && section(t.find, h('p', { class: 'muted' }, t.findHint), finder(devices)),
+      );
 
 async function enable() {
   const options = { path: 'sys/audit/{name}', isNew: true, label: mounts.enable, naming: { help: t.nameHint } };

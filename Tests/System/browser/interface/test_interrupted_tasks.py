@@ -136,3 +136,19 @@ def test_nothing_is_changed_for_what_is_deleted_meanwhile(site, person):
     person.await_text("Somebody has deleted gone")
     assert [root.answer("LIST", path).json.get("data") for path in lists] == before
     assert root.answer("GET", "identity/group/name/gone").status == 404
+
+
+def test_the_preview_of_a_role_is_about_what_is_saved(site, person):
+    root, role = site.root, "auth/approle/role/edited"
+    root.write(role, token_policies="reader,old")
+    person.log_in(to="/ui/access/logins/approle/role/edited")
+    person.run("""const send = window.fetch;
+      window.fetch = (address, options) => {
+        if (address.endsWith('/policies/preview')) window.previewed ??= JSON.parse(options.body).changes[0].data;
+        return send(address, options);
+      }""")
+    person.press("Remove old")
+    root.write(role, token_policies="reader,old,theirs")
+    person.press("Save")
+    previewed = person.wait("no preview", lambda: person.run("return window.previewed"))
+    assert sorted(previewed["token_policies"]) == ["reader", "theirs"]

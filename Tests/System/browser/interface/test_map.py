@@ -110,6 +110,7 @@ def test_names_a_parent_group_as_such_and_shows_long_names_in_full(site, person)
     assert sorted(person.run(cut)) == [[name, False] for name in names]
 
     person.follow("/ui/secrets/secret/db")
+    person.await_text("outer, through a subgroup")
     person.act("click", "Access", "[role=tab]")
     person.element("Remove access: ann")
     rows = """return Object.fromEntries([...document.querySelectorAll('tbody tr:has(.sources)')]

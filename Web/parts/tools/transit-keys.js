@@ -7,7 +7,7 @@ import { go, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { tools } from '../../texts/tools.js';
-import { changesOf } from '../changes.js';
+import { changesOf, stillThere } from '../changes.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
 import { button, check, field, form, select } from '../fields.js';
@@ -112,7 +112,7 @@ export function editSettings(path, key) {
         ...switches.map((name) => [name, Boolean(data[name])]),
       ]);
       if ((typed.exportable || typed.allow_plaintext_backup) && !(await confirm(t.irreversible))) return;
-      const changes = changesOf(shown, typed, (await read(path)).data);
+      const changes = changesOf(shown, typed, (await stillThere(read(path))).data);
       if (Object.keys(changes).length) await write(`${path}/config`, changes);
       close();
       refresh();

@@ -17,6 +17,7 @@ import { forgetMounts } from '../../parts/mounts/mounts.js';
 import { badges, facts, page, section } from '../../parts/page.js';
 import { policyRules } from '../../parts/policies/rules.js';
 import { secretTree } from '../../parts/secrets/secret-tree.js';
+import { valuesOfWrapped } from '../../parts/secrets/wrapped.js';
 import { empty, message } from '../../parts/states.js';
 import { time } from '../../parts/time.js';
 import { valueRow } from '../../parts/value-row.js';
@@ -63,7 +64,7 @@ export function render({ data: first }) {
     part(whole, (held) =>
       held ? [details(held), () => !result.value && nextStep(held, (answer) => (result.value = answer))] : gone(false),
     ),
-    () => result.value && drawResult(result.value),
+    () => result.value && drawResult(first.request_path, result.value),
   );
 }
 
@@ -134,11 +135,11 @@ function end({ accessor, own }) {
   });
 }
 
-/** The page cannot know which members are secret, so it masks all. @param {Answer} answer */
-function drawResult({ data, auth, wrap_info: wrapping }) {
-  const isVersionedSecret = data?.data && data.metadata?.version;
+/** The page cannot know which members are secret, so it masks all. @param {string} path @param {Answer} answer */
+function drawResult(path, answer) {
+  const { auth, wrap_info: wrapping } = answer;
   const token = auth?.client_token ?? wrapping?.token;
-  const values = Object.entries(token ? { [t.token]: token } : ((isVersionedSecret ? data.data : data) ?? {}));
+  const values = Object.entries(token ? { [t.token]: token } : valuesOfWrapped(path, answer));
   const use = async () => {
     await begin(auth, person.peek()?.namespace);
     // The person is the same, but sees other engines and folders.
@@ -150,7 +151,7 @@ function drawResult({ data, auth, wrap_info: wrapping }) {
     message('good', values.length ? t.shownOnce : t.done),
     h(
       'div',
-      { class: 'values' },
+      { class: 'values', 'data-shown-once': values.length > 0 },
       values.map(([name, value]) => valueRow(name, value).element),
     ),
     auth && h('div', null, button(t.use, use, { kind: 'primary' })),

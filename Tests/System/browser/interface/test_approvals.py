@@ -1,5 +1,7 @@
 """People ask for approval, and give it, in the browser."""
 
+import pytest
+
 from harness.client import Client
 
 from . import contents
@@ -126,3 +128,20 @@ def test_the_requests_of_an_offboarded_person_leave_the_inbox(site, person):
     person.follow("/ui/approvals/" + held["accessor"])
     person.await_text("The person who asked is disabled or deleted")
     assert not person.has("Approve")
+
+
+@pytest.mark.parametrize(("mount", "path"), [("plain", "plain/db"), ("secret", "secret/data/db")])
+def test_the_result_of_a_request_has_all_fields_whatever_their_names(site, person, mount, path):
+    ann, bob = contents.add_on_call(site.root)
+    fields = {"data": {"a": "b"}, "metadata": {"version": 1}, "password": "s3cret"}
+    site.root.write("sys/mounts/plain", type="kv")
+    site.root.request("POST", path, fields if mount == "plain" else {"data": fields})
+    site.root.write("sys/policies/acl/controlled", policy=CONTROLLED.replace("secret/data/db", path))
+    site.root.write("identity/group/name/on-call", policies=["controlled"])
+    person.log_in(ann.token, to=f"/ui/secrets/{mount}/db")
+    person.element("Open the request")
+    [accessor] = waiting_for(bob)
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    person.press("Open the request")
+    person.press("Perform the request")
+    assert person.value("password") == "s3cret"

@@ -2,7 +2,7 @@
 
 import { draftIn, markEdited } from './dom.js';
 import { BASE, namespace, namespaceOf, parse } from './paths.js';
-import { carryOver } from './session.js';
+import { carryOver, isExpired } from './session.js';
 import { effect, onEnd, signal } from './signals.js';
 
 /** @typedef {import('./paths.js').Place} Place */
@@ -83,6 +83,13 @@ async function travelled(to) {
     return;
   }
   const distance = to - index;
+  const dialog = [...document.querySelectorAll('dialog[open]')].at(-1);
+  // Like Esc. The dialog would otherwise stay above another page.
+  if (dialog && distance && !isExpired.peek()) {
+    isReturning = true;
+    history.go(-distance);
+    return void dialog.dispatchEvent(new Event('cancel', { cancelable: true }));
+  }
   if (guard && distance) {
     isReturning = true;
     history.go(-distance);

@@ -148,9 +148,10 @@ export const tools = {
     exists: (path) => `${path} already exists.`,
     noValue: 'It has no current version, or that is deleted.',
     /** @param {number[]} versions */
-    deletedVersions: (versions) => `Deleted versions would be lost (${versions.join(', ')}). Undelete or destroy them.`,
+    deletedVersions: (versions) =>
+      `Deleted versions would be lost (v${versions.join(', v')}). Undelete or destroy them.`,
     /** @param {number[]} versions */
-    leftOut: (versions) => `Deleted versions were left out (${versions.join(', ')}).`,
+    leftOut: (versions) => `Deleted versions were left out (v${versions.join(', v')}).`,
     expires: 'The copy will be deleted after a time, as “Delete versions after” says.',
     expiresNoMore: 'Unlike the original, the current version of the copy is not deleted after a time.',
     unchecked: 'You may not read the copy, so it was not checked.',

@@ -139,6 +139,7 @@ export const secrets = {
     created: 'created it',
     saved: 'saved it',
     gone: ' · deleted',
+    destroyed: ' · destroyed',
     /** @param {number} count */
     olderVersions: (count) => `${count} older ${count === 1 ? 'version' : 'versions'}`,
   },

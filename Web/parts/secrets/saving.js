@@ -50,6 +50,8 @@ export async function saveSecret(secret, content, values, can) {
         mine = await joined(known.values ?? {}, mine, newest.values, by);
         news = secret.isVersioned ? t.merged(newest.version, by) : t.mergedUnversioned;
       } else if (known.values) {
+        const between = await lastReadable(secret, known.version, newest.version);
+        if (between) mine = await joined(known.values, mine, between, '');
         await askToWriteAnew(newest, mine, newest.isAbsent ? can.create : can.update);
         news = '';
       }
@@ -68,6 +70,15 @@ export async function saveSecret(secret, content, values, can) {
       refusal = isOvertaken(error) ? new Error(t.conflict) : error;
     }
   }
+}
+
+/** Others may have saved a version before the one that is gone. @param {Secret} secret @param {number} after @param {number} before */
+async function lastReadable(secret, after, before) {
+  for (let version = before - 1; version > after && !needsApproval(secret); version -= 1) {
+    const { values, isAbsent, isDenied } = await readSecret(secret, { version });
+    if (values || isAbsent || isDenied) return values;
+  }
+  return null;
 }
 
 /** @param {string} title @param {string} text */

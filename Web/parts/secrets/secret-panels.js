@@ -158,7 +158,7 @@ async function timeline(secret, can, { versions }) {
         secrets.folder.versionNumber(version),
         ' · ',
         time(created),
-        (isDestroyed || hasPassed(deleted)) && t.gone,
+        isDestroyed ? t.destroyed : hasPassed(deleted) && t.gone,
       ),
     );
   const more = () =>

@@ -2,6 +2,7 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { go, place, refresh } from '../../lib/router.js';
 import { effect, onEnd, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -36,7 +37,11 @@ export function prefixes(paths, parent, typed) {
 
 /** @param {string[]} paths of secrets and folders in one folder @param {boolean} isMove */
 export async function askToTransfer(paths, isMove) {
-  const [first, walk] = await Promise.all([secretAt(paths[0]), secretsIn(paths)]);
+  const [first, walk, knowsLosers] = await Promise.all([
+    secretAt(paths[0]),
+    secretsIn(paths),
+    may('sys/policies/who-can', true, 'read'),
+  ]);
   const isSingle = paths.length === 1;
   const label = isMove ? t.move : t.copy;
   const title = `${label} ${tools.bulk.subject(paths, walk.found.length)}`;
@@ -104,6 +109,7 @@ export async function askToTransfer(paths, isMove) {
       () => secretTree().mountOf(`${typed.value}/`)?.type === 'cubbyhole' && message('warning', t.cubbyhole),
       walk.denied.length > 0 && message('warning', tools.bulk.partly(walk.denied)),
       message('info', isMove ? t.moveHint : t.copyHint),
+      isMove && !knowsLosers && lossesView({ losers: new Map(), gaps: [tools.losses.forbidden] }),
       () => isStuck.value && h('div', { role: 'alert' }, obstaclesView(obstacles.value)),
     );
   });

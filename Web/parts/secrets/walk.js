@@ -3,6 +3,7 @@
 import { read } from '../../lib/api.js';
 import { may } from '../../lib/rights.js';
 import { inBatches } from '../batches.js';
+import { isHidden } from '../changes.js';
 import { isKeyValue, isPlainPath, listFolder, listPath, secretAt } from './kv.js';
 import { secretTree } from './secret-tree.js';
 
@@ -41,8 +42,11 @@ export async function secretsIn(paths, signal) {
       if (names.every((name) => isPlainPath(name) && !name.endsWith('/'))) return names.map((name) => folder + name);
     }
     // A folder without a name would list its parent again.
-    if (!folder.endsWith('//') && (await tree.mayList(folder)))
-      return (await listFolder(mount, path)).map((name) => folder + name);
+    const names =
+      !folder.endsWith('//') &&
+      (await tree.mayList(folder)) &&
+      (await listFolder(mount, path).catch((error) => (isHidden(error) ? null : Promise.reject(error))));
+    if (names) return names.map((name) => folder + name);
     walk.denied.push(folder);
     return [];
   };

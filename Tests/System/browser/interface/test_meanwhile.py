@@ -148,3 +148,16 @@ def test_details_roles_and_policies_say_what_happened(site, person):
     person.confirm("Save anyway")
     person.await_text("Saved")
     assert root.read("sys/policies/acl/other")["policy"] == policy + " # mine"
+
+
+def test_a_version_before_the_destroyed_one_is_merged(site, person):
+    site.root.write("secret/data/db", data=VALUES)
+    person.log_in(to="/ui/secrets/")
+    person.await_quiet()
+    add_port(person, "secret/db")
+    for fields in (VALUES | {"extra": "theirs"}, {"mistake": "x"}):
+        site.root.write("secret/data/db", data=fields)
+    site.root.write("secret/destroy/db", versions=[3])
+    save_all(person, "Version 3, the newest one, was destroyed")
+    assert site.root.read("secret/data/db")["data"] == VALUES | {"port": "5432", "extra": "theirs"}
+    person.await_text("· destroyed")

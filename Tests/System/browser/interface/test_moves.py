@@ -101,3 +101,24 @@ def test_versions_beyond_a_lowered_limit_and_the_pin_move_too(site, person):
     person.follow("/ui/home")
     person.await_text("store/db")
     assert "shop/db" not in person.text
+
+
+def test_a_move_says_what_the_person_cannot_see(site, person):
+    site.root.write("secret/data/shop/private/key", data={"key": "value"})
+    token = token_with(site, ("secret/*", WRITER + ', "delete"'), ("secret/metadata/shop/private/*", '"deny"'))
+    person.log_in(token, to="/ui/secrets/secret/")
+    press(person, "Actions for shop/", "Move or rename")
+    assert "Not everybody who loses access is known" in person.dialog and "secret/shop/private/" in person.dialog
+    move(person, "secret/store")
+    person.await_text("2 done")
+    assert names_in(site, "shop/") == ["private/"]
+
+
+def test_back_closes_a_dialog_and_stays_on_its_page(person):
+    person.log_in(to="/ui/secrets/secret/shop/")
+    person.press("db")
+    press(person, "More actions", "Delete the secret")
+    assert "secret/shop/db" in person.dialog
+    person.call("POST", "/back", {})
+    person.wait("the dialog stays", lambda: person.run("return !document.querySelector('dialog')"))
+    person.await_path("/ui/secrets/secret/shop/db")

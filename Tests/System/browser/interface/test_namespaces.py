@@ -140,7 +140,13 @@ def test_pages_about_the_whole_server_lead_to_the_root(site, person):
     site.root.write("sys/namespaces/team")
     site.root.is_refused("GET", "team/sys/key-status", status=400, error="only available in root")
     person.log_in(to="/ui/home?namespace=team")
-    for page in ("operations/audit", "operations/snapshots", "operations/health", "inventory/kubernetes", "operations/seals"):
+    for page in (
+        "operations/audit",
+        "operations/snapshots",
+        "operations/health",
+        "inventory/kubernetes",
+        "operations/seals",
+    ):
         person.await_quiet()
         person.follow(f"/ui/{page}?namespace=team")
         person.await_text("Only the root namespace has this page")

@@ -68,7 +68,7 @@ def test_moves_a_folder_with_its_history_and_loses_nothing(site, person):
         person.await_text(answer)
     person.confirm("Move the other 2")
     person.await_text("2 done, 2 not done")
-    assert "secret/live/smtp already exists" in person.text and "Deleted versions would be lost (1)" in person.text
+    assert "secret/live/smtp already exists" in person.text and "Deleted versions would be lost (v1)" in person.text
     assert names_in(site, "billing/production") == ["smtp", "stripe"]
     assert site.root.read("secret/data/live/smtp")["data"] == {"key": "theirs"}
     assert site.root.read("secret/rotation-status/live/known")["known_fields"] == ["key"]

@@ -76,6 +76,7 @@ export const activity = {
     ['update', /^auth\/token\/create/, ['created a token', 'create a token']],
     ['update', /^auth\/token\/revoke/, ['revoked a token', 'revoke a token']],
     ['update', /^auth\/.+?\/users\/([^/]+)$/, ['saved the user', 'save the user']],
+    ['update', /^auth\/(.+?\/roles?\/[^/]+)(?:\/policies)?$/, ['saved the role', 'save the role']],
     ['update', /^sys\/(?:policy|policies\/acl)\/(.+)/, ['saved the policy', 'save the policy']],
     ['delete', /^sys\/(?:policy|policies\/acl)\/(.+)/, ['deleted the policy', 'delete the policy']],
     ['update', /^identity\/group$/, ['saved a group', 'save a group']],

@@ -9,7 +9,7 @@ package struct AuditQuery {
   /// In lower case. Each is a part of the path, the operation, the caller's name or address, a name in `changes`, or the
   /// ID of the request or of its approval.
   package private(set) var words: [String] = []
-  /// Matches any of these, in the query's namespace or else in the root.
+  /// Matches any of these, in the query's namespace or else in the root. An entity's ID also matches its requests.
   package var subjects: [AuditSubject] = []
   package var type = ""
   /// Matches any of these; empty for all operations.
@@ -61,7 +61,7 @@ package struct AuditQuery {
         if !omitsNames || word.contains("/") { return false }
       }
     }
-    if !subjects.isEmpty {
+    if !subjects.isEmpty, !subjects.contains(where: { $0.hasSent(entry) }) {
       guard namespace != nil || entry.namespace.isEmpty,
         AuditSubject.all(in: entry).contains(where: { subjects.contains($0) })
       else { return false }

@@ -23,6 +23,8 @@ package struct AuditSubject: Equatable {
     self.name = ByteKey(name.lowercased())
   }
 
+  func hasSent(_ entry: AuditEntry) -> Bool { self == AuditSubject(.entity, entry.entityID) }
+
   /// Those that the entry's path or its `changes` name.
   static func all(in entry: AuditEntry) -> [AuditSubject] {
     let changes = entry.changes

@@ -32,7 +32,7 @@ import { claimedSubject, roleLink } from './refused-login.js';
  * @typedef {{ entries: Entry[], node: string, device: string, devices: string[], since: string | null, next: string,
  *   filtered: boolean, skipped_lines: number, other_nodes: string[], unreadable_files: string[] }} Found
  */
-/** @typedef {{ paths?: string[], entityId?: string, about?: string[] }} Subject As `sys/audit-entries` takes them. */
+/** @typedef {{ paths?: string[], about?: string[] }} Subject As `sys/audit-entries` takes them. */
 /** @typedef {{ people: boolean, devices: boolean, refusals: boolean }} Links The pages that the person may open. */
 /** @typedef {() => import('../../lib/dom.js').Child} Substitute Draws the refusals that an audit log cannot show. */
 
@@ -76,7 +76,7 @@ export function auditEntries(subject = {}, substitute) {
 }
 
 /** @param {Subject} subject @param {Links} can @param {Mount[]} engines @param {Substitute} [substitute] */
-function searchable({ paths, entityId, about }, can, engines, substitute) {
+function searchable({ paths, about }, can, engines, substitute) {
   const typed = signal('');
   const found = signal(/** @type {Found | null} */ (null));
   const problem = signal(/** @type {unknown} */ (null));
@@ -120,7 +120,6 @@ function searchable({ paths, entityId, about }, can, engines, substitute) {
     return ask({
       paths,
       about,
-      entity_id: entityId,
       search: typed.peek(),
       show: onlyRefusals ? 'refusals' : showsReads ? 'requests' : 'changes',
       device,

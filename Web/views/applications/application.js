@@ -74,11 +74,7 @@ export function render({ data }) {
     return h('div', { class: 'page' }, empty({ icon: 'warning', isPage: true, title: t.page.absent, text, action }));
   }
   const policies = report?.policies ?? stored?.token_policies;
-  // What it can read also changes with its policies.
-  const about = [
-    `role:${role.mount}${role.name}`,
-    ...(policies ?? []).slice(0, 50).map((/** @type {string} */ name) => `policy:${name}`),
-  ];
+  const about = [`role:${role.mount}${role.name}`];
   const task = (/** @type {() => Promise<unknown>} */ open) => () => open().then(forgetRights).then(refresh);
   return page(
     {

@@ -122,7 +122,7 @@ export function render({ data, can }) {
           nameOf(entity),
           [
             { id: 'overview', label: t.overview, content: overview },
-            { id: 'activity', label: t.activity, content: () => auditEntries({ entityId: id }) },
+            { id: 'activity', label: t.activity, content: () => auditEntries({ about: [`entity:${id}`] }) },
             { id: 'secrets', label: people.secrets.tab, content: () => knownSecrets(id) },
           ],
           { selected: choiceInAddress('tab', ['overview', 'activity', 'secrets']) },

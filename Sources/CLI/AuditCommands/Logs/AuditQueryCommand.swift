@@ -64,7 +64,7 @@ struct AuditQueryCommand: Command {
   private let search: Flag<String> = Flag<String>(
     "search", "Words that are each in the path, the caller's name, or the names that a write has changed.")
   private let about: Flag<[String]> = Flag<[String]>(
-    "about", "Only requests that concern \(AuditSubject.forms). An ID serves as a name. Repeatable.")
+    "about", "Only requests that concern \(AuditSubject.forms). An ID also covers renames. Repeatable.")
   var flags: [any AnyFlag] {
     [
       about, accessor, approval, denied, device, entity, id, kind, limit, operation, path, remote, search, since, sort,

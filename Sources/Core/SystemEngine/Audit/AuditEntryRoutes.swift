@@ -20,7 +20,11 @@ private enum Fields {
     slash.
     """)
   static let about: Field<[String]> = .strings(
-    "about", "Only the history of these: `\(AuditSubject.forms)`. An ID serves as a name, and also covers renames.")
+    "about",
+    """
+    Only the history of these: `\(AuditSubject.forms)`. An ID serves as a name. It also covers renames, and the \
+    requests of an entity.
+    """)
   static let show: Field<String> = .string(
     "show",
     """

@@ -51,7 +51,8 @@ extension SystemEngine {
     let node = try call.session.node
     node.reviewProblems()
     node.examineCluster()
-    let all = node.problemList.problems()
+    // This node responds, but its list learns of an unsealing only within a second.
+    let all = node.problemList.problems().filter { $0.kind != .sealed || !$0.node.isEmpty }
     let sorted =
       all.filter { $0.kind.severity == .failure } + all.filter { $0.kind.severity != .failure }
     let accepted = try call.active.state.acceptedWarnings.get() ?? AcceptedWarnings()

@@ -121,6 +121,7 @@ def test_a_change_is_found_by_each_name_and_in_each_history(site, person):
         shows(*expected)
     for page, about, expected in [
         (f"people/group/{group}", f"group:{group}", [change, change, "update identity/group"]),
+        (f"people/{ann}", f"entity:{ann}", [change, change]),
         ("policies/pay", "policy:pay", [change, "update sys/policies/acl/pay"]),
         ("applications/approle/payroll", "role:approle/payroll", ["create auth/approle/role/payroll"]),
     ]:
@@ -128,7 +129,7 @@ def test_a_change_is_found_by_each_name_and_in_each_history(site, person):
         assert [f"{each['operation']} {each['path']}" for each in found] == expected
         person.follow("/ui/access/" + page)
         person.act("click", "Activity", "[role=tab]")
-        shows(*expected, *["update sys/policies/acl/payroll"] * about.startswith("role:"))
+        shows(*expected)
     root.is_refused("POST", "sys/audit-entries", {"about": ["admins"]}, 400, "group:NAME")
 
 

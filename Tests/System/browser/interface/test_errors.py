@@ -15,7 +15,8 @@ from .test_tools import operate
 def test_shares_of_another_cluster(site, person):
     server = site.uninitialised(person, seal=UNSEAL_KEYS)
     anybody = Client(server)
-    own, other = anybody.request("POST", "sys/init", {"secret_shares": 2, "secret_threshold": 2})["keys"]
+    keys = anybody.request("POST", "sys/init", {"secret_shares": 2, "secret_threshold": 2})
+    own, other = keys["keys"]
     foreign = ("0" if other[0] != "0" else "1") + other[1:]
     person.go("/ui/")
     for share, expected in [(own, "1 of 2 shares"), (foreign, "These shares do not open this server")]:
@@ -24,6 +25,11 @@ def test_shares_of_another_cluster(site, person):
         person.await_text(expected)
     assert "0 of 2 shares" in person.text and "cipher" not in person.text
     assert anybody.request("GET", "sys/seal-status")["progress"] == 0
+
+    eventually(lambda: "sealed" in anybody.answer("GET", "sys/health").json.get("problems", []), "it is a problem")
+    for share in (own, other):
+        anybody.request("POST", "sys/unseal", {"key": share})
+    assert "sealed" not in [each["id"] for each in Client(server, keys["root_token"]).read("sys/problems")["problems"]]
 
 
 def test_a_person_outside_the_admitted_groups(site, person):

@@ -17,7 +17,7 @@ struct Bundler {
   private var homes: StringMap<String> = [:]
   private var output: StringMap<String> = [:]
 
-  /// - Returns: files with the same names and the same behaviour.
+  /// - Returns: files with the same names and the same behaviour, without the sheets that `style.css` has taken in.
   static func bundle(_ files: StringMap<[UInt8]>) throws -> StringMap<[UInt8]> {
     var bundler = Bundler()
     for (name, bytes) in files where name.hasSuffix(".js") {
@@ -25,7 +25,10 @@ struct Bundler {
     }
     try bundler.writeModules()
     var result = files.merging(bundler.output.mapValues { Array($0.utf8) }) { $1 }
-    result["style.css"] = try files["style.css"].map { try inlineImports(ofStyleSheet: $0, from: files) }
+    if let sheet = files["style.css"] {
+      let joined = try inlineImports(ofStyleSheet: sheet, takenFrom: &result)
+      result["style.css"] = joined
+    }
     return result
   }
 
@@ -45,12 +48,14 @@ struct Bundler {
     return String(decoding: Array(kept.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
   }
 
-  private static func inlineImports(ofStyleSheet sheet: [UInt8], from files: StringMap<[UInt8]>) throws -> [UInt8] {
+  private static func inlineImports(ofStyleSheet sheet: [UInt8], takenFrom files: inout StringMap<[UInt8]>) throws
+    -> [UInt8]
+  {
     try String(decoding: sheet, as: UTF8.self).split(separator: "\n").flatMap { line -> [UInt8] in
       guard let name = line.after(prefix: "@import '")?.cut(at: "';").before else {
         return Array("\(line)\n".utf8)
       }
-      guard let content = files[String(name)] else { throw BundleError.missing(String(name)) }
+      guard let content = files.removeValue(forKey: String(name)) else { throw BundleError.missing(String(name)) }
       return content
     }
   }

@@ -65,6 +65,7 @@ def test_size_of_the_files(site, report):
         os.path.relpath(os.path.join(folder, name), FILES) for folder, _, names in os.walk(FILES) for name in names
     ]
     names = [name for name in names if name not in ("README.md", "package.json", ".prettierrc")]
+    names = [name for name in names if name == "style.css" or not name.endswith(".css")]
     total = 0
     for name in names:
         path = "/ui/" if name == "index.html" else f"/ui/-/{build}/{name}"

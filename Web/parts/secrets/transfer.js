@@ -1,7 +1,7 @@
 // Copies or moves one secret, like `coffer kv cp` and `coffer kv mv`. Nothing is overwritten, and an original is
 // removed only after its copy has been read back.
 
-import { remove, write } from '../../lib/api.js';
+import { ApiError, remove, write } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
 import { rights } from '../../lib/rights.js';
 import { tools } from '../../texts/secret-tools.js';
@@ -94,12 +94,15 @@ export async function transfer(from, to, options) {
   }
   versions.push(current.values);
 
-  let written = await writeSecret(target, versions[0], 0);
+  // Readers of the new path must not meet an old version. Only limits that are the secret's own have to come first.
+  const isAtOnce = versions.length > 1 && !needsRoom && !settings?.max_versions && !settings?.delete_version_after;
+  let written = await (isAtOnce ? writeHistory(target, versions) : writeSecret(target, versions[0], 0));
   try {
     // The settings limit the number of versions, so they come before the others.
     const room = needsRoom && { max_versions: versions.length };
     if (settings || room) await write(apiPath(target, 'metadata'), { ...settings, ...room });
-    for (let cas = 1; cas < versions.length; cas += 1) written = await writeSecret(target, versions[cas], cas);
+    for (let cas = written.data?.version; cas < versions.length; cas += 1)
+      written = await writeSecret(target, versions[cas], cas);
     if (room) await write(apiPath(target, 'metadata'), { max_versions: history?.maxVersions });
     if (there.read) await verify(target, versions);
     const expires = Boolean(written.data?.deletion_time);
@@ -118,6 +121,14 @@ export async function transfer(from, to, options) {
     throw new Error(t.unfinished(to, errorText(error)));
   }
 }
+
+/** Writes only the oldest if they are too large for one request. @param {Secret} target @param {Values[]} history */
+const writeHistory = (target, history) =>
+  write(apiPath(target, 'data'), { history, options: { cas: 0 } }, { isUntrusted: true }).catch((error) =>
+    error instanceof ApiError && [400, 403, 413].includes(error.status)
+      ? writeSecret(target, history[0], 0)
+      : Promise.reject(error),
+  );
 
 /**
  * @param {Metadata} metadata

@@ -88,6 +88,7 @@ package struct KVCopier {
       }
       return true
     }
+    if version == 0, try writeAtOnce(content, to: key) { return true }
     // Check-and-set: the first write fails if the secret exists, and each later write fails if another client wrote in
     // between.
     var last: Int64? = overwrites ? nil : version
@@ -110,6 +111,30 @@ package struct KVCopier {
         try put(destination.api("metadata", key), settings)
       }
     }
+    return true
+  }
+
+  /// Creates the secret so that no reader meets one of its old versions.
+  /// - Returns: false if nothing was written: the secret exists, the request is too large, or the server is Vault.
+  private func writeAtOnce(_ content: Content, to key: String) throws(CommandFailure) -> Bool {
+    let settings = content.settings ?? [:]
+    // These two have to be there before the versions.
+    guard content.versions.count > 1, settings["max_versions"] == nil, settings["delete_version_after"] == nil else {
+      return false
+    }
+    let path = destination.api("data", key)
+    let body: JSONObject = ["history": .array(content.versions.map(JSONValue.object)), "options": ["cas": 0]]
+    let written = try call.attempt("Error writing data to \(path)") { () throws(APIError) -> Secret? in
+      do throws(APIError) { return try client.sendVerified(APIRequest("PUT", path, body: body)) } catch {
+        guard [400, 403, 413].contains(error.status) else { throw error }
+        return nil
+      }
+    }
+    guard let written else { return false }
+    guard written.data?["version"]?.int64Value == Int64(content.versions.count) else {
+      throw .remote("Error writing data to \(path): the response does not confirm all versions")
+    }
+    if !settings.isEmpty { try put(destination.api("metadata", key), settings) }
     return true
   }
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from . import contents
 from .shop import RULE
 from .test_meanwhile import WRITER, token_with
 from .test_secret_tools import names_in, press
@@ -122,3 +123,15 @@ def test_back_closes_a_dialog_and_stays_on_its_page(person):
     person.call("POST", "/back", {})
     person.wait("the dialog stays", lambda: person.run("return !document.querySelector('dialog')"))
     person.await_path("/ui/secrets/secret/shop/db")
+
+
+def test_a_move_makes_no_old_version_current(site, person):
+    site.root.write("secret/data/shop/db", data={"key": "second"})
+    contents.add_audit_log(site)
+    person.log_in(to="/ui/secrets/secret/shop/db")
+    press(person, "More actions", "Move or rename")
+    move(person, "secret/store/db")
+    person.await_path("/ui/secrets/secret/store/db")
+    entries = site.root.write("sys/audit-entries", paths=["secret/data/store/db"], show="changes")["entries"]
+    assert [entry["version"] for entry in entries] == [2]
+    assert site.root.read("secret/data/store/db?version=1")["data"] == {"key": "value"}

@@ -251,3 +251,23 @@ def test_stored_names_do_not_reorder_the_terminal(root, run):
         shown = run(line).stdout
         assert shown.isascii() and "\\u202e" in shown
     assert run("kv get -field=k\u2066 odd/in/a\u202egnp").stdout == "v\u061c"
+
+
+def test_a_move_makes_no_old_version_current(root, run, tmp_path):
+    root.write("sys/mounts/moves", type="kv-v2")
+    for value in ("old-1", "old-2", "newest"):
+        root.write("moves/data/a", data={"password": value})
+    root.write("moves/metadata/a", custom_metadata={"owner": "ops"})
+    log = tmp_path / "moves.log"
+    root.write("sys/audit/moves", type="file", options={"file_path": str(log)})
+    run("kv mv moves/a moves/b")
+    entries = root.write("sys/audit-entries", device="moves", paths=["moves/data/b"], show="changes")["entries"]
+    root.request("DELETE", "sys/audit/moves")
+    assert [entry["version"] for entry in entries] == [3]
+    assert "old-1" not in log.read_text()
+    values = [root.read(f"moves/data/b?version={number}")["data"]["password"] for number in (1, 2, 3)]
+    assert values == ["old-1", "old-2", "newest"]
+    assert root.read("moves/metadata/b")["custom_metadata"] == {"owner": "ops"}
+    for path, body in [("b", {"history": [{}]}), ("c", {"history": [{}], "data": {}}), ("c", {"history": ["text"]})]:
+        root.is_refused("POST", "moves/data/" + path, body, 400)
+    assert root.request("LIST", "moves/metadata")["data"]["keys"] == ["b"]

@@ -265,6 +265,19 @@ import Testing
     #expect(fixture.body(7) == #"{"data":{"k":"new"},"options":{"cas":1}}"#)
   }
 
+  @Test func vaultGetsTheVersionsOneByOne() {
+    fixture.onPreflight("secret/a").onPreflight("apps/b", mount: "apps/")
+      .on("GET /v1/secret/metadata/a", 200, #"{"data":{"current_version":2,"versions":{"1":{},"2":{}}}}"#)
+      .on("GET /v1/secret/data/a?version=1", 200, version(1, #"{"k":"old"}"#))
+      .on("GET /v1/secret/data/a?version=2", 200, version(2, #"{"k":"new"}"#))
+      .on("PUT /v1/apps/data/b", 400, refusal("no data provided"))
+      .on("PUT /v1/apps/data/b", 200, #"{"request_id":"r","data":{"version":1}}"#)
+      .on("PUT /v1/apps/data/b", 200, #"{"request_id":"r","data":{"version":2}}"#)
+    #expect(fixture.run("kv", "cp", "secret/a", "apps/b") == 0, "\(fixture.errors)")
+    #expect(fixture.body(5) == #"{"history":[{"k":"old"},{"k":"new"}],"options":{"cas":0}}"#)
+    #expect(fixture.body(7) == #"{"data":{"k":"new"},"options":{"cas":1}}"#)
+  }
+
   @Test func doesNotOverwriteExistingKeys() {
     fixture.onPreflight("secret/a").onPreflight("apps/b", mount: "apps/")
       .on("GET /v1/secret/data/a", 200, version(3, "{}"))

@@ -45,6 +45,7 @@ extension VersionedSecrets {
 
   func writeData(_ call: Call) throws -> Reply {
     let key = try Self.key(call)
+    if let history = try call[Fields.history] { return try create(key, with: history, call) }
     let value = try Self.value(call)
     let cas = try Self.checkAndSet(call)
     let json = JSONText(sorting: value).bytes
@@ -60,6 +61,25 @@ extension VersionedSecrets {
         "the new version lacks these fields: \(dropped.names). To change only some fields, use \"kv patch\"."
           + (metadata[replaced] == nil ? "" : " \"kv rollback -version=\(replaced)\" undoes this write.")
       ])
+    }
+  }
+
+  /// One write after the other would make each old value current for a moment, and an operator would deliver it.
+  private func create(_ key: String, with history: [JSONValue], _ call: Call) throws -> Reply {
+    guard call.fields[Fields.data.name] == nil else { throw EngineError.invalid("send either data or history") }
+    if history.contains(where: \.containsOversizedNumber) { throw KVError.numberOutOfRange }
+    let cas = try Self.checkAndSet(call)
+    let values = history.map { JSONText(sorting: $0).bytes }
+    return try storage.transaction { transaction in
+      let mount = try configuration(&transaction)
+      guard try metadata(key, &transaction) == nil else {
+        throw EngineError.invalid("history is only for a new secret").ofKind(.versionConflict)
+      }
+      var metadata = KeyMetadata(created: call.now)
+      try Self.check(cas, against: metadata, mount: mount)
+      var reply: Reply = .none
+      for json in values { reply = try addVersion(json, to: &metadata, key: key, mount: mount, call, &transaction) }
+      return reply
     }
   }
 

@@ -14,6 +14,15 @@ extension VersionedSecrets {
       default: throw FieldMismatch("'' expected a map, got '\(Coercion.name(raw))'")
       }
     }
+    static let history: Field<[JSONValue]> = Field<[JSONValue]>(
+      "history", kind: .any,
+      help: "Instead of `data`, for a new secret: up to 1,000 values, oldest first. Readers see all versions or none.",
+      secret: true
+    ) { (raw) throws(FieldMismatch) in
+      guard let values = raw.arrayValue, (1...1000).contains(values.count), values.allSatisfy({ $0.objectValue != nil })
+      else { throw FieldMismatch("expected a list of 1 to 1,000 objects") }
+      return values
+    }
     static let options = Field.object(
       "options", "\"cas\": write only if this is the number of the current version. 0 means that there is none.")
     static let version = Field.int("version", "The version to read. 0 means the current version.")
@@ -64,6 +73,7 @@ extension VersionedSecrets {
       "data/{path...}", traits: [.pureReads, .reportsChanges],
       fields: [
         Fields.path.description, Fields.data.description, Fields.options.description, Fields.version.description,
+        Fields.history.description,
       ],
       summary: "Read, write, patch and delete secrets",
       help: """

@@ -79,8 +79,13 @@ def test_the_children_of_one_tenant_share_its_lease_workers(root, broker):
         for _ in range(4):
             root.read(namespace + "mq/creds/app")
         assert root.answer("POST", namespace + "sys/leases/revoke-prefix/mq", {"sync": False}).status == 202
-    eventually(lambda: len(broker.deletions) >= 8, "all workers wait")
-    assert sum("operator" in path for path in broker.deletions[:8]) == 4
+
+    def workers(role):
+        return sum(role in path for path in broker.deletions)
+
+    eventually(lambda: workers("operator") == 4 and workers("tenant") >= 4, "all workers wait")
+    # The tenant has four. Only the first worker of its second mount can come on top.
+    assert workers("tenant") <= 5
 
 
 def test_a_wrapping_token_tells_its_namespace(root):

@@ -126,6 +126,7 @@ def mariadb_admits(mariadb, credentials):
     return subprocess.run(log_in, capture_output=True, check=False).returncode == 0
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("number", "statement"), list(enumerate(MYSQL)), ids=range(len(MYSQL)))
 def test_mysql(root, mariadb, number, statement):
     assert mariadb_admits(mariadb, issue(root, "mariadb", statement)["data"])

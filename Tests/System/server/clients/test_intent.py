@@ -268,6 +268,7 @@ def test_a_move_makes_no_old_version_current(root, run, tmp_path):
     values = [root.read(f"moves/data/b?version={number}")["data"]["password"] for number in (1, 2, 3)]
     assert values == ["old-1", "old-2", "newest"]
     assert root.read("moves/metadata/b")["custom_metadata"] == {"owner": "ops"}
-    for path, body in [("b", {"history": [{}]}), ("c", {"history": [{}], "data": {}}), ("c", {"history": ["text"]})]:
-        root.is_refused("POST", "moves/data/" + path, body, 400)
+    root.is_refused("POST", "moves/data/b", {"history": [{}]}, 400, "only for a new secret")
+    root.is_refused("POST", "moves/data/c", {"history": [{}], "data": {}}, 400, "either data or history")
+    root.is_refused("POST", "moves/data/c", {"history": ["text"]}, 400, "a list of 1 to 1,000 objects")
     assert root.request("LIST", "moves/metadata")["data"]["keys"] == ["b"]

@@ -1,6 +1,6 @@
 // The list of what needs attention.
 
-import { read, write } from '../../lib/api.js';
+import { ApiError, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { readIfAllowed, rights } from '../../lib/rights.js';
@@ -133,9 +133,13 @@ function drawProblem(problem, can) {
 /** Nothing can check an interrupted request, so a person says that it is dealt with. @param {string} id */
 const checkButton = (id) =>
   button(id.startsWith('request_interrupted:') ? t.dealtWith : t.checkAgain, async () => {
-    const { warnings } = await write('sys/problems/check', { id }, { showsWarnings: true });
+    const lasts = await write('sys/problems/check', { id }, { showsWarnings: true }).then(
+      ({ warnings }) => warnings.length > 0,
+      // It has ended by itself since the page has read it.
+      (error) => (error instanceof ApiError && error.field === 'id' ? false : Promise.reject(error)),
+    );
     refresh();
-    toast(warnings.length ? t.lasts : t.ended);
+    toast(lasts ? t.lasts : t.ended);
   });
 
 /** @param {LockedUsers} mount */

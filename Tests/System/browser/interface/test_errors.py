@@ -107,7 +107,11 @@ def test_a_wrong_password_of_a_database_is_one_entry(site, person, postgresql):
     # The slow checks come later, and one of them fails, too.
     person.wait("no slow check", lambda: "cannot list the users" in person.run("return document.body.textContent"))
     assert person.text.count("urgent") == 1 and "sys/problems/check" not in person.text
+    person.press("Check again")
+    person.await_text("The problem lasts")
+    person.await_quiet()
     postgresql.query("alter role manager password 'first'")
+    eventually(lambda: root.answer("GET", "db/creds/app").status == 200, "the connection works")
+    eventually(lambda: "connection_failed:db/main" not in problems(), "the problem ends by itself")
     person.press("Check again")
     person.await_text("The problem has ended")
-    assert "connection_failed:db/main" not in problems()

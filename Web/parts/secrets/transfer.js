@@ -40,10 +40,11 @@ export async function planTransfer(from, to, { isMove, withHistory }) {
   const [here, there] = await Promise.all([rights(secretNeeds(source)), rights(secretNeeds(target))]);
   const hasHistory = withHistory && source.isVersioned;
   if (!here.read) throw new Error(t.mayNotRead);
-  if (hasHistory && !here.metadata) throw new Error(t.mayNotReadHistory);
   if (isMove && !(source.isVersioned ? here.removeAll : here.remove)) throw new Error(t.mayNotRemove);
   if (!there.create) throw new Error(t.mayNotCreate(to));
   if (!there.read && (isMove || !target.isVersioned)) throw new Error(t.mayNotCheck(to));
+  // Its advice helps only if nothing else is in the way.
+  if (hasHistory && !here.metadata) throw new Error(t.mayNotReadHistory);
 
   const metadata = here.metadata ? await findMetadata(source) : null;
   const newest = metadata?.versions[0] ?? (source.isVersioned && !here.metadata ? await readSecret(source) : null);

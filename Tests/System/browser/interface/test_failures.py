@@ -47,7 +47,6 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
         server.await_health(time.monotonic(), 60, {200})
 
     unseal()
-    # In version 1, saving begins with a read, so a pause would leave no doubt about a write.
     root.write("sys/mounts/secret", type="kv-v2")
     root.write("secret/data/one", data={"a": "1"})
     person.log_in(root.token, to="/ui/secrets/secret/one?edit")
@@ -58,9 +57,18 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
     assert not person.has("Discard")
     unseal()
 
+    # Saving begins with a read. Only a pause after it leaves a doubt about the write.
+    person.run("""const send = fetch;
+      window.fetch = async (address, options) => {
+        if (address.endsWith('/data/one') && options.method !== 'GET' && !window.release)
+          await new Promise((resolve) => (window.release = resolve));
+        return send(address, options);
+      }""")
+    person.press("Save")
+    person.wait("the page does not write", lambda: person.run("return 'release' in window"))
     server.process.send_signal(signal.SIGSTOP)
     try:
-        person.press("Save")
+        person.run("window.release()")
         person.run("instruments.advance(6000)")
         person.wait("the page does not say that it waits", lambda: "Waiting for the server" in person.text)
         person.run("instruments.advance(100_000)")

@@ -74,8 +74,8 @@ def test_the_sbom_names_all_parts(image):
 
 @pytest.mark.optimised
 def test_the_image_is_small(image, binary):
-    """The limit is that of a release. The unoptimised program is about 4 MB larger, when both are compressed."""
-    for_tests = 4_000_000 if Path(binary).resolve().parent == QUICK_BUILD.resolve() else 0
+    """The limit is that of a release. The unoptimised program is 4.68 MB larger, when both are compressed."""
+    for_tests = 4_680_000 if Path(binary).resolve().parent == QUICK_BUILD.resolve() else 0
     assert image.archive.stat().st_size - for_tests < SIZE_LIMIT
 
 

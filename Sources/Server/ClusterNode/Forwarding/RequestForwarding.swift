@@ -49,7 +49,16 @@ extension ClusterNode: RequestForwarder {
   /// Waits a moment for another status. Returns false if too many requests wait, because they must not keep the node
   /// from responding to others.
   private func awaitChange(from status: ClusterStatus) -> Bool {
-    Blocking.callOut { store.waitForClusterChange(from: status, atMost: .milliseconds(50)) } != nil
+    func wait() { _ = store.waitForClusterChange(from: status, atMost: .milliseconds(50)) }
+    if Blocking.callOut(wait) != nil { return true }
+    // Requests to other systems can have used up that limit, so a few wait on their worker, as forwarded ones do.
+    let others = forwardedRequests.withLock { count in
+      defer { count += 1 }
+      return count
+    }
+    defer { forwardedRequests.withLock { $0 -= 1 } }
+    if others < Self.crowd { Blocking.run(wait) }
+    return others < Self.crowd
   }
 
   /// Whether the nodes know protocol 6. A node that has just started learns that from the leader's first response.

@@ -74,10 +74,21 @@ def test_all_requests_end_with_the_lowest_limits(servers, count):
     root = prepared(nodes[0])
     with watched(nodes[0]) as (reads, _), ThreadPoolExecutor(2) as pool:
         large, small = pool.submit(burst, nodes, 12, 2, 200_000), pool.submit(burst, nodes, 24, 3, 100)
-        assert set(large.result()) <= {204, 503} and large.result()[204] > 0
+        assert set(large.result()) <= {204, 503} and large.result()[204] > 0, "\n".join(n.log_tail() for n in nodes)
         assert small.result() == {204: 72}, "\n".join(node.log_tail() for node in nodes)
     assert set(reads) == {200}
     root.write("auth/token/create")
+
+
+def test_a_change_of_the_leader_fails_no_request_for_lack_of_outbound_ones(servers):
+    nodes = servers.start_three(**LOW_LIMITS)
+    root = prepared(nodes[0])
+    with ThreadPoolExecutor(1) as pool:
+        writes = pool.submit(burst, nodes, 12, 12, 100)
+        eventually(lambda: root.answer("GET", "kv/0").status == 200, "the writes have begun", every=0.01)
+        root.write("sys/step-down")
+    # A write that the former leader had begun has an unknown outcome.
+    assert set(writes.result()) <= {204, 503}
 
 
 @pytest.mark.parametrize("count", [1, 3])

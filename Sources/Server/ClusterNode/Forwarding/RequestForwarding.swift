@@ -52,14 +52,21 @@ extension ClusterNode: RequestForwarder {
     func wait() { _ = store.waitForClusterChange(from: status, atMost: .milliseconds(50)) }
     if Blocking.callOut(wait) != nil { return true }
     // Requests to other systems can have used up that limit, so a few wait on their worker, as forwarded ones do.
-    let others = forwardedRequests.withLock { count in
-      defer { count += 1 }
-      return count
-    }
-    defer { forwardedRequests.withLock { $0 -= 1 } }
-    if others < Self.crowd { Blocking.run(wait) }
-    return others < Self.crowd
+    let isCrowded = beginForwarding()
+    defer { endForwarding() }
+    if !isCrowded { Blocking.run(wait) }
+    return !isCrowded
   }
+
+  /// Counts a request until `endForwarding`. Returns whether there is a crowd of others.
+  private func beginForwarding() -> Bool {
+    forwardedRequests.withLock { count in
+      defer { count += 1 }
+      return count >= Self.crowd
+    }
+  }
+
+  private func endForwarding() { forwardedRequests.withLock { $0 -= 1 } }
 
   /// Whether the nodes know protocol 6. A node that has just started learns that from the leader's first response.
   private func knowsResolvedRequests() -> Bool {
@@ -93,13 +100,10 @@ extension ClusterNode: RequestForwarder {
       ForwardedRequest.write(request, to: &outbound)
     }
     outbound.isIdempotent = OutboundRequest.isRead(method: request.method)
-    let others = forwardedRequests.withLock { count in
-      defer { count += 1 }
-      return count
-    }
-    defer { forwardedRequests.withLock { $0 -= 1 } }
+    let isCrowded = beginForwarding()
+    defer { endForwarding() }
     // A crowd's handshakes share the processor. With one short limit, all would fail and begin again.
-    outbound.limits.connect = others < Self.crowd ? .seconds(1) : .seconds(20)
+    outbound.limits.connect = isCrowded ? .seconds(20) : .seconds(1)
     outbound.limits.total = max(Self.responseTimeout, resolved.maxDuration)
     outbound.limits.responseBytes = 256 << 20
     let isReplaced = hasBeenReplaced(leader.id)

@@ -115,3 +115,4 @@ def test_a_wrong_password_of_a_database_is_one_entry(site, person, postgresql):
     eventually(lambda: "connection_failed:db/main" not in problems(), "the problem ends by itself")
     person.press("Check again")
     person.await_text("The problem has ended")
+    assert "connection_failed:db/main" not in problems()

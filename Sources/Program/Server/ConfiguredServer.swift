@@ -341,9 +341,6 @@ struct ConfiguredServer {
     cluster.version = node.version
     cluster.staysAlone = configuration.disableClustering
     cluster.leaderTimeout = raft.leaderTimeout
-    if let version = raft.protocolVersion {
-      cluster.protocolVersion = min(Int(clamping: version), ProtocolVersion.newest)
-    }
     if !endpoints.isEmpty { cluster.endpoints = endpoints }
     return cluster
   }

@@ -18,7 +18,7 @@ extension ClusterNode {
     return ["nonce": .string(Base64.encode(Self.nonce(for: nonce, at: clock.now(), rootKey)))]
   }
 
-  package func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject {
+  package func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject {
     let nodeNonce = try Self.bytes("node_nonce", request)
     let nonce = try Self.bytes("nonce", request)
     guard let offered = ClusterConfiguration(encoded: try Self.bytes("member", request)), offered.members.count == 1,
@@ -27,9 +27,8 @@ extension ClusterNode {
     let mac = JoinMAC(rootKey: rootKey, member: member, nodeNonce: nodeNonce, leaderNonce: nonce)
     guard isCurrent(nonce, for: nodeNonce, rootKey), JoinMAC.isEqual(try Self.bytes("proof", request), mac.ofNode)
     else { throw EngineError(status: 403, messages: ["the node that joins does not know the root key"]) }
-    let version = request["protocol"]?.int64Value.map { Int(clamping: $0) } ?? ProtocolVersion.lastUnannounced
-    guard version >= format else {
-      throw .invalid("the data of this cluster needs version \(format) of its protocol: upgrade the node that joins")
+    if let refusal = ProtocolVersion.refusal(of: Int(clamping: request["protocol"]?.int64Value ?? 1)) {
+      throw .invalid("the node \"\(member.name)\" cannot join, because \(refusal)")
     }
     member.role = .learner
     if let existing = members.first(where: { $0.name == member.name }), existing.id == identity?.id {
@@ -38,7 +37,6 @@ extension ClusterNode {
     try beginCluster()
     if !members.contains(where: { $0.id == member.id }) {
       try change { () throws(StoreError) in try store.addMember(member) }
-      heartbeats.agreedVersion.withLock { $0 = min($0, version) }
       log.info("a node has joined", [("node", member.name), ("address", member.address)])
     }
     let current = ClusterConfiguration(members)

@@ -16,8 +16,6 @@ package struct ClusterNodeSettings: Sendable {
   package var clusterAddress = ""
   package var hostname = ""
   package var version = ""
-  /// Lower during an upgrade, to keep new features off.
-  package var protocolVersion = ProtocolVersion.newest
   /// How long nodes tolerate silence between them and the leader. Nil for the default.
   package var leaderTimeout: TimeSpan?
 
@@ -34,7 +32,6 @@ package struct ClusterNodeSettings: Sendable {
 
   var network: PeerNetwork.Settings {
     var network = PeerNetwork.Settings()
-    network.usesFrames = protocolVersion >= ProtocolVersion.frames
     // A new connection must be there before the followers give up on their leader.
     network.timeout = max(network.timeout, .milliseconds(Int64(clamping: replica.leaderTimeout / 2)))
     return network

@@ -19,11 +19,6 @@ struct Heartbeats: Sendable {
   /// See `ClusterView.awaitsFirstLeader`.
   let hasHadLeader: Locked<Bool> = Locked(false)
 
-  /// See `ProtocolVersion`.
-  let agreedVersion = Locked(1)
-  /// On a standby: the lowest version among the members that have reported to the leader.
-  let reportedVersion: Locked<Int> = Locked(1)
-
   static let interval = TimeSpan.milliseconds(500)
   /// The interval while a new leader is not ready yet. Clients wait for its first response.
   static let shortInterval: TimeSpan = .milliseconds(20)
@@ -42,7 +37,7 @@ extension ClusterNode {
     report.version = settings.version
     report.apiAddress = settings.apiAddress
     report.clusterAddress = settings.clusterAddress
-    report.protocolVersion = settings.protocolVersion
+    report.protocolVersion = ProtocolVersion.own
     report.duration = heartbeats.contact.withLock { $0?.contact.duration } ?? .zero
     report.isSealed = node?.isSealed ?? true
     report.term = store.clusterStatus?.term ?? status.term
@@ -54,7 +49,6 @@ extension ClusterNode {
 
   private var heartbeat: [UInt8] {
     var report = ownReport.json(at: clock.now())
-    report["agreed_protocol"] = .int(agreedVersion)
     if let status = store.clusterStatus, status.isLeading {
       // Standbys do not hear each other, and need all clocks to judge their own.
       let peers = heartbeats.peers.withLock { $0 }
@@ -62,7 +56,8 @@ extension ClusterNode {
       let clocks = status.configuration.members.compactMap { member in
         peers.clock(of: member.id, uptime: now).map { (String(member.id), JSONValue.int($0.nanoseconds)) }
       }
-      report["reported_protocol"] = .int(lowestReportedVersion(in: status.configuration))
+      report["agreed_protocol"] = .int(ProtocolVersion.oldest)
+      report["reported_protocol"] = .int(ProtocolVersion.oldest)
       report["clocks"] = .object(JSONObject(clocks))
       report["shared_problems"] = .strings(node?.sharedProblems.map(\.kind.rawValue) ?? [])
     }
@@ -101,13 +96,15 @@ extension ClusterNode {
         if error.kind == .unreachable { store.lost(member.id) }
         continue
       }
-      reached(member, failure: PeerNetwork.refusal(response.status))
+      let reply = response.status == 200 ? try? JSONParser.parse(response.body) : nil
+      let refusal = reply.flatMap { ProtocolVersion.refusal(of: ClusterView.Report($0).protocolVersion) }
+      reached(member, failure: refusal ?? PeerNetwork.refusal(response.status))
       if response.status == 410 {
         leave()
         break
       }
       if response.status == 421, leader != nil { return Heartbeats.shortInterval }
-      guard response.status == 200, let reply = try? JSONParser.parse(response.body) else { continue }
+      guard let reply, refusal == nil else { continue }
       noteClocks(in: reply, of: member.id)
       let now = WallClock.monotonicNanoseconds()
       var contact = ClusterView.Contact()
@@ -119,11 +116,8 @@ extension ClusterNode {
       contact.duration = TimeSpan(nanoseconds: Int64(clamping: now - sent))
       let halfway = clock.now() - TimeSpan(nanoseconds: contact.duration.nanoseconds / 2)
       contact.clockSkew = Timestamp(nanoseconds: reply["time"]?.int64Value ?? halfway.nanoseconds) - halfway
-      let reported = Int(clamping: reply["reported_protocol"]?.int64Value ?? 1)
-      heartbeats.reportedVersion.withLock { $0 = min(settings.protocolVersion, reported) }
       heartbeats.contact.withLock { $0 = (member.id, now, contact) }
       if leader != nil, hasPresentAddress(in: status) { heartbeats.hasHadLeader.withLock { $0 = true } }
-      updateAgreedVersion(told: reply["agreed_protocol"]?.int64Value)
     }
     return Heartbeats.interval
   }
@@ -155,14 +149,18 @@ extension ClusterNode {
     heartbeats.hasHadLeader.withLock { $0 = true }
     noteClocks(in: report, of: member.id)
     let now = clock.now()
+    var next = ClusterView.Report(report)
+    let refusal = ProtocolVersion.refusal(of: next.protocolVersion)
     heartbeats.reports.withLock { reports in
-      var next = ClusterView.Report(report)
       next.received = now
       next.clockSkew = Timestamp(nanoseconds: report["time"]?.int64Value ?? now.nanoseconds) - now
       let last = reports[member.id]
       let isContinued = last?.received.map { now - $0 < Heartbeats.timeout } == true && last?.isSealed == next.isSealed
       next.since = isContinued ? last?.since ?? now : now
       reports[member.id] = next
+      if let refusal, last?.protocolVersion != next.protocolVersion {
+        log.error("a node is refused", [("node", member.name), ("cause", refusal)])
+      }
       // A leader with another time ends tokens and leases too early or too late.
       let isWrong = next.clockSkew.nanoseconds.magnitude > Heartbeats.longestSkew.nanoseconds
       // Reports that have waited while this node was paused show an old time, so the first ones do not count.
@@ -173,8 +171,7 @@ extension ClusterNode {
           [("node", member.name), ("difference", next.clockSkew.goDescription)])
       }
     }
-    updateAgreedVersion()
-    return HTTPResponse(status: 200, body: .bytes(heartbeat))
+    return refusal == nil ? HTTPResponse(status: 200, body: .bytes(heartbeat)) : HTTPResponse(status: 426)
   }
 
   package var status: ClusterView {

@@ -16,8 +16,6 @@ struct JoiningState: Sendable {
   var sealConfiguration: [UInt8]?
   /// The members that the leader has named.
   var introduced: [Consensus.Member] = []
-  /// When it named them, in monotonic nanoseconds.
-  var introduction: UInt64 = 0
   /// What has been logged already.
   var failures: StringSet = []
 }
@@ -117,18 +115,15 @@ extension ClusterNode {
       [
         "node_nonce": .string(Base64.encode(nonce)), "nonce": .string(Base64.encode(leaderNonce)),
         "member": .string(Base64.encode(ClusterConfiguration([member]).encoded)),
-        "proof": .string(Base64.encode(mac.ofNode)), "protocol": .int(settings.protocolVersion),
-        "reads": .int(ProtocolVersion.newest),
+        "proof": .string(Base64.encode(mac.ofNode)), "protocol": .int(ProtocolVersion.own),
+        "reads": .int(ProtocolVersion.oldest),
       ])
     guard let encoded = (reply["members"]?.stringValue).flatMap({ try? Base64.decode($0) }),
       let members = ClusterConfiguration(encoded: encoded),
       let leaderMAC = (reply["proof"]?.stringValue).flatMap({ try? Base64.decode($0) }),
       JoinMAC.isEqual(leaderMAC, mac.ofLeader(members))
     else { throw EngineError(status: 500, messages: ["the other node does not know the root key of its cluster"]) }
-    joining.withLock { joining in
-      joining.introduced = members.members
-      joining.introduction = WallClock.monotonicNanoseconds()
-    }
+    joining.withLock { $0.introduced = members.members }
     do throws(StoreError) {
       if store.clusterStatus == nil {
         try store.enterCluster(
@@ -162,13 +157,9 @@ extension ClusterNode {
 
   /// A node that waits for its data reports, too. So it learns if it is removed, and does not ask to join again.
   func withIntroducedMembers(_ status: ClusterStatus) -> ClusterStatus {
-    let (members, since) = joining.withLock { ($0.introduced, $0.introduction) }
-    // Older leaders respond before the new member is committed, and call it removed until then.
-    guard status.configuration.members.isEmpty, WallClock.monotonicNanoseconds() > since + 2_000_000_000 else {
-      return status
-    }
+    guard status.configuration.members.isEmpty else { return status }
     var status = status
-    status.configuration = ClusterConfiguration(members)
+    status.configuration = ClusterConfiguration(joining.withLock { $0.introduced })
     return status
   }
 

@@ -33,12 +33,7 @@ extension ClusterNode {
 
   package func confirmReads() throws(StoreError) { try store.confirmReads() }
 
-  package var allowsStandbyReads: Bool { agreedVersion >= ProtocolVersion.standbyReads }
-
-  package func confirmStandbyReads() throws(StoreError) {
-    guard allowsStandbyReads else { throw .unavailable("a node of the cluster does not know reads on standbys") }
-    try store.confirmFollowerReads()
-  }
+  package func confirmStandbyReads() throws(StoreError) { try store.confirmFollowerReads() }
 
   package var appliedIndex: CommitIndex { store.appliedIndex }
 

@@ -112,12 +112,13 @@ extension ClusterNode {
         return HTTPResponse(status: 204)
       } catch { return HTTPResponse(status: 503) }
     default:
-      if let request = uploads.complete(request), let server = server.withLock({ $0 }), server.node.state != nil {
-        if let resolved = ForwardedRequest.resolved(in: request) {
-          return RelayedStreams.marked(server.gateway.handle(resolved))
-        }
-        if let received = ForwardedRequest.read(request) { return server.gateway.handle(received) }
+      if let request = uploads.complete(request), let server = server.withLock({ $0 }), server.node.state != nil,
+        let resolved = ForwardedRequest.resolved(in: request)
+      {
+        return RelayedStreams.marked(server.gateway.handle(resolved))
       }
+      // A standby sends its request again after this response. That includes one of `ProtocolVersion.oldest`, which
+      // forwards in another form until the leader has responded to its first heartbeat.
       return HTTPResponse(status: 503, headers: [(ForwardedRequest.refusal, "true")])
     }
   }

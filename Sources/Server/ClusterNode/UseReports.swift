@@ -14,9 +14,7 @@ extension ClusterNode {
   static let savingUsesPath: String = "/uses/save"
 
   package func sendUsesToLeader(_ batch: [UInt8]) -> Bool {
-    guard settings.protocolVersion >= UseRecorder.protocolVersion, !isRemoved, let status = store.clusterStatus else {
-      return false
-    }
+    guard !isRemoved, let status = store.clusterStatus else { return false }
     // A node that has handed over in order to stop may never learn who leads.
     let others = status.configuration.members.filter { $0.id != status.id }
     let leader = others.filter { $0.id == status.leader }

@@ -7,8 +7,6 @@ struct FrameReader {
 
   private static let keptCapacity: Int = 256 << 10
 
-  var isBetweenFrames: Bool { buffer.isEmpty }
-
   mutating func add(_ bytes: UnsafeRawBufferPointer) { buffer.append(contentsOf: bytes) }
 
   /// The complete frames, without those that this version cannot read. Nil if one has an impossible length.

@@ -3,8 +3,8 @@ internal import HTTPClientAPI
 internal import HTTPServer
 internal import Primitives
 
-/// The way to one member. While there is no connection, messages wait for a thread that opens one or posts them, so a
-/// member that does not respond delays nobody else.
+/// The way to one member. While there is no connection, messages wait for a thread that opens one, so a member that
+/// does not respond delays nobody else.
 final class Peer: Sendable {
   private struct State {
     var newest: PeerConnection?
@@ -30,13 +30,6 @@ final class Peer: Sendable {
       guard let connection else { return }
       for message in takeWaiting() { connection.enqueue(message) }
     }
-  }
-
-  /// The member takes no frames. It is asked again at `end`.
-  private struct Fallback {
-    let member: Member
-    let request: OutboundRequest
-    let end: Deadline = Deadline(after: .seconds(10))
   }
 
   private static let retryDelay: TimeSpan = .milliseconds(50)
@@ -110,10 +103,8 @@ final class Peer: Sendable {
   // MARK: Without a connection
 
   private func run() {
-    var fallback: Fallback?
     while let member = awaitMessages() {
-      do throws(PeerDialer.Failure) { try deliver(to: member, &fallback) } catch {
-        fallback = nil
+      do throws(PeerDialer.Failure) { try deliver(to: member) } catch {
         if connection != nil { continue }
         events.reached(member, error.cause)
         if error.isGone { events.lost(member.id) }
@@ -132,21 +123,14 @@ final class Peer: Sendable {
     }
   }
 
-  private func deliver(to member: Member, _ fallback: inout Fallback?) throws(PeerDialer.Failure) {
+  private func deliver(to member: Member) throws(PeerDialer.Failure) {
     if connection != nil {
       state.withLock { $0.moveWaitingToConnection() }
       connection?.flush()
-      fallback = nil
-    } else if let fallback, fallback.member == member, !fallback.end.hasPassed {
-      let messages = state.withLock { $0.takeWaiting() }
-      try dialer.post(messages.reduce(into: []) { $0 += $1 }, with: fallback.request)
-      events.reached(member, nil)
-    } else if settings.usesFrames, let socket = try dialer.dial(member) {
-      adopt(socket, with: member, opener: own)
+    } else {
+      adopt(try dialer.dial(member), with: member, opener: own)
       // In case the connection ends at once.
       WallClock.sleep(Self.retryDelay)
-    } else {
-      fallback = Fallback(member: member, request: dialer.request(to: member))
     }
   }
 

@@ -1,11 +1,10 @@
 internal import Consensus
-internal import HTTPClientAPI
 internal import HTTPServer
 internal import Primitives
 internal import SecretMemory
 internal import SocketStream
 
-/// Opens connections to members, and posts messages to those that take no frames. Its calls block the thread.
+/// Opens connections to members. Its calls block the thread.
 final class PeerDialer: Sendable {
   struct Failure: Error {
     let cause: String
@@ -15,8 +14,6 @@ final class PeerDialer: Sendable {
 
   private static let longestHead: Int = 4096
 
-  private let identity: NodeIdentity
-  private let http: any HTTPClient
   private let tls: TLSClientContext
   private let timeout: TimeSpan
   private let cache: AddressCache = AddressCache { (name: String) throws(SocketError) in
@@ -27,7 +24,7 @@ final class PeerDialer: Sendable {
     }
   }
 
-  init(_ identity: NodeIdentity, http: any HTTPClient, timeout: TimeSpan) throws(SocketError) {
+  init(_ identity: NodeIdentity, timeout: TimeSpan) throws(SocketError) {
     var settings = TLSClientSettings()
     settings.certificateAndKey = identity.certificateAndKey
     settings.serverName = NodeIdentity.serverName
@@ -35,13 +32,10 @@ final class PeerDialer: Sendable {
     settings.skipsVerification = true
     settings.authorities = identity.certificatePEM
     tls = try TLSClientContext(settings)
-    self.identity = identity
-    self.http = http
     self.timeout = timeout
   }
 
-  /// Nil if the member speaks a version of the protocol without frames.
-  func dial(_ member: Member) throws(Failure) -> UpgradedConnection? {
+  func dial(_ member: Member) throws(Failure) -> UpgradedConnection {
     var isReached = false
     defer { if !isReached { cache.refresh(member.address) } }
     let stream = try connect(to: member)
@@ -50,8 +44,8 @@ final class PeerDialer: Sendable {
       throw Failure(cause: error.description)
     }
     isReached = true
-    if let refusal = PeerNetwork.refusal(status) { throw Failure(cause: refusal) }
-    return status == 101 ? UpgradedConnection(taking: stream) : nil
+    guard status == 101 else { throw Failure(cause: PeerNetwork.refusal(status) ?? "it responds with status \(status)") }
+    return UpgradedConnection(taking: stream)
   }
 
   /// The causes have the words of the HTTP client, because the log reports each change of a cause.
@@ -98,19 +92,4 @@ final class PeerDialer: Sendable {
     guard let status = code.flatMap({ Int($0) }) else { throw malformed }
     return status
   }
-
-  func post(_ messages: [UInt8], with request: OutboundRequest) throws(Failure) {
-    var request = request
-    request.body = messages
-    request.limits.connect = TimeSpan(nanoseconds: timeout.nanoseconds / 2)
-    request.limits.total = messages.count < 64 << 10 ? timeout : max(timeout, .seconds(10))
-    let status: Int
-    do throws(HTTPClientError) { status = try http.send(request).status } catch {
-      throw Failure(cause: error.description, isGone: error.kind == .unreachable)
-    }
-    if status != 204 { throw Failure(cause: PeerNetwork.refusal(status) ?? "it responds with status \(status)") }
-  }
-
-  /// For `post`.
-  func request(to member: Member) -> OutboundRequest { PeerNetwork.request("POST", "/raft", to: member, identity) }
 }

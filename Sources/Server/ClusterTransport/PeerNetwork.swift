@@ -8,8 +8,6 @@ internal import X509
 /// Snapshots and forwarded requests have connections of their own, so they delay no heartbeat.
 package final class PeerNetwork: ClusterNetwork {
   package struct Settings: Sendable {
-    /// False to send and accept messages only as HTTP requests, like older releases.
-    package var usesFrames: Bool = true
     /// A connection that is silent for this long is replaced.
     package var timeout: TimeSpan = .seconds(1)
 
@@ -34,7 +32,7 @@ package final class PeerNetwork: ClusterNetwork {
     }
   }
 
-  let settings: Settings
+  private let settings: Settings
   let events: Events
   private let identity: NodeIdentity
   private let http: any HTTPClient
@@ -43,7 +41,7 @@ package final class PeerNetwork: ClusterNetwork {
   private let peers: Locked<[NodeID: Peer]?> = Locked([:])
 
   package init(_ identity: NodeIdentity, http: any HTTPClient, settings: Settings, events: Events) throws {
-    dialer = try PeerDialer(identity, http: http, timeout: settings.timeout)
+    dialer = try PeerDialer(identity, timeout: settings.timeout)
     self.identity = identity
     self.http = http
     self.settings = settings

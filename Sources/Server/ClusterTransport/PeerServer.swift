@@ -49,9 +49,8 @@ package struct PeerServer: HTTPUpgradeHandler {
       return HTTPResponse(status: calls.knowsAllMembers() ? 410 : 403)
     }
     switch (request.method, request.path) {
-    case ("GET", Self.framesPath) where network.settings.usesFrames && request.headers["upgrade"] == upgradeProtocol:
+    case ("GET", Self.framesPath) where request.headers["upgrade"] == upgradeProtocol:
       return HTTPResponse(status: 101)
-    case ("POST", "/raft"): return receive(request.body, from: member)
     case ("GET", "/state"):
       return HTTPResponse(status: 200, body: .stream { [calls] writer in try calls.sendState { try writer.write($0) } })
     default: return calls.respond(request, member)
@@ -68,14 +67,6 @@ package struct PeerServer: HTTPUpgradeHandler {
   private func sender(of request: HTTPRequest) -> Member? {
     guard let shown = request.clientCertificates.first.map({ Base64.encode($0) }) else { return nil }
     return network.events.members().first { $0.certificate == shown }
-  }
-
-  private func receive(_ body: [UInt8], from member: Member) -> HTTPResponse {
-    var reader = FrameReader()
-    body.withUnsafeBytes { reader.add($0) }
-    guard let frames = reader.takeFrames(), reader.isBetweenFrames else { return HTTPResponse(status: 400) }
-    network.events.receive(frames.messages(of: member.id))
-    return HTTPResponse(status: 204)
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { calls.failure(failure) }

@@ -5,8 +5,7 @@ internal import Primitives
 /// Passes requests on to the leader of the cluster.
 package protocol RequestForwarder: Sendable {
   /// Nil if this node has become the leader itself.
-  /// - Parameter received: the request as it arrived, for leaders that know no `ResolvedRequest`.
-  func forward(_ resolved: ResolvedRequest, received: HTTPRequest) -> HTTPResponse?
+  func forward(_ resolved: ResolvedRequest) -> HTTPResponse?
 
   /// Whether `forward` can pass on one more streamed response.
   func canRelayStream() -> Bool
@@ -41,7 +40,7 @@ package struct StandbyGateway: HTTPHandler {
     "sys/config/state/sanitized", "sys/host-info", "sys/in-flight-req", "sys/metrics",
   ]
   /// The limit for bodies in memory. Only snapshots are larger.
-  package static let longestForwardedBody = 128 << 20
+  private static let longestForwardedBody = 128 << 20
 
   package func handle(_ request: HTTPRequest) -> HTTPResponse {
     guard node.standby != nil, request.path.hasPrefix("/v1/"),
@@ -64,7 +63,7 @@ package struct StandbyGateway: HTTPHandler {
         ?? gateway.forward(request) { resolved in
           var resolved = resolved
           if node.isForPlugin(path, header: request.namespace) { resolved.followedClient = request.client }
-          return forwarder.forward(resolved, received: request)
+          return forwarder.forward(resolved)
         }
     }
     guard let admitted else {
@@ -91,7 +90,13 @@ package struct StandbyGateway: HTTPHandler {
 
   private func redirect(_ request: HTTPRequest) -> HTTPResponse {
     forwarder.awaitLeaderContact()
-    return .redirect(request, toLeader: node.composition.cluster?.status.leader?.apiAddress ?? "")
+    guard let address = node.composition.cluster?.status.leader?.apiAddress, !address.isEmpty else {
+      return .leaderNotFound
+    }
+    let query = request.query.isEmpty ? "" : "?" + request.query
+    return HTTPResponse(
+      status: 307,
+      headers: [("Cache-Control", "no-store"), ("Location", address.withoutTrailingSlash + request.path + query)])
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse {
@@ -117,15 +122,6 @@ extension HTTPResponse {
     return HTTPResponse(
       status: status, headers: [("Cache-Control", "no-store"), ("Content-Type", "application/json")],
       body: .bytes(bytes))
-  }
-
-  /// - Parameter address: empty if there is no leader.
-  package static func redirect(_ request: HTTPRequest, toLeader address: String) -> HTTPResponse {
-    guard !address.isEmpty else { return .leaderNotFound }
-    let query = request.query.isEmpty ? "" : "?" + request.query
-    return HTTPResponse(
-      status: 307,
-      headers: [("Cache-Control", "no-store"), ("Location", address.withoutTrailingSlash + request.path + query)])
   }
 
   package static var leaderNotFound: HTTPResponse {

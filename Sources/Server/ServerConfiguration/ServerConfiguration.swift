@@ -117,8 +117,6 @@ package struct RaftConfiguration: Sendable, Equatable {
   package var maxEntrySize: Int64 = 1 << 20
   /// The size of unflushed changes at which writers wait, in bytes. Nil for the store's default.
   package var maxPendingSize: Int64?
-  /// The version of the protocol between the nodes. Nil for the newest.
-  package var protocolVersion: Int64?
   /// How long nodes tolerate silence between them and the leader. Nil for the cluster's default.
   package var leaderTimeout: TimeSpan?
   /// The nodes whose cluster an empty node joins.

@@ -55,7 +55,6 @@ struct StorageReader {
     if let count = try stanza.int("snapshot_threshold", in: 0 ... .max), count > 0 { raft.snapshotThreshold = count }
     raft.maxEntrySize = try stanza.size("max_entry_size", in: 4096...(1 << 30)) ?? raft.maxEntrySize
     raft.maxPendingSize = try stanza.size("max_pending_size", in: 1...(96 << 20))
-    raft.protocolVersion = try stanza.int("protocol_version", in: 1 ... .max)
     raft.leaderTimeout = try leaderTimeout(stanza)
     // This key has no effect, but an invalid value is still an error.
     _ = try stanza.duration("snapshot_interval")
@@ -140,7 +139,6 @@ struct StorageReader {
       "leader_timeout": "How long the nodes tolerate a silent leader before a failover, from 1s to 30s. Default: 2.3s.",
       "performance_multiplier":
         "Without `leader_timeout`, 3 to 10 set it to as many seconds. Lower values keep its default.",
-      "protocol_version": "Keeps features off that older nodes of the cluster do not know. Default: the newest.",
     ],
     withoutEffect: [
       (
@@ -156,7 +154,7 @@ struct StorageReader {
         "\"max_entry_size\" is the only limit",
         ["max_transaction_size", "max_mount_and_namespace_table_entry_size", "max_batch_entries", "max_batch_size"]
       ),
-    ])
+    ], unsupported: [("the way back from an upgrade is the snapshot from before it, so remove this", ["protocol_version"])])
 
   static let joinKeys = keySupport(
     used: [

@@ -83,9 +83,3 @@ class TestFailover:
 
     def test_each_secret_can_be_revoked(self, load):
         assert load.secrets_left_by_revoking_all() == set()
-
-
-def test_registering_waits_for_the_protocol_of_all_nodes(own_site):
-    first = own_site.start()
-    own_site.start(node="older", joins=first, storage="protocol_version = 6")
-    assert "older" in error_of(own_site.puppet(first).try_to_register())

@@ -219,10 +219,3 @@ def test_reads_on_standbys_count_and_survive_a_failover(servers):
     first.stop()
     first.start()
     assert await_list({"secret/idle": "unused"})["complete"]
-
-    # Such a node would serve reads without counting them.
-    first.stop()
-    first.storage_settings = "protocol_version = 7"
-    first.configure()
-    first.start()
-    assert await_list({})["counted_since"] is None

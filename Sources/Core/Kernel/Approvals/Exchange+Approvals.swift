@@ -56,7 +56,6 @@ extension Exchange {
     }
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
     let content = try PendingCall(self, route: route, token: token)
-    try state.format.raise(for: "approvals")
     let longest = try namespace.longestWait(for: need.factors)
     var pending = ApprovalRequest(
       id: request.id, operation: operation.rawValue, path: path,

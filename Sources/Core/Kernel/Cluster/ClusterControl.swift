@@ -21,11 +21,6 @@ package protocol ClusterControl: AnyObject, Sendable {
   /// Returns when reads see every change that any node acknowledged before this call.
   func confirmReads() throws(StoreError)
 
-  /// On the leader: the names of the members that may not know this version of the protocol. It can wait a moment.
-  func nodes(olderThan version: Int) -> [String]
-
-  /// False while a member of the cluster does not know how standbys read.
-  var allowsStandbyReads: Bool { get }
   /// The same as `confirmReads` on a node that is not the leader. Throws if the leader does not respond.
   func confirmStandbyReads() throws(StoreError)
   /// The last change that reads on this node can see.
@@ -62,8 +57,7 @@ package protocol ClusterControl: AnyObject, Sendable {
 
   /// Responds to the two calls of a node that joins.
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
-  /// - Parameter format: that of the data, which the node has to know.
-  func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject
+  func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
 
   // MARK: Rate limits
 

@@ -4,10 +4,11 @@ import StorageAPI
 
 /// The name and ID of this cluster, which are created at initialisation.
 package struct ClusterIdentity: Sendable, Equatable {
+  /// Data with a higher number in its identity's `format` is refused. An identity without one has format 1.
+  static let newestFormat = 4
+
   package var name: String
   package var id: String
-  /// See `DataFormat`.
-  var format: Int = DataFormat.first
 
   static func make(name: String, random: RandomSource) -> ClusterIdentity {
     ClusterIdentity(
@@ -16,13 +17,7 @@ package struct ClusterIdentity: Sendable, Equatable {
 
   func write(to store: any LogicalStore) throws {
     var batch = WriteBatch()
-    var record: JSONObject = ["name": .string(name), "id": .string(id)]
-    // Programs that know no formats find no name then, and stay sealed.
-    if format > DataFormat.first {
-      record = ["format": .int(format), "cluster": .object(record)]
-      batch.put(StoragePaths.formats + String(format), JSONText.emptyObject.bytes)
-    }
-    batch.put(StoragePaths.cluster, JSONText(record).bytes)
+    batch.put(StoragePaths.cluster, JSONText(["name": .string(name), "id": .string(id)] as JSONObject).bytes)
     _ = try store.commit(batch)
   }
 
@@ -36,10 +31,9 @@ extension ClusterIdentity {
     guard let record = try? JSONParser.parse(bytes), let name = (record["cluster"] ?? record)["name"]?.stringValue,
       let id = (record["cluster"] ?? record)["id"]?.stringValue
     else { throw StoreError.damaged("the cluster's identity cannot be read; restore a snapshot") }
-    let format = record["format"]?.int64Value.map { Int(clamping: $0) } ?? DataFormat.first
-    guard format <= DataFormat.newest else {
+    guard record["format"]?.int64Value ?? 1 <= Self.newestFormat else {
       throw StoreError.damaged("a newer version of this program wrote this data: run that version")
     }
-    self.init(name: name, id: id, format: format)
+    self.init(name: name, id: id)
   }
 }

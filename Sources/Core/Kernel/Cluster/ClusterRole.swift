@@ -52,7 +52,7 @@ package struct ClusterRole: NodePart {
   /// Enables this standby to serve reads, or does so again after a change of mounts and the like. Until then, the
   /// leader serves them. Call it twice a second, from one thread.
   package func prepareStandbyReads() {
-    guard let standby = lifecycle.standby, let cluster = composition.cluster, cluster.allowsStandbyReads,
+    guard let standby = lifecycle.standby, let cluster = composition.cluster,
       followers.reads?.follower.isOutdated ?? true
     else { return }
     let follower = ChangeFollower(after: cluster.appliedIndex)
@@ -146,14 +146,7 @@ package struct ClusterRole: NodePart {
 
   package func admit(_ request: JSONObject) throws -> JSONObject {
     let (cluster, rootKey) = try admission()
-    guard let format = lifecycle.state?.format else { throw Failures.sealed }
-    // `protocol` can be lower than what the program reads.
-    if try lifecycle.state?.barrier.authenticatesPlaintext == true,
-      request["reads"]?.int64Value ?? 0 < PlaintextCheck.protocolVersion
-    {
-      throw EngineError.invalid("this node cannot read the keys of the cluster: upgrade it before it joins")
-    }
-    return try format.holding { try cluster.admit(request, rootKey: rootKey, format: $0) }
+    return try cluster.admit(request, rootKey: rootKey)
   }
 
   private func admission() throws -> (any ClusterControl, SecretBytes) {

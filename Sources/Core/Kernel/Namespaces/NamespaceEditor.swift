@@ -6,15 +6,13 @@ internal import StorageAPI
 final class NamespaceEditor: Sendable {
   private let tree: NamespaceTree
   private let store: any LogicalStore
-  private let format: DataFormat
   private let limits: NamespaceLimits
   private let random: RandomSource
   private let changing: FiberMutex<Void> = FiberMutex(())
 
-  init(tree: NamespaceTree, store: any LogicalStore, format: DataFormat, context: NodeContext) {
+  init(tree: NamespaceTree, store: any LogicalStore, context: NodeContext) {
     self.tree = tree
     self.store = store
-    self.format = format
     limits = context.settings.namespaceLimits
     random = context.composition.random
   }
@@ -93,10 +91,7 @@ final class NamespaceEditor: Sendable {
     for (name, text) in PolicyStore.builtin { contents.put(StoragePaths.policies + name, Array(text.utf8)) }
     var batch = contents.prefixed(by: record.id.storagePrefix)
     batch.put(record.idKey, Array(record.uuid.utf8))
-    try parent.mounts.reserve(record.name) {
-      try format.raise(for: "namespaces")
-      try commit(record, with: batch)
-    }
+    try parent.mounts.reserve(record.name) { try commit(record, with: batch) }
   }
 
   private func commit(_ record: NamespaceRecord, with others: WriteBatch = WriteBatch()) throws {

@@ -16,7 +16,6 @@ package final class ActiveState: Sendable {
   package let namespaces: NamespaceTree
   let foreignMembers: ForeignMembers = ForeignMembers()
   let namespaceEditor: NamespaceEditor
-  package let format: DataFormat
   /// These three serve all namespaces. Handlers use the properties of `Call` with the same names.
   let tokens: TokenStore
   let wrapping: Wrapping
@@ -120,8 +119,7 @@ package final class ActiveState: Sendable {
         }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { claims.withholdsWork },
         delaysExpiries: { claims.awaitsFirstLook }))
     history = DataHistory(store: barrier, cluster: cluster.id, context: context)
-    format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
-    namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, format: format, context: context)
+    namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, context: context)
     rootGeneration = try RootGenerationAccess(
       in: barrier, configured: context.settings.allowsUnauthenticatedRootGeneration)
     emergencyAccess = try EmergencyAccess(store: barrier, identity: rootNamespace.identity, random: random)

@@ -137,7 +137,6 @@ package final class Node: Sendable {
     if !isAhead { audit?.maintain() }
     guard let state else { return }
     state.trimCaches()
-    PlaintextCheck(context: lifecycle.context, barrier: state.barrier).upgrade()
     wrapping.retryIfDue()
     if !isAhead { clusterRole.removeDeadNode(state) }
     do { try state.barrier.maintain(now: composition.clock.now(), rotatesByAge: !isAhead) } catch {

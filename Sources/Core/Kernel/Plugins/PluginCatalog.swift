@@ -7,9 +7,6 @@ internal import StorageAPI
 
 /// The registered plugins. Only the root namespace has a catalog.
 package final class PluginCatalog: Sendable {
-  /// The version of the cluster's protocol from which a node runs plugins. It is no `DataFormat`: older programs keep
-  /// the catalog, the mounts and their leases, and only cannot use them.
-  package static let protocolVersion: Int = 7
   /// The host keeps its own records beside this folder.
   private static let dataFolder: String = "plugin/"
 

@@ -73,10 +73,7 @@ extension Node {
   }
 
   private func auditProblems() -> ProblemLedger.Finding {
-    guard let devices = audit?.broker.health else {
-      // A standby that serves no reads forwards every request, so it needs no audit devices and has no audit problems.
-      return standby != nil && composition.cluster?.allowsStandbyReads == false ? .complete([]) : .partial([])
-    }
+    guard let devices = audit?.broker.health else { return .partial([]) }
     // The audit devices are reopened whenever the node changes between leader and standby. That repairs nothing, so a
     // device keeps its earlier failure until it has written again.
     let earlier = failingAuditDevices

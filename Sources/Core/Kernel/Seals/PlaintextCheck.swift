@@ -11,9 +11,6 @@ internal import StorageAPI
 /// leader compares them with their copies in the keyring and undoes differences. If a snapshot was restored before the
 /// root key was available, it also verifies the checksums that the restore has stored (its receipt).
 struct PlaintextCheck: NodePart {
-  /// The first version of the cluster protocol whose nodes can read a keyring with copies of the plaintext records.
-  static let protocolVersion: Int = 5
-
   let context: NodeContext
   let barrier: Barrier
 
@@ -70,17 +67,16 @@ struct PlaintextCheck: NodePart {
       "the restored snapshot was changed after it was taken: move the data folder away, and restore another one")
   }
 
-  /// Begins to authenticate the plaintext records in data from an earlier release, as soon as all cluster members can
-  /// read the new keyring format.
+  /// Begins to authenticate the plaintext records if the keyring has no copies of them (its version 1). A failure, as
+  /// on a full disk, must not keep the node sealed, so the next leader tries again.
   func upgrade() {
     do {
-      guard try !barrier.authenticatesPlaintext,
-        (composition.cluster?.status.members ?? []).allSatisfy({
-          $0.report?.protocolVersion ?? 0 >= Self.protocolVersion
-        })
-      else { return }
+      if try barrier.authenticatesPlaintext { return }
       try barrier.beginAuthenticating(alongside: RootGenerationAccess.upgrade(of: barrier))
       log.info("the records outside the barrier are authenticated from now on")
-    } catch { log.warn("cannot authenticate the records outside the barrier; will retry", [("error", "\(error)")]) }
+    } catch {
+      log.warn(
+        "cannot authenticate the records outside the barrier; will retry at the next unsealing", [("error", "\(error)")])
+    }
   }
 }

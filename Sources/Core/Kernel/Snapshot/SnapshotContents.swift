@@ -11,7 +11,7 @@ struct SnapshotContents: StoreContents {
   var leavesReceipt: Bool = true
   private(set) var sealConfiguration: [UInt8]?
   private(set) var count = 0
-  private(set) var format: Int = DataFormat.first
+  private(set) var format: Int = 1
   let time: Timestamp?
   /// Nil in snapshots of Coffer 0.2.
   let clusterID: String?
@@ -34,14 +34,14 @@ struct SnapshotContents: StoreContents {
     var count = 0
     var keyring = [UInt8]()
     var configuration = [UInt8]?.none
-    var format = DataFormat.first
+    var format = 1
     var hasHistory = false
     var hasMark = false
     try source.read { piece in
       try reader.read(piece) { entry in
         if entry.key == StoragePaths.currentEpoch { hasHistory = true }
         if entry.key == StoragePaths.restoreMark { hasMark = true }
-        format = max(format, DataFormat.number(inKey: entry.key) ?? format)
+        if let number = entry.key.after(prefix: StoragePaths.formats) { format = max(format, Int(number) ?? 1) }
         count += 1
         if entry.key == StoragePaths.sealConfiguration { configuration = entry.value }
         if entry.key == CopyCheck.keyringKey { keyring = entry.value }
@@ -61,8 +61,6 @@ struct SnapshotContents: StoreContents {
     self.keyring = keyring
     sealConfiguration = configuration
   }
-
-  var authenticatesPlaintext: Bool { SealedBarrier.authenticatesPlaintext(keyring: keyring) }
 
   mutating func replace(sealConfiguration bytes: [UInt8], rootKey: SecretBytes, random: RandomSource) throws {
     sealConfiguration = bytes

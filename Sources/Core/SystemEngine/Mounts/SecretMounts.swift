@@ -185,7 +185,6 @@ extension SystemEngine {
     try MountTuning.check(entry, replacing: nil, call)
     if entry.isVersionedKV { try call.refuseIneffectiveDenials(below: entry.requestPath) }
     if found.isPlugin {
-      try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
       try namespace.mounts.addPlugin(entry, type, version: version) {
         try call.leases.revokePrefix(entry.requestPath, now: state.clock.now())
       }

@@ -40,7 +40,6 @@ enum PluginRegistration {
     guard let host = table.plugins?.host else {
       throw EngineError.invalid("this server runs no plugins, because it is a drill")
     }
-    try state.format.requireNodes(toKnow: PluginCatalog.protocolVersion, for: "plugins")
     let inspection = try host.inspect(entry)
     var warnings = inspection.warnings
     var reported: PluginVersion?

@@ -76,12 +76,6 @@ extension SystemEngine {
     if name.contains("..") { throw EngineError.invalid("relative paths not supported") }
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot update \"\(name)\" policy") }
     try call.refuseIneffectiveDenials(in: policy)
-    // An older node cannot read such a policy, and would refuse all requests of its holders.
-    if policy.outlines.contains(where: { $0.capabilities.contains("scan") })
-      || policy.text.contains("list_scan_response_keys_filter_path")
-    {
-      try call.active.state.format.raise(for: "scans and filters in policies")
-    }
     try call.namespace.policies.put(policy)
     warnings += try policy.warnings + call.session.replacedFactors(around: policy)
     return Reply.warnings(warnings).warningInHeaders(call.hints(about: policy))

@@ -51,10 +51,7 @@ final class ForwardedUploads: Sendable {
 }
 
 extension ClusterNode {
-  private struct Refused: Error {
-    /// Nil if there was no response.
-    let response: OutboundResponse?
-  }
+  private struct Refused: Error {}
 
   /// Sends the body of a request ahead, and names it in `outbound`.
   /// - Returns: nil if the request can follow.
@@ -73,26 +70,17 @@ extension ClusterNode {
         piece.headers = fields()
         piece.body = Array(bytes)
         piece.isObsolete = outbound.isObsolete
-        let response = try? http.send(piece)
-        guard response?.status == 204 else { throw Refused(response: response) }
+        guard (try? http.send(piece))?.status == 204 else { throw Refused() }
         offset += bytes.count
       }
       outbound.headers += fields()
       // The restore takes time in proportion to the size.
       outbound.limits.total = SpoolFolder.timeLimit(.hours(1), forBytes: file.count)
       return nil
-    } catch let refused as Refused {
-      guard refused.response?[header: ForwardedRequest.refusal] != nil else { return .repeatable }
+    } catch is Refused {
+      return .repeatable
     } catch {
       return .response(.error((error as? SpoolError)?.isFull == true ? 507 : 500, "\(error)"))
     }
-    // A leader of an older version knows no uploads, and takes the body in one piece.
-    guard file.count <= StandbyGateway.longestForwardedBody else {
-      return .response(.redirect(request, toLeader: status.leader?.apiAddress ?? ""))
-    }
-    var body: [UInt8] = []
-    guard (try? file.read { body += $0 }) != nil else { return .repeatable }
-    outbound.body = body
-    return nil
   }
 }

@@ -16,12 +16,12 @@ extension ClusterNode: RequestForwarder {
   private static let formerLeaderTimeout = TimeSpan.seconds(2)
   private static let crowd: Int = 32
 
-  package func forward(_ resolved: ResolvedRequest, received: HTTPRequest) -> HTTPResponse? {
+  package func forward(_ resolved: ResolvedRequest) -> HTTPResponse? {
     let end = Deadline(after: Self.leaderTimeout)
     while let status = store.clusterStatus, let links = connected {
       if node?.state != nil { return nil }
       if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
-        switch send(resolved, received: received, to: leader, links) {
+        switch send(resolved, to: leader, links) {
         case .response(let response): return response
         case .unknown:
           return .error(503, "the connection to the leader broke: the request may have been processed or not")
@@ -36,7 +36,7 @@ extension ClusterNode: RequestForwarder {
   package func canRelayStream() -> Bool {
     // Like other requests, a stream waits for a leader, for example on a node that has just joined.
     _ = awaitLeader()
-    return knowsResolvedRequests() && relayedStreams.hasRoom
+    return relayedStreams.hasRoom
   }
 
   /// Returns the status once it names a leader, or after `leaderTimeout`.
@@ -68,13 +68,6 @@ extension ClusterNode: RequestForwarder {
 
   private func endForwarding() { forwardedRequests.withLock { $0 -= 1 } }
 
-  /// Whether the nodes know protocol 6. A node that has just started learns that from the leader's first response.
-  private func knowsResolvedRequests() -> Bool {
-    var isKnown: Bool { heartbeats.reportedVersion.withLock { $0 >= ProtocolVersion.resolvedRequests } }
-    if !isKnown { awaitLeaderContact() }
-    return isKnown
-  }
-
   package func awaitLeaderContact() {
     guard lacksLeaderContact else { return }
     let end = Deadline(after: Heartbeats.responseTimeout)
@@ -88,17 +81,10 @@ extension ClusterNode: RequestForwarder {
     case unknown
   }
 
-  private func send(
-    _ resolved: ResolvedRequest, received request: HTTPRequest, to leader: Consensus.Member, _ links: Links
-  ) -> ForwardingOutcome {
-    var outbound: OutboundRequest
-    if knowsResolvedRequests() {
-      outbound = PeerNetwork.request("POST", ForwardedRequest.path, to: leader, links.identity)
-      ForwardedRequest.write(resolved, to: &outbound)
-    } else {
-      outbound = PeerNetwork.request(request.method, ForwardedRequest.target(of: request), to: leader, links.identity)
-      ForwardedRequest.write(request, to: &outbound)
-    }
+  private func send(_ resolved: ResolvedRequest, to leader: Consensus.Member, _ links: Links) -> ForwardingOutcome {
+    let request = resolved.request
+    var outbound = PeerNetwork.request("POST", ForwardedRequest.path, to: leader, links.identity)
+    ForwardedRequest.write(resolved, to: &outbound)
     outbound.isIdempotent = OutboundRequest.isRead(method: request.method)
     let isCrowded = beginForwarding()
     defer { endForwarding() }

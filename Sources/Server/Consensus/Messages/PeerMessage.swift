@@ -67,7 +67,6 @@ package struct AppendEntries: Sendable, Equatable {
 
 /// How a node gets on with writing its log. The numbers are part of the format.
 package enum DiskState: UInt8, Sendable {
-  /// Older nodes always say this.
   case busy = 0
   /// It has stored all that it got.
   case idle = 1
@@ -137,7 +136,7 @@ package struct SnapshotOffer: Sendable, Equatable {
   }
 }
 
-/// The follower has refused entries as if it lacked some that it has confirmed. Older nodes ignore this message.
+/// The follower has refused entries as if it lacked some that it has confirmed.
 package struct LossNotice: Sendable, Equatable {
   package var term: UInt64
   /// The last entry that the follower has confirmed.

@@ -33,9 +33,7 @@ extension RaftStore {
   private func replaceInCluster(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
     var bytes = 0
     try contents.read { bytes += $0.count + $1.count }
-    if bytes <= StagedContents.partBytes || !mayRestoreInParts() {
-      return try replaceInOneEntry(contents, bytes: bytes)
-    }
+    if bytes <= StagedContents.partBytes { return try replaceInOneEntry(contents) }
     // Once the replacement is committed, no node can read until it has written the new state.
     var volume = statvfs()
     if statvfs(settings.folder, &volume) == 0, UInt64(volume.f_bavail) * UInt64(volume.f_frsize) < UInt64(bytes) * 4 {
@@ -63,23 +61,8 @@ extension RaftStore {
     return index
   }
 
-  /// After an election or a join, the leader needs a moment to hear which versions the nodes have.
-  private func mayRestoreInParts() -> Bool {
-    let end = Deadline(after: .seconds(3))
-    while !restoresInParts.withLock({ $0 }) {
-      guard !end.hasPassed, let status = clusterStatus else { return false }
-      _ = waitForClusterChange(from: status, atMost: .milliseconds(20))
-    }
-    return true
-  }
-
-  private func replaceInOneEntry(_ contents: any StoreContents, bytes: Int) throws(StoreError) -> CommitIndex {
+  private func replaceInOneEntry(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
     guard let record = try state.get(ClusterRecord.key) else { throw Self.withoutCluster }
-    guard bytes + record.bytes.count + 1024 <= StoreLimits().batchBytes else {
-      throw .unavailable(
-        "this cluster has nodes of an older version, which cannot restore snapshots of more than 64 MiB: upgrade all "
-          + "nodes first")
-    }
     var batch = WriteBatch(writes: [.deletePrefix("")])
     try contents.read { batch.put(String(decoding: $0, as: UTF8.self), $1) }
     batch.put(ClusterRecord.key, record.bytes)
@@ -108,9 +91,6 @@ extension RaftStore {
     guard !isRestoring.withLock({ $0 }), try !list(StagedContents.folder, after: nil, limit: 1).isEmpty else { return }
     _ = try append(StagedContents.clear)
   }
-
-  /// Set this when all members know `StagedContents`.
-  package func allowRestoringInParts(_ isAllowed: Bool) { restoresInParts.withLock { $0 = isAllowed } }
 }
 
 /// Contents within the store's limits, and without the records of another cluster.

@@ -24,8 +24,6 @@ package final class RaftStore: PhysicalStore {
   /// The data belongs to a cluster, so this node must not change it on its own.
   let belongsToCluster: Locked<Bool>
   let isBeginningCluster = Locked(false)
-  /// False while members of the cluster may not know `StagedContents`.
-  let restoresInParts = Locked(false)
   let isRestoring = Locked(false)
   private let flusher = Locked<BackgroundThread?>(nil)
   /// Grows when a step and the removal of old log segments have ended.

@@ -45,28 +45,6 @@ def member(root, name):
     return auth["client_token"]
 
 
-def test_an_older_node_prevents_namespaces_and_cannot_join_afterwards(servers):
-    first = servers.start()
-    root = operator(first)
-    older = servers.start(node="older", joins=first, storage="protocol_version = 3")
-    root.is_refused("POST", "sys/namespaces/a", status=400, error="upgrade or remove older")
-    other = operator(servers.start())
-    other.write("sys/namespaces/a")
-    snapshot = other.answer("GET", "sys/storage/raft/snapshot").body
-    root.is_refused("POST", "sys/storage/raft/snapshot-force", snapshot, 400, "upgrade or remove older")
-
-    older.stop()
-    older.storage_settings = ""
-    older.configure()
-    older.start()
-    eventually(lambda: root.answer("POST", "sys/namespaces/a").status == 200, "the upgrade is complete")
-
-    late = servers.prepare(node="late", joins=first, storage="protocol_version = 3")
-    late.start(wait=False)
-    eventually(lambda: "upgrade the node that joins" in late.log_tail(), "the node is refused")
-    assert len(root.read("sys/storage/raft/configuration")["config"]["servers"]) == 2
-
-
 def test_a_standby_follows_each_change_of_a_tenant_at_once(nodes):
     root = operator(nodes[0])
     create(root, "a")

@@ -46,12 +46,6 @@ def test_an_approval_works_once_with_parallel_unwraps_and_a_failover(three_nodes
     assert writes() == known + 1
 
 
-def test_nothing_is_held_until_all_nodes_know_approvals(servers):
-    leader = servers.start()
-    servers.start(node="older", joins=leader, storage="protocol_version = 3")
-    Team(leader).ann.is_refused("GET", "kv/data/db", None, 400, "upgrade or remove older")
-
-
 def test_records_end_with_their_token_and_an_invalid_stored_rule_denies(servers):
     server = servers.prepare(extra="raw_storage_endpoint = true")
     clock = SlowClock(server.folder, server.environment)

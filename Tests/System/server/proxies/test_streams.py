@@ -160,22 +160,6 @@ def test_a_client_that_wants_no_forwarding_is_redirected(leader, standby, path):
     assert_redirected(standby, leader, path, {"X-Vault-No-Request-Forwarding": "true"})
 
 
-def test_streams_are_redirected_while_one_member_has_protocol_5(nodes, leader, standby, root):
-    restart(nodes[2], storage="protocol_version = 5")
-    try:
-        for node in nodes[1:]:
-            eventually(lambda node=node: status(node, EVENTS) == 307, "the standby knows of the older member")
-            for path in STREAMS:
-                assert_redirected(node, leader, path)
-            Client(node, node.root).write(f"kv/{node.node}/x#y", a="b")
-            assert root.request("LIST", f"kv/{node.node}")["data"]["keys"] == ["x#y"]
-    finally:
-        restart(nodes[2])
-    for node in nodes[1:]:
-        await_agreement(node)
-        assert status(node, EVENTS) == 200
-
-
 def test_streams_outlast_the_request_duration_and_are_limited_in_number(nodes, leader, root, subscribe):
     # A standby has one stream for every 32 descriptors.
     node = nodes[2]

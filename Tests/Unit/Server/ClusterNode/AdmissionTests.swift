@@ -43,7 +43,7 @@ private final class Leader {
     var request: JSONObject = [
       "node_nonce": .string(Base64.encode(nonce)), "nonce": .string(Base64.encode(leaderNonce)),
       "member": .string(Base64.encode(ClusterConfiguration([member]).encoded)),
-      "proof": .string(Base64.encode(mac.ofNode)),
+      "proof": .string(Base64.encode(mac.ofNode)), "protocol": .int(ProtocolVersion.own),
     ]
     change(&request)
     return request
@@ -51,7 +51,7 @@ private final class Leader {
 
   func status(_ request: JSONObject) -> Int? {
     do {
-      _ = try node.admit(request, rootKey: rootKey, format: 1)
+      _ = try node.admit(request, rootKey: rootKey)
       return nil
     } catch { return error.status }
   }
@@ -74,6 +74,15 @@ private final class Leader {
     for name in ["node_nonce", "nonce", "member", "proof"] {
       #expect(leader.status(try leader.respond(member) { $0[name] = nil }) == 400)
       #expect(leader.status(try leader.respond(member) { $0[name] = "AAAA" }) != nil)
+    }
+    #expect(leader.node.store.isAlone)
+  }
+
+  @Test(arguments: [nil, 6] as [JSONValue?]) func anOlderNodeIsToldTheWayForward(version: JSONValue?) throws {
+    let leader = try Leader()
+    let request = try leader.respond(member) { $0["protocol"] = version }
+    #expect { try leader.node.admit(request, rootKey: leader.rootKey) } throws: {
+      ($0 as? EngineError)?.messages.first?.contains("upgrade all nodes to 0.6.0 first") == true
     }
     #expect(leader.node.store.isAlone)
   }

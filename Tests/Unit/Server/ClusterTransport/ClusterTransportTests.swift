@@ -23,7 +23,7 @@ private final class TestNode {
   private(set) var server: HTTPServer?
   private(set) var member: Member
 
-  init(_ name: String, usesFrames: Bool = true, timeout: TimeSpan = .hours(1)) throws {
+  init(_ name: String, timeout: TimeSpan = .hours(1)) throws {
     signal(SIGPIPE, SIG_IGN)
     folder = temporary.path
     identity = try NodeIdentity(folder: folder, random: .system)
@@ -34,7 +34,7 @@ private final class TestNode {
     events.reached = { _, failure in if let failure { failures.update { $0.append(failure) } } }
     events.respond = { $0.reversed() }
     var settings = PeerNetwork.Settings()
-    (settings.usesFrames, settings.timeout) = (usesFrames, timeout)
+    settings.timeout = timeout
     network = try PeerNetwork(identity, http: CurlHTTPClient(variables: [:]), settings: settings, events: events)
     let handler = PeerServer(
       network,
@@ -95,8 +95,8 @@ private func envelope(_ sender: NodeID, _ number: UInt64) -> Envelope {
 }
 
 @Suite struct ClusterTransportTests {
-  @Test(arguments: [true, false], [true, false]) func membersReachEachOther(first: Bool, second: Bool) throws {
-    let (a, b) = (try TestNode("a", usesFrames: first), try TestNode("b", usesFrames: second))
+  @Test func membersReachEachOther() throws {
+    let (a, b) = (try TestNode("a"), try TestNode("b"))
     a.meet(b)
     for number in 0..<50 { a.send(envelope(a.identity.id, UInt64(number)), to: b.member) }
     #expect(b.received.wait(atMost: .hangLimit) { $0.count == 50 ? true : nil } == true)
@@ -107,7 +107,7 @@ private func envelope(_ sender: NodeID, _ number: UInt64) -> Envelope {
       return true
     }
     #expect(state.count == 300_000 && state.last == 2)
-    #expect(a.network.call(b.identity.id, [1, 2]) == (first && second ? [2, 1] : nil))
+    #expect(a.network.call(b.identity.id, [1, 2]) == [2, 1])
     b.stop()
     #expect(eventually { a.connection(to: b) == nil })
     a.send(envelope(a.identity.id, 1), to: b.member)

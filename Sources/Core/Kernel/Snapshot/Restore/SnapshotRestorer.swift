@@ -39,9 +39,8 @@ package struct SnapshotRestorer: NodePart {
   private func accept(_ file: ByteSource, force: Bool) throws -> (SnapshotContents, SecretBytes?) {
     var contents = try SnapshotContents(file)
     var configuration = try Self.sealConfiguration(of: contents)
-    try lifecycle.state?.format.requireNodes(toKnow: contents.format, for: "the contents of this snapshot")
-    if contents.authenticatesPlaintext, let state = lifecycle.state, try !state.barrier.authenticatesPlaintext {
-      try state.format.requireNodes(toKnow: PlaintextCheck.protocolVersion, for: "the contents of this snapshot")
+    guard contents.format <= ClusterIdentity.newestFormat else {
+      throw EngineError.invalid("a newer version of this program wrote this snapshot: run that version")
     }
     let seals = composition.seals
     guard !seals.differ(from: configuration) else {

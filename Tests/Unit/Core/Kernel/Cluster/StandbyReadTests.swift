@@ -37,7 +37,6 @@ private final class FollowedCluster: ClusterControl {
   }
   let wasRemoved = Locked(false)
   var isRemoved: Bool { wasRemoved.withLock { $0 } }
-  let allowsStandbyReads = true
   var appliedIndex: CommitIndex { applied.withLock { $0 } }
   let sealConfigurationOfJoinedCluster: [UInt8]? = nil
 
@@ -59,8 +58,7 @@ private final class FollowedCluster: ClusterControl {
   func initializedPeer() -> String? { nil }
   func enter(rootKey: SecretBytes) throws(EngineError) {}
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
-  func nodes(olderThan version: Int) -> [String] { [] }
-  func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject { [:] }
+  func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
 
   func sendUsesToLeader(_ batch: [UInt8]) -> Bool { false }
   func collectUses() -> Bool { true }

@@ -153,13 +153,8 @@ private final class Cluster {
     try cluster.grow()
     let leader = try cluster.leader()
     let contents = (0..<40).map { (key: "new/\($0)", value: [UInt8](repeating: UInt8($0), count: 100_000)) }
-    // Nodes of the first version take only one entry.
-    let tooLarge = (0..<65).map { [value = [UInt8](repeating: 0, count: 1 << 20)] in (key: "\($0)", value: value) }
-    #expect(throws: StoreError.self) { try leader.replaceAll(tooLarge) }
-    #expect(try leader.get("old/1") != nil)
     let changes = Locked<[StoreChange]>([])
     leader.observe { change in changes.withLock { $0.append(change) } }
-    leader.allowRestoringInParts(true)
     let index = try leader.replaceAll(contents)
     #expect(changes.withLock { $0.last } == .everything(index: index))
     #expect(try leader.get("new/7")?.bytes == contents[7].value)

@@ -1,9 +1,5 @@
-"""A cluster in which one node speaks an older version of the protocol between the nodes, as during an upgrade.
+"""Each node has its own audit log, which tells who served a read."""
 
-Standbys serve reads only while all nodes know how to. Each node has its own audit log, which tells who served a read.
-"""
-
-import signal
 import subprocess
 from pathlib import Path
 
@@ -46,30 +42,7 @@ def read_through(node):
     return served(node) - before
 
 
-def restart(node, storage):
-    node.signal(signal.SIGTERM)
-    node.process.wait()
-    node.configure(storage)
-    node.start()
-    node.cluster.serving()
-
-
 def test_a_standby_serves_reads(standbys):
-    eventually(lambda: read_through(standbys[0]) == READS, "the standby serves all reads", every=0.3)
-
-
-def test_the_leader_serves_all_reads_while_a_node_is_older(standbys):
-    restart(standbys[1], "protocol_version = 1")
-    eventually(lambda: read_through(standbys[0]) == 0, "the leader serves all reads", every=0.3)
-
-
-def test_a_standby_without_frames_serves_reads(standbys):
-    restart(standbys[1], "protocol_version = 2")
-    eventually(lambda: read_through(standbys[1]) == READS, "the standby serves all reads", every=0.3)
-
-
-def test_a_standby_serves_reads_again_after_the_upgrade(standbys):
-    restart(standbys[1], "")
     eventually(lambda: read_through(standbys[0]) == READS, "the standby serves all reads", every=0.3)
 
 

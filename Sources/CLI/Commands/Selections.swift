@@ -27,7 +27,6 @@ extension RaftRemovePeerCommand: RequiresSelection {}
 extension SecretsDisableCommand: RequiresSelection {}
 extension SecretsMoveCommand: RequiresSelection {}
 extension SecretsTuneCommand: RequiresSelection {}
-extension TokenDetachEntityCommand: RequiresSelection {}
 extension TokenLookupCommand: RequiresSelection {}
 extension TokenRenewCommand: RequiresSelection {}
 extension TokenRevokeCommand: RequiresSelection {}

@@ -65,7 +65,7 @@ extension CommandTopic {
     CommandTopic("token", "Manage tokens") {
       [
         TokenCreateCommand(), TokenLookupCommand(), TokenRenewCommand(), TokenRevokeCommand(),
-        TokenCapabilitiesCommand(), TokenDetachEntityCommand(),
+        TokenCapabilitiesCommand(),
       ]
     }
   }

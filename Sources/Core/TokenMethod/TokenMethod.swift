@@ -96,7 +96,7 @@ struct TokenEndpoints: Engine {
         fields: TokenEndpointFields.creation + [roleName],
         summary: "Create a token with a role", help: "The role's fields limit what the request can set.",
         [.update: { engine, call in try engine.create(call, isOrphanPath: false) }]),
-    ] + roleRoutes + [inheritedEntitiesRoute]
+    ] + roleRoutes
 
   // MARK: Create
 

@@ -130,7 +130,6 @@ extension RouteAccess {
       facts: [
         Fact(.sudo, "revoke-orphan"),
         Fact(.sudo, "accessors/"),
-        Fact(.sudo, "inherited-entities"),
       ]),
     Engine(
       type: "pki", isAuth: false,

@@ -157,7 +157,7 @@ struct ServerChecks {
 
   // MARK: Rights
 
-  private func rights() -> [DoctorFinding] { policies() + tokenRoles() + (isQuick ? [] : orphans()) }
+  private func rights() -> [DoctorFinding] { policies() + tokenRoles() }
 
   /// The review fills in the templates for each entity.
   private func policies() -> [DoctorFinding] {
@@ -201,37 +201,6 @@ struct ServerChecks {
         return [DoctorFinding(.info, "token roles", text, advice: "if it must give others: " + command)]
       }
     }
-  }
-
-  private func orphans() -> [DoctorFinding] {
-    // 100,000 tokens take seconds. They are in random order, so they are a fair sample of a larger store.
-    let response: InheritedEntities?
-    do throws(APIError) { response = try InheritedEntities(client, pages: 20) } catch {
-      return [DoctorFinding(unread: InheritedEntities.path, for: "tokens", error)]
-    }
-    guard let found = response else {
-      return [DoctorFinding(.skipped, "tokens", "the server has no \(InheritedEntities.path)")]
-    }
-    let advice = "coffer token detach-entity -dry-run"
-    if found.tokens.isEmpty {
-      return [
-        found.isComplete
-          ? DoctorFinding(.ok, "tokens", "no orphan has the entity of its creator")
-          : DoctorFinding(
-            .skipped, "tokens", "there are too many to look for orphans with the entity of their creator in all",
-            advice: advice)
-      ]
-    }
-    let shown = 10
-    let accessors = found.tokens.prefix(shown).map { $0["accessor"].cell } + (found.tokens.count > shown ? ["…"] : [])
-    let count = (found.isComplete ? "" : "at least ") + String(found.tokens.count)
-    return [
-      DoctorFinding(
-        found.certain.isEmpty ? .info : .warning, "tokens",
-        "orphans with the entity of their creator, and so with its policies (\(count)): "
-          + accessors.joined(separator: ", "),
-        advice: advice)
-    ]
   }
 
   // MARK: Snapshots

@@ -162,3 +162,10 @@ package struct TokenEntry: Sendable, Equatable {
     boundCIDRs.isEmpty || boundCIDRs.contains { AddressBlock($0)?.contains(remoteAddress) ?? false }
   }
 }
+
+extension TokenEntry {
+  /// A batch token contains its entity, so it loses it only here if an operator has removed it from the parent.
+  mutating func dropEntity(removedFrom parent: TokenEntry) {
+    if !keepsEntity, entityID == parent.removedEntityID { entityID = "" }
+  }
+}

@@ -136,22 +136,6 @@ package struct NamespaceTokens: Sendable {
     }
   }
 
-  // MARK: Inherited entities
-
-  /// Those of one page for which `mayHaveMakersEntity` is true.
-  package func orphansWithEntity(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
-    let page = try unexpiredTokens(after: after, limit: limit)
-    return (try page.found.filter(mayHaveMakersEntity), page.next)
-  }
-
-  package func mayHaveMakersEntity(_ entry: TokenEntry) throws -> Bool {
-    try tokens.mayHaveMakersEntity(checked(entry))
-  }
-
-  package func removeEntity(from entry: TokenEntry, isInherited: (TokenEntry) throws -> Bool) throws -> Int {
-    try tokens.removeEntity(from: checked(entry), isInherited: isInherited)
-  }
-
   // MARK: Shares
 
   /// A share is in the namespace of its wrapping token. Its sender can be from an ancestor.

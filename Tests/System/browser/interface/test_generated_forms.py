@@ -97,7 +97,7 @@ NO_KINDS = {
     "*/acme/* *oidc/callback */authorize auth/token/lookup* aws/creds/* aws/sts/* totp/code/* */generate": "actions",
     "sys/generate-* sys/init sys/internal/specs/* sys/loggers* sys/rekey* sys/wrapping/*": "actions",
     "sys/storage/raft/snapshot": "a download and a restore",
-    "auth/token/inherited-entities sys/emergency-access/* sys/verify-seal/key-copy": "actions",
+    "sys/emergency-access/* sys/verify-seal/key-copy": "actions",
     "sys/internal/counters/* sys/plugins/* sys/config/group-policy-application": "only for Vault's clients",
     "sys/config/owners/*": "a report of config apply",
     "sys/held-secrets/*": "a report of the operator",

@@ -130,32 +130,8 @@ private struct Diagnose: Command {
   @Test(arguments: [403, 404])
   func skipsTheChecksOfRightsThatItCannotRead(status: Int) {
     onUnsealedServer().on("GET /v1/sys/policies/review", status, #"{"errors":[]}"#)
-      .on("GET /v1/auth/token/inherited-entities", status, #"{"errors":[]}"#)
     #expect(run() == 0)
-    #expect(fixture.output.contains("[skipped] policies: ") && fixture.output.contains("[skipped] tokens: "))
-  }
-
-  private func onTwoPagesOfOrphans() {
-    let path = "GET /v1/auth/token/inherited-entities"
-    fixture.on(path, 200, #"{"request_id":"r","data":{"tokens":[{"accessor":"one","doubt":"why"}],"next":"k"}}"#)
-      .on(path + "?after=k", 200, #"{"request_id":"r","data":{"tokens":[{"accessor":"two","doubt":""}],"next":""}}"#)
-  }
-
-  @Test func listsOrphansWithTheEntityOfTheirMaker() {
-    _ = onUnsealedServer()
-    onTwoPagesOfOrphans()
-    #expect(run() == 0)
-    #expect(fixture.output.hasPrefix("[warning] tokens: orphans"), "\(fixture.output)")
-    #expect(fixture.output.contains("(2): one, two\n    → coffer token detach-entity -dry-run"))
-  }
-
-  @Test(arguments: [([], ["two"]), (["-dry-run"], []), (["one"], ["one"])] as [([String], [String])])
-  func detachesOnlyCertainOrNamedTokens(arguments: [String], sent: [String]) {
-    if arguments != ["one"] { onTwoPagesOfOrphans() }
-    fixture.on("POST /v1/auth/token/inherited-entities", 200, #"{"request_id":"r","data":{"changed":1}}"#)
-    #expect(fixture.runAll(["token", "detach-entity"] + arguments, name: "coffer", additional: []) == 0)
-    let writes = fixture.requests.indices.filter { fixture.requests[$0].method == "POST" }
-    #expect(writes.map { fixture.body($0) } == sent.map { #"{"accessors":["\#($0)"]}"# })
+    #expect(fixture.output.contains("[skipped] policies: "))
   }
 
   @Test func checksARunningServer() {

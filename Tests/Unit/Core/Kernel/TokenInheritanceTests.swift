@@ -1,6 +1,7 @@
 import EngineAPI
 import JSONText
 import Primitives
+import StorageAPI
 import Testing
 
 @testable import Kernel
@@ -16,7 +17,7 @@ extension TestServer {
     return (try #require(auth?["client_token"]?.stringValue), entity)
   }
 
-  /// An orphan with the entity of its maker, as earlier releases stored it.
+  /// An orphan with the entity of its maker, and without the time of a login. No request makes one.
   func earlierOrphan(entity: String, role: String = "", policies: [String] = ["default"]) throws -> String {
     var entry = TokenEntry(
       type: .service, path: role.isEmpty ? "auth/token/create-orphan" : "auth/token/create/" + role,
@@ -30,7 +31,6 @@ extension TestServer {
 struct TokenInheritanceTests {
   private let server: TestServer
   private let ann: (token: String, entity: String)
-  private let path = "auth/token/inherited-entities"
 
   init() throws {
     server = try TestServer()
@@ -47,13 +47,6 @@ struct TokenInheritanceTests {
   private func lookUp(_ token: String, _ name: String) -> JSONValue {
     server.send(.update, "auth/token/lookup", #"{"token":"\#(token)"}"#).data[name] ?? .null
   }
-
-  private func detach(_ tokens: String...) -> TestResponse {
-    let body: JSONObject = ["accessors": .array(tokens.map { lookUp($0, "accessor") })]
-    return server.send(.update, path, JSONText(body).string)
-  }
-
-  private var listed: [JSONValue] { server.send(.read, path).data["tokens"]?.arrayValue ?? [] }
 
   private func revokeOrphan(_ token: String) {
     #expect(server.send(.update, "auth/token/revoke-orphan", #"{"token":"\#(token)"}"#).status == 204)
@@ -87,62 +80,20 @@ struct TokenInheritanceTests {
     #expect(authorize(try server.earlierOrphan(entity: ann.entity), maxAge: 1000).json["error"] == "max_age_violation")
   }
 
-  @Test func removesTheEntityFromAnOrphanAndItsDescendants() throws {
-    server.send(.update, "auth/token/roles/named", #"{"allowed_entity_aliases":"job"}"#)
+  @Test func aBatchTokenLosesTheEntityThatWasRemovedFromItsParent() throws {
     let orphan = try server.earlierOrphan(entity: ann.entity, policies: ["default", "maker"])
-    let child = try make(orphan)
-    let heirs = [orphan, child, try make(child), try make(child, "create", #"{"type":"batch"}"#)]
-    let named = try make(orphan, "create/named", #"{"entity_alias":"job"}"#)
-    for token in heirs { #expect(lookUp(token, "entity_id") == .string(ann.entity)) }
-    #expect(listed.map { $0["accessor"] } == [lookUp(orphan, "accessor")])
-    #expect(listed.first?["doubt"] == "" && listed.first?["identity_policies"] == ["maker"])
-    let tokens = try #require(server.node.state).tokens
-    let before = try #require(try tokens.lookup(child, now: server.clock.now))
+    let batch = try make(orphan, "create", #"{"type":"batch"}"#)
+    #expect(lookUp(batch, "entity_id") == .string(ann.entity))
 
-    #expect(detach(orphan).data["changed"] == 3)
-    for token in heirs { #expect(lookUp(token, "entity_id") == "") }
-    #expect(lookUp(named, "entity_id") != "" && listed.isEmpty)
-    #expect(detach(orphan).data["changed"] == 0)
-    // A request that was authorised before the removal.
-    let late = try NamespaceTokens(tokens, in: .root).create(
-      request: TokenRequest(path: "auth/token/create"), parent: before,
-      under: TokenIssueContext(hasSudo: false, defaultTTL: .hours(1), maxTTL: .hours(1), policyExists: { _ in true }),
-      now: server.clock.now)
-    #expect(late.entry.entityID.isEmpty)
-  }
-
-  @Test func leavesRightfulEntitiesAlone() throws {
-    let between = try make(ann.token)
-    let named = try make(ann.token, "create/jobs", #"{"entity_alias":"job"}"#)
-    let earlierNamed = try server.earlierOrphan(entity: lookUp(named, "entity_id").stringValue ?? "", role: "jobs")
-    let tokens = [ann.token, try make(ann.token), try make(between), named, earlierNamed]
-    revokeOrphan(between)
-    #expect(listed.isEmpty)
-    let orphan = try server.earlierOrphan(entity: ann.entity, role: "jobs")
-    for token in tokens { #expect(detach(orphan, token).status == 400) }
-    #expect(listed.map { $0["doubt"] } == [""])
-    #expect(server.send(.read, path, token: ann.token).status == 403)
-
-    server.send(.delete, "auth/token/roles/jobs")
-    server.send(.update, "identity/entity/id/\(ann.entity)", #"{"disabled":true}"#)
-    #expect(listed.map { $0["doubt"] != "" } == [true, true])
-  }
-
-  @Test func revokeOrphanDoesNotHideAnInheritedEntity() throws {
-    let orphan = try server.earlierOrphan(entity: ann.entity)
-    let child = try make(orphan)
-    revokeOrphan(orphan)
-    #expect(listed.map { $0["accessor"] } == [lookUp(child, "accessor")])
-  }
-
-  @Test func looksAtTheTokensInPages() throws {
-    for _ in 0..<7 { _ = try server.earlierOrphan(entity: ann.entity) }
-    let tokens = try #require(server.node.state).tokens
-    var (count, after) = (0, String?.none)
-    repeat {
-      let page = try NamespaceTokens(tokens, in: .root).orphansWithEntity(after: after, limit: 3)
-      (count, after) = (count + page.found.count, page.next)
-    } while after != nil
-    #expect(count == 7)
+    let state = try #require(server.node.state)
+    var entry = try #require(try state.tokens.lookup(orphan, now: server.clock.now))
+    entry.removedEntityID = entry.entityID
+    entry.entityID = ""
+    _ = try state.barrier.commit(
+      WriteBatch(writes: [.put(key: TokenPaths.token(entry.key), value: TokenRecord.encode(entry))]))
+    server.node.lifecycle.seal()
+    try server.unseal()
+    #expect(lookUp(orphan, "entity_id") == "")
+    #expect(lookUp(batch, "entity_id") == "")
   }
 }

@@ -235,17 +235,6 @@ private final class Pair {
     #expect(pair.read("kv/a", token: token)?.status == 200)
   }
 
-  @Test func aRemovedEntityGivesNoRightsAnyMore() throws {
-    let pair = try Pair()
-    _ = try pair.reader()
-    let token = try pair.leader.earlierOrphan(entity: try pair.leader.person("ann", policies: ["reader"]).entity)
-    pair.standby.clusterRole.prepareStandbyReads()
-    #expect(pair.read("kv/a", token: token)?.status == 200)
-    let accessor = try #require(pair.read("auth/token/lookup-self", token: token)?.data["accessor"]?.stringValue)
-    pair.leader.send(.update, "auth/token/inherited-entities", #"{"accessors":"\#(accessor)"}"#)
-    #expect(pair.read("kv/a", token: token) == nil)
-  }
-
   @Test func revokedTokensAreRefusedAtOnce() throws {
     let pair = try Pair()
     let token = try pair.reader()

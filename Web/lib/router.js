@@ -39,25 +39,7 @@ export function start() {
   update();
 }
 
-/** Bookmarks still have these addresses. @type {[old: RegExp, path: string, field?: string][]} */
-const MOVED = [
-  [/^access\/explain$/, 'access/map', 'explain'],
-  [/^access\/leases$/, 'inventory/leases'],
-  [/^access\/refusals$/, 'inventory/audit', 'show=refusals'],
-  [/^access\/refusals\/([^/]+)$/, 'inventory/audit/$1'],
-  [/^operations\/overdue$/, 'inventory/old-secrets'],
-];
-
-function followMove() {
-  const here = location.pathname.slice(BASE.length);
-  const [old, path = '', field] = MOVED.find(([pattern]) => pattern.test(here)) ?? [];
-  if (!old) return;
-  const fields = [field, location.search.slice(1)].filter(Boolean).join('&');
-  history.replaceState({ index }, '', BASE + here.replace(old, path) + (fields && `?${fields}`));
-}
-
 function update() {
-  followMove();
   // A fragment that somebody types into an open page.
   if (location.hash) {
     hash = location.hash.slice(1);

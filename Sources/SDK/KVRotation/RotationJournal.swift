@@ -31,7 +31,7 @@ package struct RotationJournal {
     var hasFailed: Bool
   }
 
-  /// Version 3 adds `staleObjects`. A journal without any is written as version 2, which earlier releases can use.
+  /// Version 3 adds `staleObjects`.
   private static let formatVersion: Int64 = 3
 
   package internal(set) var stage: Rotation.Stage?
@@ -89,7 +89,7 @@ package struct RotationJournal {
 
   package var json: JSONObject {
     var object: JSONObject = [
-      "version": .int(staleObjects.isEmpty ? 2 : Self.formatVersion), "last_version": .int(lastVersion),
+      "version": .int(Self.formatVersion), "last_version": .int(lastVersion),
       "kept": .array(kept.map { .object($0) }), "lost": .array(lost.map { .object($0) }),
       "known": .array(known.map { ["value": .object($0.value), "origin": .string($0.origin.rawValue)] }),
     ]

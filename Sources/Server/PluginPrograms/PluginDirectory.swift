@@ -8,7 +8,6 @@ struct PluginDirectory {
   private let settings: PluginSettings
 
   init(_ settings: PluginSettings) throws(PluginStartError) {
-    if let error = settings.configurationError { throw PluginStartError(error) }
     guard let folder = settings.folder else {
       throw PluginStartError("plugins are disabled: set plugin_directory in the server's configuration")
     }

@@ -26,7 +26,7 @@ package final class PluginPrograms: Sendable {
   }
 
   /// Whether the configuration asks for plugins, even if they cannot start.
-  package var isConfigured: Bool { settings.folder != nil || settings.configurationError != nil }
+  package var isConfigured: Bool { settings.folder != nil }
 
   /// For paths that can change while the server runs. Each check and each start asks for them.
   package func alsoProtect(_ paths: @escaping @Sendable () throws -> [ProtectedPath]) {

@@ -14,8 +14,6 @@ package struct PluginSettings: Sendable {
   package var fileOwner: UInt32?
   /// `plugin_file_permissions`: the permissions that the folder and each program may have at most.
   package var maxFilePermissions: UInt32?
-  /// Why the configuration's settings for plugins cannot be read. Nothing can be started then.
-  package var configurationError: String?
   package var protectedPaths: [ProtectedPath] = []
 
   package init(folder: String? = nil) { self.folder = folder }

@@ -53,7 +53,7 @@ package struct ConfigurationReader: Sendable {
 
     var configuration = ServerConfiguration(listeners: [], storage: .memory)
     try top.readScalars(into: &configuration, warnings: &warnings)
-    configuration.plugins = PluginConfiguration(documents, environment: environment)
+    configuration.plugins = try PluginConfiguration(documents, environment: environment)
     if configuration.plugins.folder != nil { configuration.files = documents.map(\.file) }
 
     let storages = try top.storages()

@@ -8,15 +8,11 @@ package struct PluginConfiguration: Sendable, Equatable {
   package var allowsMissingLandlock: Bool = false
   package var fileOwner: UInt32?
   package var maxFilePermissions: UInt32?
-  /// Why a setting cannot be read. That stops plugins but not the server, because 0.5.0 ignores these settings.
-  package var error: String?
 
   package init() {}
 
-  init(_ documents: [Stanza], environment: StringMap<String>) {
-    for document in documents {
-      do { try read(document) } catch { self.error = self.error ?? error.description }
-    }
+  init(_ documents: [Stanza], environment: StringMap<String>) throws(ConfigurationError) {
+    for document in documents { try read(document) }
     if let folder = environment["VAULT_PLUGIN_TMPDIR"], !folder.isEmpty { temporaryFolder = folder }
   }
 

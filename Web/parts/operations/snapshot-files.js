@@ -47,12 +47,10 @@ function actionsOf({ name, url }, schedule, can) {
     toast(t.done(withUnit('memory_bytes', file.size)));
   };
   const restore = async () => restoreDialog(can.force, await fetched());
-  // The leader of an earlier release lists no names, and would send a new snapshot.
-  const canFetch = can.save && Boolean(name);
   return /** @type {import('../menu.js').Item[]} */ ([
-    canFetch && { label: t.downloadStored, icon: 'download', action: save },
+    can.save && { label: t.downloadStored, icon: 'download', action: save },
     { label: t.copyPlace, icon: 'copy', action: () => copy(url).then(() => toast(texts.copied(t.place))) },
-    canFetch && can.restore && { label: t.restoreAction, icon: 'upload', kind: 'danger', action: restore },
+    can.save && can.restore && { label: t.restoreAction, icon: 'upload', kind: 'danger', action: restore },
   ]);
 }
 

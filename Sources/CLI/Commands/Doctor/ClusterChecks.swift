@@ -6,14 +6,14 @@ internal import ResourceDefinitions
 internal import WorkloadStatus
 
 /// The doctor's checks that need the Kubernetes API: whether most of the server's pods share a machine, which
-/// Secrets the operator has frozen (users see those as `Held`), which agents fail, which namespaces log in as the
-/// operator, and which CRDs Coffer 0.3.0 has damaged.
+/// Secrets the operator has frozen (users see those as `Held`), which agents fail, and which namespaces log in as the
+/// operator.
 struct ClusterChecks {
   let cluster: any KubernetesAPI
 
   func findings() -> [DoctorFinding] {
     check("placement", placement) + check("held secrets", frozenSecrets) + check("agents", failingAgents)
-      + check("operator's identity", ownIdentityUses) + check("CRDs", damagedDefinitions)
+      + check("operator's identity", ownIdentityUses)
   }
 
   private func check(_ name: String, _ body: () throws(KubernetesError) -> [DoctorFinding]) -> [DoctorFinding] {
@@ -74,24 +74,6 @@ struct ClusterChecks {
         advice: "set serviceAccountRef in their stores, or list the namespaces in the chart's "
           + "operator.ownIdentityNamespaces (the operator's flag -own-identity-namespaces)")
     }
-  }
-
-  private func damagedDefinitions() throws(KubernetesError) -> [DoctorFinding] {
-    let installed = try InstalledDefinition.all(cluster)
-    let broken = installed.filter { !$0.unconvertibleVersions.isEmpty }.map(\.name)
-    let conflicting = installed.filter { $0.hasConflictingManager && !broken.contains($0.name) }.map(\.name)
-    let advice = "repair them with coffer kubernetes adopt-crds"
-    var findings: [DoctorFinding] = []
-    if !broken.isEmpty {
-      let text =
-        "these have a version that their conversion webhook does not know, so requests for their objects fail: "
-      findings.append(DoctorFinding(.failure, "CRDs", text + broken.joined(separator: ", "), advice: advice))
-    }
-    if !conflicting.isEmpty {
-      let text = "Coffer has changed these CRDs of another installation, whose next server-side apply will conflict: "
-      findings.append(DoctorFinding(.warning, "CRDs", text + conflicting.joined(separator: ", "), advice: advice))
-    }
-    return findings
   }
 
   private func frozenSecrets() throws(KubernetesError) -> [DoctorFinding] {

@@ -64,10 +64,10 @@ struct DoctorFinding {
     self.advice = advice
   }
 
-  /// Only a missing right may leave a check out. A server of an earlier release does not know every path.
+  /// Only a missing right may leave a check out.
   init(unread path: String, for check: String, _ error: APIError) {
-    if error.status == 403 || error.status == 404 && error.isFromServer {
-      self.init(.skipped, check, error.status == 403 ? "the token may not read \(path)" : "the server has no \(path)")
+    if error.status == 403 {
+      self.init(.skipped, check, "the token may not read \(path)")
     } else if case .needsApproval = error {
       self.init(.skipped, check, "reading \(path) needs an approval")
     } else {

@@ -52,8 +52,6 @@ struct AccessPlan {
       if writes.isEmpty { continue }
       do throws(APIError) {
         let response = try comparison.client.entering(namespace).put(Self.path, ["changes": .array(writes)])?.data
-        // A server of an earlier release ignores the field, and so finds nobody.
-        guard response?["compared_changes"] != nil else { throw .malformed("the server is too old") }
         for gap in response?["gaps"]?.arrayValue ?? [] { note(gap.cell) }
         for case .object(var row) in response?["holders"]?.arrayValue ?? []
         where row["represented"] != true

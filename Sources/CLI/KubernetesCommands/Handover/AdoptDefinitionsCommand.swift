@@ -18,12 +18,10 @@ struct AdoptDefinitionsCommand: Command {
     alone. Once such an operator no longer runs, this command adds Coffer's versions and fields to its
     CRDs, and removes their conversion webhook. From then on, Coffer's operator upgrades them.
 
-    While the operator runs, the command only repairs what Coffer 0.3.0 has done to its CRDs. The exit
-    status is 2 if it could do nothing for that reason.
+    The exit status is 2 if the command could do nothing because the operator still runs.
 
     No field or stored version is removed. The command refuses if objects may be stored in a version
-    that only a webhook can convert. A repair removes a v1 that the conversion webhook does not know,
-    and Coffer's claim on .spec.versions. "coffer doctor" names the CRDs that need it.
+    that only a webhook can convert.
     """
   let sharedFlags: SharedFlags = []
   let flags: [any AnyFlag] = [serve, kubeconfig, context]
@@ -42,10 +40,6 @@ struct AdoptDefinitionsCommand: Command {
         if foreign.isEmpty { continue }
         if try family.isOriginalRunning(client, now: call.environment.clock.now()) {
           running.append(family)
-          for definition in foreign where try definition.repair(client) {
-            call.print("Repaired the CRD \(definition.name).")
-            hasChanged = true
-          }
         } else {
           for definition in foreign {
             try definition.adopt(client, pause: call.environment.sleep)

@@ -46,7 +46,7 @@ struct PlaintextCheck: NodePart {
     let circumstances =
       context.restore.withLock { $0 }
       ?? receipt.map {
-        RestoreCircumstances(snapshotTime: $0.time, isOriginalGone: false, originalSeesClaims: $0.author != nil)
+        RestoreCircumstances(snapshotTime: $0.time, isOriginalGone: false)
       }
     guard let circumstances, !settings.isDrill else { return nil }
     return RestoreRecord(id: Hex.encode(composition.random.bytes(8)), time: composition.clock.now(), circumstances)

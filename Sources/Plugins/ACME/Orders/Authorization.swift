@@ -108,16 +108,10 @@ package struct Challenge: Sendable, Equatable {
 
 extension Authorization {
   package var record: JSONObject {
-    var record: JSONObject = [
+    [
       "id": .string(id), "identifier": .object(identifier.json), "status": .string(status.rawValue),
       "expires": .string(expires.rfc3339), "challenges": .array(challenges.map { .object($0.record) }),
     ]
-    // Nodes of earlier releases do not know this status, and must refuse the order, too.
-    if status == .deactivated {
-      record["status"] = .string(Status.invalid.rawValue)
-      record["deactivated"] = true
-    }
-    return record
   }
 
   /// Nil for anything but the stored form.
@@ -130,6 +124,7 @@ extension Authorization {
     else { return nil }
     self.id = id
     self.identifier = identifier
+    // A record can also have this flag beside the status `invalid`.
     self.status = record["deactivated"] == true ? .deactivated : status
     self.expires = expires
     self.challenges = challenges.compactMap { Challenge(record: $0) }

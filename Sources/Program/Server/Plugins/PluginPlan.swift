@@ -13,7 +13,6 @@ struct PluginPlan {
   init(_ configuration: ServerConfiguration, environment: StringMap<String>) {
     let plugins = configuration.plugins
     settings = PluginSettings(folder: plugins.folder)
-    settings.configurationError = plugins.error
     guard plugins.folder != nil else { return }
     let temporaryFolders = [plugins.temporaryFolder, environment["TMPDIR"]].compactMap(\.self)
     settings.temporaryFolder = temporaryFolders.first { !$0.isEmpty } ?? settings.temporaryFolder

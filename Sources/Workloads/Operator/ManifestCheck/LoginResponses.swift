@@ -85,9 +85,8 @@ struct LoginResponses {
     return [admission] + access(response, need)
   }
 
-  /// Earlier releases do not name the mount of a path.
   private static func problem(in path: String, _ response: JSONObject) -> String? {
-    guard let mount = response["mount"]?.stringValue else { return nil }
+    let mount = response["mount"]?.stringValue ?? ""
     if mount.isEmpty { return PathProblem.missingMount }
     return PathProblem.find(in: path, EngineMount(path: mount, kvVersion: response["kv_version"]?.int64Value ?? 0))
   }

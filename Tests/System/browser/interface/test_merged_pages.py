@@ -30,29 +30,25 @@ def test_the_menu_has_at_most_20_entries(site, person):
     assert len(entries) <= 20, entries
 
 
-def test_old_addresses_lead_to_the_same_content(site, person):
+def test_addresses_lead_to_their_content(site, person):
     contents.add_audit_log(site)
     site.root.write("sys/namespaces/team")
     site.root.write("secret/data/wifi", data={"a": "1"})
     request = refuse(site)
     question = "policies=default&operation=delete&path=secret%2Fdata%2Fa%20b"
     person.log_in()
-    for old, new, text in (
-        (f"access/explain?{question}", f"access/map?explain&{question}", "Not allowed to delete secret/data/a b"),
-        (
-            "access/explain?everybody&path=secret/data/wifi",
-            "access/map?explain&everybody&path=secret/data/wifi",
-            "Who can use",
-        ),
-        ("access/explain", "access/map?explain", "As in the API"),
-        (f"access/refusals/{request}", f"inventory/audit/{request}", "Not allowed to read secret/data/payroll"),
-        ("access/refusals?namespace=team", "inventory/audit?show=refusals&namespace=team", "Nothing was refused"),
-        ("operations/overdue", "inventory/old-secrets", "secret/wifi"),
-        ("access/refusals", "inventory/audit?show=refusals", "tried to read secret/payroll"),
+    for address, text in (
+        (f"access/map?explain&{question}", "Not allowed to delete secret/data/a b"),
+        ("access/map?explain&everybody&path=secret/data/wifi", "Who can use"),
+        ("access/map?explain", "As in the API"),
+        (f"inventory/audit/{request}", "Not allowed to read secret/data/payroll"),
+        ("inventory/audit?show=refusals&namespace=team", "Nothing was refused"),
+        ("inventory/old-secrets", "secret/wifi"),
+        ("inventory/audit?show=refusals", "tried to read secret/payroll"),
     ):
-        person.go(f"/ui/{old}")
+        person.go(f"/ui/{address}")
         person.await_text(text)
-        person.await_path(f"/ui/{new}")
+        person.await_path(f"/ui/{address}")
     assert "secret/wifi" not in person.text
     person.press("Only refusals")
     person.await_text("created secret/wifi")

@@ -50,7 +50,7 @@ def test_lists_overdue_secrets(site, person):
     person.wait(
         "the secret is not overdue", lambda: b"production/stripe" in site.root.answer("LIST", "secret/rotation").body
     )
-    person.log_in(token, to="/ui/operations/overdue")
+    person.log_in(token, to="/ui/inventory/old-secrets")
     person.await_text("has the interval “soon”")
     person.element("secret/billing/production/stripe")
     person.press("Overdue")

@@ -179,20 +179,6 @@ def test_values_that_are_generated_after_a_restore_are_reported(backup):
     assert "secret/shop/config#key" in problems(node)["values_generated"]
 
 
-def test_a_marker_that_an_earlier_release_renews_is_an_objection(servers, bucket, backup):
-    backup.node.kill()
-    marker = f"/backups/prod/leader-{next(iter(snapshots(bucket)))[-13:-5]}.json"
-    node, times = backup.successor(servers), itertools.count(time.time_ns())
-
-    def renew_until_it_ends():
-        bucket.objects[marker] = json.dumps({"restore_id": "", "term": 2, "node": "a", "time": next(times)}).encode()
-        return node.process.poll() is not None
-
-    node.start(flags=[f"-restore={FOLDER}"], wait=False)
-    eventually(renew_until_it_ends, "the server gives up")
-    assert "was running while this node waited" in node.log_tail(1)
-
-
 def test_a_drill_writes_nothing_and_does_not_wait(servers, bucket, backup):
     backup.node.kill()
     bucket.requests.clear()

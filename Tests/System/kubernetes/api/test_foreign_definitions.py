@@ -129,36 +129,6 @@ def test_crds_are_not_adopted_while_their_owner_runs(site, definitions):
     assert versions_of(site, definitions) == before
 
 
-def test_crds_that_an_earlier_coffer_has_broken_are_named_and_repaired(site, definitions):
-    def named():
-        said = site.coffer("doctor", "-quick").said
-        names = {each["metadata"]["name"] for each in definitions if f" {each['metadata']['name']}" in said}
-        assert not names or "adopt-crds" in said
-        return names
-
-    site.stop_operator()
-    assert named() == set()
-    # As Coffer 0.3.0 has written them.
-    schema = {**ANYTHING, "description": "Copies values from a store to a Kubernetes Secret."}
-    added = [version("v1beta1"), version("v1", storage=False, schema=schema)]
-    turned_on = [version("v1"), version("v1beta1", storage=False)]
-    site.objects.patch(EXTERNAL_SECRETS, "coffer", spec={"versions": added})
-    site.objects.patch(CLUSTER_STORES, "coffer", spec={"versions": turned_on})
-    eventually(lambda: not can_list(site), "the damage shows", every=0.5)
-    with pytest.raises(AssertionError, match='conflict with .*"coffer'):
-        site.objects.apply(definitions[2], "helm")
-    assert named() == {each["metadata"]["name"] for each in (EXTERNAL_SECRETS, CLUSTER_STORES)}
-
-    with eso_pod(site):
-        assert site.coffer("kubernetes", "adopt-crds", "-serve=eso").returncode == 0
-    assert served(site, EXTERNAL_SECRETS) == {"v1beta1"}
-    assert site.objects.get(EXTERNAL_SECRETS)["spec"]["conversion"]["strategy"] == "Webhook"
-    eventually(lambda: can_list(site), "kubectl lists them again", every=0.5)
-    for each in definitions:
-        site.objects.apply(each, "helm")
-    assert named() == set()
-
-
 def test_crds_are_adopted_when_their_owner_is_gone(site):
     done = site.coffer("kubernetes", "adopt-crds")
     assert done.returncode == 0, done.said

@@ -163,7 +163,7 @@ def test_a_mistake_is_refused_with_its_value_and_line(chart, values, message):
 )
 def test_values_that_work_pass_without_volumes_and_secrets(chart, values):
     status, log = chart.check("pre-install", **values)
-    assert status == 0 and "too old" not in log, log
+    assert status == 0, log
 
 
 def test_an_unknown_type_of_a_mount_gets_a_warning(chart):
@@ -177,16 +177,6 @@ def test_an_unknown_type_of_a_mount_gets_a_warning(chart):
     status, log = chart.check("pre-install", preset=PRESET, configuration={"files": {"a.hcl": text}})
     assert status == 0, log
     assert re.findall(r'the type "(.*)" is neither', log) == ["kv2", "transit"]
-
-
-def test_an_older_image_skips_the_checks_that_it_lacks(chart, tmp_path):
-    older = tmp_path / "older"
-    older.write_text(
-        '#!/bin/sh\ncase "$*" in version) ;; *upgrade*) exit 127 ;; *-help) echo -config ;; *) exit 1 ;; esac'
-    )
-    older.chmod(0o755)
-    status, log = chart.check(binary=older, server={"extraConfig": "a = b", "restore": DRILL})
-    assert (status, log.count("too old")) == (0, 3), log
 
 
 @pytest.mark.parametrize(

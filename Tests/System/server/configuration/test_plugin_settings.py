@@ -1,4 +1,4 @@
-"""The settings for plugins never stop the server, and keep plugins away from its files and its socket."""
+"""The settings for plugins keep them away from the files and the socket of the server."""
 
 import json
 import os
@@ -44,12 +44,18 @@ def warnings(server):
         ("plugins", 'plugin_readable_paths = ["/var/run/secrets"]', "ServiceAccount token"),
         ("plugins", "plugin_file_uid = 4711", "but plugin_file_uid is 4711"),
         ("plugins", 'plugin_file_permissions = "0500"', "plugin_file_permissions allows only 0500"),
-        ("plugins", 'plugin_file_permissions = "rwx"', "must be an octal mode"),
     ],
 )
 def test_diagnose_says_why_plugins_cannot_start(servers, folder, settings, expected):
     text = warnings(prepare(servers, settings, folder))
     assert "plugins cannot start" in text and expected in text
+
+
+def test_a_setting_that_cannot_be_read_stops_the_start(servers):
+    server = prepare(servers, 'plugin_file_permissions = "rwx"')
+    server.start(wait=False)
+    assert server.process.wait(HANG_LIMIT) == 1
+    assert "must be an octal mode" in server.log_tail()
 
 
 def test_good_settings_cause_no_warning(servers):

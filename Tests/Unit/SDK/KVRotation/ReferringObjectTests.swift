@@ -28,7 +28,7 @@ struct ReferringObjectTests {
           #expect(isLeaked || world.keys["first"] != nil, place)
         }
         world.run(apply)
-        #expect(!isStale && world.violations.isEmpty && world.server.journal["version"] != 3, place)
+        #expect(!isStale && world.violations.isEmpty && world.server.journal["stale_objects"] == nil, place)
       }
     }
   }
@@ -43,7 +43,7 @@ struct ReferringObjectTests {
     world.deniedObjects = []
     world.server.isDue = true
     #expect(world.run(apply) != nil && world.objects == ["a": "key-1", "b": "written directly"])
-    #expect(world.server.failure == nil && world.server.journal["version"] == 2)
+    #expect(world.server.failure == nil && world.server.journal["stale_objects"] == nil)
     #expect((world.keys["first"] == nil) == revokes && world.server.versions.count == 2)
   }
 

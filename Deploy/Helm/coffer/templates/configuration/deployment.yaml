@@ -86,7 +86,7 @@ spec:
             - name: VAULT_CACERT
               value: /vault/tls/ca.crt
             {{- end }}
-            {{- $snapshots := (.Values.preset).snapshots }}
+            {{- $snapshots := .Values.preset.snapshots }}
             {{- if and (include "coffer.hasPreset" .) $snapshots.bucket $snapshots.secretName }}
             {{- range list "ACCESS_KEY_ID" "SECRET_ACCESS_KEY" }}
             - name: SNAPSHOTS_{{ . }}

@@ -1,7 +1,6 @@
 {{/* The preset: a server that initializes itself. */}}
 
-{{/* An upgrade with --reuse-values has only the values of the earlier chart, so `preset` can be missing. */}}
-{{- define "coffer.hasPreset" }}{{ if (.Values.preset).enabled }}true{{ end }}{{ end }}
+{{- define "coffer.hasPreset" }}{{ if .Values.preset.enabled }}true{{ end }}{{ end }}
 
 {{/* The pods create these two. A template would replace them whenever a tool renders the chart again. */}}
 {{- define "coffer.preset.keySecret" }}{{ include "coffer.fullname" . }}-seal-key{{ end }}

@@ -5,9 +5,8 @@
 {{- $scheme := include "coffer.scheme" . }}
 {{- $tlsSecret := include "coffer.tlsSecret" . }}
 {{- $isDevelopment := $server.dev.enabled }}
-{{- /* An upgrade with --reuse-values has only the values of the earlier chart. */}}
-{{- $restore := $server.restore | default dict }}
-{{- $bucket := $restore.s3 | default dict }}
+{{- $restore := $server.restore }}
+{{- $bucket := $restore.s3 }}
 {{- $source := $restore.url }}
 {{- if and (or $source $restore.drill) (include "coffer.hasPreset" .) .Values.preset.snapshots.bucket }}
 {{- $defaults := pick .Values.preset.snapshots "region" "endpoint" "secretName" }}

@@ -7,13 +7,12 @@
 {{- if and (include "coffer.hasServer" .) (not .Values.server.dev.enabled) (not (include "coffer.isVaultsImage" .Values.server.image)) }}true{{ end }}
 {{- end }}
 
-{{/* An upgrade with --reuse-values has only the values of the earlier chart, so `upgradeCheck` can be missing. */}}
 {{- define "coffer.checksSettings" -}}
-{{- if ne (toString (.Values.server.upgradeCheck).settings) "false" }}true{{ end }}
+{{- if ne (toString .Values.server.upgradeCheck.settings) "false" }}true{{ end }}
 {{- end }}
 
 {{- define "coffer.checksPlugins" -}}
-{{- if and .Values.server.plugins (ne (toString (.Values.server.upgradeCheck).plugins) "false") }}true{{ end }}
+{{- if and .Values.server.plugins (ne (toString .Values.server.upgradeCheck.plugins) "false") }}true{{ end }}
 {{- end }}
 
 {{/* The shell's commands that report what the init containers could not copy. */}}
@@ -27,10 +26,10 @@ if [ -s {{ $file }} ]; then cat {{ $file }} && exit 1; fi
 {{- $namespace := include "coffer.namespace" . }}
 {{- $server := include "coffer.fullname" . }}
 {{- if include "coffer.isDrill" . }}
-run_if_known -drill kubernetes check-upgrade -namespace={{ $namespace }} -drill -without-majority {{ $server }}
+coffer kubernetes check-upgrade -namespace={{ $namespace }} -drill -without-majority {{ $server }}
 {{- end }}
 {{- if not .Values.server.upgradeWithoutMajority }}
-run_if_known -checksum kubernetes check-upgrade -namespace={{ $namespace }} -nodes={{ include "coffer.replicas" . }} -checksum={{ include "coffer.podChecksum" . }} {{ $server }}
+coffer kubernetes check-upgrade -namespace={{ $namespace }} -nodes={{ include "coffer.replicas" . }} -checksum={{ include "coffer.podChecksum" . }} {{ $server }}
 {{- end }}
 {{- end }}
 
@@ -159,15 +158,6 @@ spec:
             - sh
             - -ec
             - |
-              # run_if_known FLAG TOPIC COMMAND ARGUMENT...: an older image skips a check whose flag it lacks.
-              run_if_known() {
-                flag=$1 && shift
-                help=$(coffer "$1" "$2" -help 2>&1) || coffer version > /dev/null
-                case $help in
-                  *"$flag"*) coffer "$@" ;;
-                  *) echo "Skipped, because this image is too old for it: coffer $1 $2 $flag" ;;
-                esac
-              }
               {{- .script | trim | nindent 14 }}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:

@@ -6,7 +6,7 @@
 {{- $settings := "" }}
 {{- if include "coffer.checksSettings" . }}
 {{- $settings = include "coffer.upgradeCheck.settings" . }}
-{{- $script = print "run_if_known -chart-settings operator diagnose -chart-settings=/vault/check/settings.json" $script }}
+{{- $script = print "coffer operator diagnose -chart-settings=/vault/check/settings.json" $script }}
 {{- end }}
 {{- $pullsPlugins := include "coffer.checksPlugins" . }}
 {{- if $pullsPlugins }}

@@ -38,8 +38,6 @@ struct ClaimObject: Sendable, Hashable {
 struct ClaimListing: Sendable {
   /// A server with the cluster's keys leaves out objections and records that are not authentic.
   var objects: Set<ClaimObject> = []
-  /// The time in the marker of Coffer 0.4. Nil if there is none, or if nobody has asked for it.
-  var marker: Timestamp?
 
   func has(_ kind: ClaimObject.Kind, _ server: ServerID) -> Bool { objects.contains(ClaimObject(kind, server)) }
 

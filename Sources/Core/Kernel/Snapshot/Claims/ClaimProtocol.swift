@@ -15,8 +15,6 @@ struct ClaimProtocol: Sendable {
     var lastLook: Timestamp?
     /// Since when the claim has been there, with the bucket reachable all the time.
     var quietSince: Timestamp?
-    /// The marker at the first look. The inner nil stands for a folder without one.
-    var firstMarker: Timestamp??
     var hasWrittenClaim: Bool = false
     var withholdsUntil: Timestamp?
     /// Whether the folder's snapshots have been compared with the server's data.
@@ -79,9 +77,6 @@ struct ClaimProtocol: Sendable {
   func isExamined(_ id: FolderID) -> Bool { folders[id]?.isExamined ?? false }
 
   var isClaiming: Bool { [.waiting, .claiming, .reclaiming].contains(standing.role) }
-
-  /// Whether a look must read the marker of Coffer 0.4.
-  var needsMarker: Bool { isClaiming && standing.watchesMarker }
 
   /// Whether the server knows what a folder says now. A leader that does not must look before it saves a snapshot.
   func isCurrent(_ id: FolderID, now: Timestamp) -> Bool {
@@ -165,7 +160,7 @@ struct ClaimProtocol: Sendable {
     }
     standing = ServerStanding(
       id: id.moved(after: max(standing.id, lastRecord, standing.successor ?? .original)),
-      role: force ? .owner : .claiming, restoreID: standing.restoreID, watchesMarker: standing.watchesMarker,
+      role: force ? .owner : .claiming, restoreID: standing.restoreID,
       isResumed: true)
     if !force { beginClaim(now: now) }
   }
@@ -217,7 +212,6 @@ struct ClaimProtocol: Sendable {
   private mutating func beginClaim(now: Timestamp) {
     for (id, var folder) in folders where folder.isBucket {
       folder.quietSince = nil
-      folder.firstMarker = nil
       folder.hasWrittenClaim = false
       folder.withholdsUntil = now + Self.firstLookTimeout
       folders[id] = folder
@@ -227,9 +221,7 @@ struct ClaimProtocol: Sendable {
   private mutating func claim(
     _ listing: ClaimListing, in folder: inout Folder, of schedule: String, now: Timestamp
   ) -> [Action] {
-    if folder.firstMarker == nil { folder.firstMarker = .some(listing.marker) }
-    let isRenewed = needsMarker && listing.marker != nil && folder.firstMarker != .some(listing.marker)
-    if isRenewed || ownClaims.contains(where: { listing.has(.objection, $0) }) {
+    if ownClaims.contains(where: { listing.has(.objection, $0) }) {
       pause(by: nil, in: schedule)
       return []
     }

@@ -288,11 +288,6 @@ package final class LeaderClaims: NodePart {
       }
       listing.objects.insert(object)
     }
-    if machine.needsMarker, let marker = try LeaderMarker.read(ofCluster: tag, in: folder.storage),
-      marker.restoreID != machine.standing.restoreID
-    {
-      listing.marker = marker.time
-    }
     return listing
   }
 

@@ -13,8 +13,6 @@ package struct RestoreClaim: Sendable {
   package static let interval: TimeSpan = ClaimProtocol.claimingInterval
 
   let id: ServerID
-  /// As the last look has found it.
-  private(set) var marker: LeaderMarker?
   private let tag: String
   private var machine: ClaimProtocol
   private var isImpossible: Bool = false
@@ -23,7 +21,7 @@ package struct RestoreClaim: Sendable {
   package init(ofCluster tag: String, clock: WallClock, random: RandomSource) {
     id = ServerID(at: clock.now(), random: random)
     self.tag = tag
-    machine = ClaimProtocol(ServerStanding(id: id, role: .waiting, watchesMarker: true), now: WallClock.monotonicTime())
+    machine = ClaimProtocol(ServerStanding(id: id, role: .waiting), now: WallClock.monotonicTime())
   }
 
   /// Call it every `interval`, and once more right before the restore.
@@ -31,10 +29,7 @@ package struct RestoreClaim: Sendable {
     if isImpossible { return .impossible }
     let folder = ClaimFolder(storage: storage, tag: tag)
     do {
-      var listing = try folder.list()
-      marker = try LeaderMarker.read(ofCluster: tag, in: storage)
-      listing.marker = marker?.time
-      let actions = machine.observe(listing, in: FolderID(""), now: WallClock.monotonicTime())
+      let actions = machine.observe(try folder.list(), in: FolderID(""), now: WallClock.monotonicTime())
       if machine.standing.role == .paused { return .opposed }
       for action in actions {
         do { try folder.perform(action) } catch let error as SnapshotStorageError

@@ -26,8 +26,6 @@ struct ServerStanding: Record, Equatable {
   var restoreID: String = ""
   /// The claim under which the server has waited while it was empty.
   var earlierClaim: ServerID?
-  /// Whether the original may run Coffer 0.4.
-  var watchesMarker: Bool = false
   /// The server that has replaced this one. Nil if it is not paused, or is paused by an objection.
   var successor: ServerID?
   /// Whether a person has decided that it is the right one.
@@ -46,7 +44,6 @@ struct ServerStanding: Record, Equatable {
     standing.state(\.role, "role").essential()
     standing.state(\.restoreID, "restore_id")
     standing.state(\.earlierClaim, "earlier_claim")
-    standing.state(\.watchesMarker, "watches_marker")
     standing.state(\.successor, "successor")
     standing.state(\.isResumed, "resumed")
     standing.state(\.schedule, "schedule")
@@ -59,6 +56,6 @@ struct ServerStanding: Record, Equatable {
     ServerStanding(
       id: ServerID(at: restore.time, nonce: UInt32(restore.id.prefix(8), radix: 16) ?? 0, after: id),
       role: restore.isOriginalGone && restore.claim == nil ? .reclaiming : .claiming, restoreID: restore.id,
-      earlierClaim: restore.claim, watchesMarker: !restore.originalSeesClaims)
+      earlierClaim: restore.claim)
   }
 }

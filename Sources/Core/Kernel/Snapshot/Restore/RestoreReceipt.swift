@@ -20,8 +20,6 @@ struct RestoreReceipt {
   var index: Int64 { (try? JSONParser.parse(meta))?["Index"]?.int64Value ?? 0 }
   var time: Timestamp? { (try? JSONParser.parse(meta))?["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
 
-  var author: SnapshotAuthor? { (try? JSONParser.parse(meta))?.objectValue.flatMap { SnapshotAuthor(meta: $0) } }
-
   func isSealed(by rootKey: SecretBytes) -> Bool {
     SnapshotSums.isSealed(sums, as: sealedSums, by: rootKey)
       && sums.starts(with: Hex.encode(HashFunction.sha256.digest(of: meta)).utf8)

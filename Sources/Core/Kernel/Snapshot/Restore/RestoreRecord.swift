@@ -8,7 +8,6 @@ internal import StorageAPI
 struct RestoreCircumstances: Sendable {
   let snapshotTime: Timestamp?
   let isOriginalGone: Bool
-  let originalSeesClaims: Bool
   var claim: ServerID?
 }
 
@@ -24,8 +23,6 @@ package struct RestoreRecord: Record {
   private(set) var snapshotTime: Timestamp?
   /// See `LastRestore.isOriginalGone`.
   private(set) var isOriginalGone: Bool = false
-  /// False if the snapshot is of Coffer 0.4 or earlier.
-  private(set) var originalSeesClaims: Bool = false
   /// The claim to which nobody has objected before the restore. Nil if the server has not waited.
   private(set) var claim: ServerID?
   /// If the restore was that of a disk: the newest snapshot that the disk lacks, and the command that restores it.
@@ -44,14 +41,13 @@ package struct RestoreRecord: Record {
     self.time = time
     snapshotTime = circumstances.snapshotTime
     isOriginalGone = circumstances.isOriginalGone
-    originalSeesClaims = circumstances.originalSeesClaims
     claim = circumstances.claim
   }
 
   /// For a server that has started with a disk from its past. The server that the disk is a copy of may still run.
   init(id: String, time: Timestamp, lacking snapshot: LackingSnapshot, ofSuccessor: LackingSnapshot?) {
     self.init(
-      id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false, originalSeesClaims: true))
+      id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false))
     newerSnapshot = snapshot.url
     restoreCommand = snapshot.restoreCommand
     successorSnapshot = ofSuccessor?.url ?? ""
@@ -62,7 +58,6 @@ package struct RestoreRecord: Record {
     restore.state(\.time, "time").essential()
     restore.state(\.snapshotTime, "snapshot_time")
     restore.state(\.isOriginalGone, "original_gone")
-    restore.state(\.originalSeesClaims, "original_sees_claims")
     restore.state(\.claim, "claim")
     restore.state(\.newerSnapshot, "newer_snapshot").stored(.unlessDefault)
     restore.state(\.restoreCommand, "restore_command").stored(.unlessDefault)

@@ -134,13 +134,13 @@ package struct SnapshotRestorer: NodePart {
   /// The same for a snapshot that was chosen by its checks. It also works while the empty node listens.
   /// - Parameter claim: one to which nobody has objected.
   package func start(from snapshot: VerifiedSnapshot, after claim: RestoreClaim? = nil) throws {
-    // Silence means something only if the original would have objected.
-    let isOriginalGone = claim.map { snapshot.contents.author != nil || $0.marker?.wasKept(until: snapshot) == true }
+    // Silence means something only if the original would have objected. One whose snapshots name no author would not.
+    let isOriginalGone = claim != nil && snapshot.contents.author != nil
     if snapshot.rootKey == nil { warnUnverified() }
     try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw EngineError.invalid("Vault is already initialized") }
       _ = try composition.store.replaceAll(snapshot.contents)
-      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone ?? false, claim: claim?.id)
+      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone, claim: claim?.id)
     }
     log.info("started from a snapshot", [("keys", "\(snapshot.values)"), ("taken", snapshot.time?.rfc3339 ?? "")])
   }
@@ -157,7 +157,7 @@ package struct SnapshotRestorer: NodePart {
 
   private func noteRestore(_ contents: SnapshotContents, isOriginalGone: Bool, claim: ServerID? = nil) {
     let circumstances = RestoreCircumstances(
-      snapshotTime: contents.time, isOriginalGone: isOriginalGone, originalSeesClaims: contents.author != nil,
+      snapshotTime: contents.time, isOriginalGone: isOriginalGone,
       claim: claim)
     context.restore.withLock { $0 = circumstances }
   }

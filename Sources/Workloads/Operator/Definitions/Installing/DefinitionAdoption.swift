@@ -2,7 +2,7 @@ internal import JSONText
 package import KubernetesClient
 package import Primitives
 
-/// The two changes that Coffer makes to a CRD of another installation. Both need a person's request.
+/// The only change that Coffer makes to a CRD of another installation. It needs a person's request.
 extension InstalledDefinition {
   /// Makes the CRD Coffer's own, and returns when the API server serves it.
   package func adopt(_ api: any KubernetesAPI, pause: (TimeSpan) -> Void) throws(KubernetesError) {
@@ -37,26 +37,5 @@ extension InstalledDefinition {
       ]
     ]
     return adopted
-  }
-
-  /// Undoes the harm that Coffer 0.3.0 has done to the CRD, which stays its owner's. Versions that work stay served.
-  /// - Returns: whether there was anything to repair.
-  package func repair(_ api: any KubernetesAPI) throws(KubernetesError) -> Bool {
-    let broken = unconvertibleVersions
-    guard !broken.isEmpty || hasConflictingManager else { return false }
-    var repaired = object
-    if !broken.isEmpty {
-      var spec = object.spec
-      spec["versions"] = .array(versions.filter { !broken.contains($0["name"]?.stringValue ?? "") })
-      repaired["spec"] = .object(spec)
-      repaired = try api.replace(.customResourceDefinition, repaired, subresource: "")
-    }
-    // A write of its own, because a change of the versions makes Coffer their manager again.
-    let others = (repaired.metadata["managedFields"]?.arrayValue ?? []).filter {
-      $0["manager"] != .string(FieldManager.coffer)
-    }
-    let patch: JSONObject = ["metadata": ["managedFields": .array(others)]]
-    _ = try api.patch(.customResourceDefinition, object.name, .merge(patch), subresource: "")
-    return true
   }
 }

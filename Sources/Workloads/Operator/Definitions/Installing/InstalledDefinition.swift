@@ -27,27 +27,8 @@ package struct InstalledDefinition: Sendable {
     return !managers.isEmpty && managers.allSatisfy(\.isCoffer)
   }
 
-  /// Whether Coffer 0.3.0 has changed a CRD of another installation. A server-side apply by its owner then conflicts.
-  package var hasConflictingManager: Bool {
-    !isOwn && object.fieldManagers.contains { $0.isCoffer && $0.manages(["spec"]) }
-  }
-
-  /// The versions that Coffer 0.3.0 has added beside a conversion webhook, which does not know them. Each request for
-  /// such a version fails, so no object or manifest can use it.
-  package var unconvertibleVersions: [String] {
-    guard hasWebhook else { return [] }
-    return definition.versions.filter { own in
-      let description = version(own.name)?["schema"]?["openAPIV3Schema"]?["description"]
-      return description != nil && description == own.fields.json["description"] && !storedVersions.contains(own.name)
-    }.map(\.name)
-  }
-
   /// Why Coffer cannot serve the objects of this CRD; nil if it can.
   package var problem: String? {
-    if let version = unconvertibleVersions.first {
-      return "the CRD \(name) has the version \(version), which its conversion webhook does not know: "
-        + "repair it with `coffer kubernetes adopt-crds`"
-    }
     guard ResourceKind.types(.watched).contains(definition.type) else { return nil }
     guard let served = definition.versions.lazy.compactMap({ servedVersion($0.name) }).first else {
       return "the CRD \(name) serves no version that Coffer knows: \(Self.remedy)"
@@ -81,7 +62,6 @@ package struct InstalledDefinition: Sendable {
     return current + (object.status["storedVersions"]?.arrayValue ?? []).compactMap(\.stringValue)
   }
 
-  private func version(_ name: String) -> JSONValue? { versions.first { $0["name"] == .string(name) } }
   private func servedVersion(_ name: String) -> JSONValue? {
     versions.first { $0["name"] == .string(name) && $0["served"] == true }
   }

@@ -26,8 +26,6 @@ struct ClaimSimulation {
 
   struct Server {
     var phase: Phase
-    /// It runs Coffer 0.4, which renews a marker and knows no claims.
-    var isLegacy = false
     var stored = ServerStanding()
     var machine: ClaimProtocol?
     var pending: [ClaimProtocol.Action] = []
@@ -52,14 +50,13 @@ struct ClaimSimulation {
   private(set) var objects: [ClaimObject: Bool] = [:]
   private var everWritten: [ClaimObject] = []
   private(set) var snapshots: [SnapshotState] = []
-  private var marker: Timestamp?
   private(set) var requests = 0
   private(set) var writes = 0
   private(set) var trace: [String] = []
 
-  init(seed: UInt64, isLegacy: Bool) {
+  init(seed: UInt64) {
     random = .seeded(seed)
-    servers = [Server(phase: .down, isLegacy: isLegacy)]
+    servers = [Server(phase: .down)]
     start(0)
   }
 
@@ -93,7 +90,6 @@ struct ClaimSimulation {
     servers[index].phase = .leading
     servers[index].pending = []
     servers[index].nextLook = now
-    if servers[index].isLegacy { return }
     servers[index].machine = ClaimProtocol(
       servers[index].stored, buckets: [Self.folder], isStart: !isFailover, now: time)
     var history = servers[index].history
@@ -139,7 +135,7 @@ struct ClaimSimulation {
 
   /// Changes the data, and takes a snapshot of it. `finishUpload` stores that.
   mutating func beginUpload(_ index: Int) {
-    guard servers[index].phase == .leading, !servers[index].isLegacy else { return }
+    guard servers[index].phase == .leading else { return }
     servers[index].history.index += 1
     if servers[index].machine?.isExamined(Self.folder) != true { look(index) }
     guard servers[index].cutOffUntil <= now, !isPaused(index), let epoch = servers[index].history.epoch else { return }
@@ -171,7 +167,7 @@ struct ClaimSimulation {
     note("\(servers.count) restores the folder")
     var server = Server(phase: .waiting, nextLook: now, clockError: Int64(below(3) - 1) * 5000, source: source)
     let id = ServerID(at: calendar(server), random: random)
-    server.machine = ClaimProtocol(ServerStanding(id: id, role: .waiting, watchesMarker: true), now: time)
+    server.machine = ClaimProtocol(ServerStanding(id: id, role: .waiting), now: time)
     servers.append(server)
   }
 
@@ -190,7 +186,7 @@ struct ClaimSimulation {
 
   private mutating func restore(_ index: Int, from source: Int, isOriginalGone: Bool = false, claim: ServerID? = nil) {
     let circumstances = RestoreCircumstances(
-      snapshotTime: nil, isOriginalGone: isOriginalGone, originalSeesClaims: !servers[source].isLegacy, claim: claim)
+      snapshotTime: nil, isOriginalGone: isOriginalGone, claim: claim)
     let record = RestoreRecord(id: Hex.encode(random.bytes(8)), time: calendar(servers[index]), circumstances)
     servers[index].stored = servers[source].stored.after(record)
     servers[index].history = servers[source].history
@@ -236,7 +232,7 @@ struct ClaimSimulation {
       if !servers[index].pending.isEmpty {
         perform(index)
       } else if servers[index].nextLook <= now {
-        servers[index].isLegacy ? renewMarker(index) : look(index)
+        look(index)
       }
     }
   }
@@ -247,11 +243,6 @@ struct ClaimSimulation {
       step(until: end)
       check(self)
     } while now < end
-  }
-
-  private mutating func renewMarker(_ index: Int) {
-    if servers[index].cutOffUntil <= now { marker = time }
-    servers[index].nextLook = now + 30
   }
 
   private mutating func request(by index: Int) -> Bool {
@@ -271,7 +262,7 @@ struct ClaimSimulation {
     let believed = objects.filter {
       !hasKeys || $0.key.kind == .claim || $0.value && machine.needsVerification($0.key, among: all)
     }
-    let listing = ClaimListing(objects: Set(believed.keys), marker: machine.needsMarker ? marker : nil)
+    let listing = ClaimListing(objects: Set(believed.keys))
     let actions = machine.observe(listing, in: Self.folder, now: time)
     if machine.standing.role != servers[index].machine?.standing.role { note("\(index) is \(machine.standing.role)") }
     servers[index].machine = machine

@@ -8,17 +8,17 @@ import Testing
   /// The original always runs, and always reaches the bucket. All others restore, crash and restart as they like.
   @Test func aLivingOriginalIsNeverPausedAndNoCopyActs() {
     for seed in sampled(UInt64(0)..<2000) {
-      var world = ClaimSimulation(seed: seed, isLegacy: seed % 4 == 3)
+      var world = ClaimSimulation(seed: seed)
       var isBroken = false
       for _ in 0..<12 {
         let other = world.below(world.servers.count)
         switch world.below(8) {
         case 0: world.restoreFolder(from: 0)
-        case 1: world.restoreFile(from: world.servers[0].isLegacy || world.servers[other].phase == .gone ? 0 : other)
+        case 1: world.restoreFile(from: world.servers[other].phase == .gone ? 0 : other)
         case 2 where other > 0: world.crash(other)
         case 3 where [.down, .sealed, .leading].contains(world.servers[other].phase):
           world.start(other, isFailover: world.below(2) == 0)
-        case 4 where !world.servers[0].isLegacy: world.restoreInPlace(0)
+        case 4: world.restoreInPlace(0)
         case 5: world.forge()
         case 6 where other > 0 && world.isPaused(other) && world.servers[other].phase == .leading:
           world.resume(other, force: false)
@@ -34,7 +34,7 @@ import Testing
 
   @Test func afterAnyFaultsOneServerActsAndItsSnapshotsRankFirst() {
     for seed in sampled(UInt64(0)..<10_000) {
-      var world = ClaimSimulation(seed: seed, isLegacy: seed % 5 == 4)
+      var world = ClaimSimulation(seed: seed)
       var wasReplacedAtStart: Set<Int> = []
       var replacedActs = false
       if world.below(2) == 0 { world.crash(0) }
@@ -49,7 +49,7 @@ import Testing
         case 1: world.restoreFile(from: hasData ? index : 0)
         case 2, 3: world.crash(index)
         case 4 where hasData, 5 where hasData:
-          if world.isReplaced(index), server.cutOffUntil <= world.now, !server.isLegacy {
+          if world.isReplaced(index), server.cutOffUntil <= world.now {
             wasReplacedAtStart.insert(index)
           }
           world.start(index)
@@ -69,19 +69,16 @@ import Testing
     }
   }
 
-  /// Ends all faults, and starts every server of this release that has data.
+  /// Ends all faults, and starts every server that has data.
   private func checkEnd(of world: inout ClaimSimulation, _ seed: UInt64) {
-    let hasLegacy = world.servers[0].isLegacy
-    if hasLegacy { world.crash(0) }
     for _ in 0..<2 {
       for (index, server) in world.servers.enumerated() where [.down, .sealed].contains(server.phase) {
-        if !server.isLegacy { world.start(index) }
+        world.start(index)
       }
       world.run(for: 600)
     }
     let acting = world.servers.indices.filter(world.acts)
-    // An original of Coffer 0.4 may have paused all others.
-    #expect(acting.count == 1 || hasLegacy && acting.isEmpty, "seed \(seed): \(acting) act: \(world.trace)")
+    #expect(acting.count == 1, "seed \(seed): \(acting) act: \(world.trace)")
     guard let owner = acting.first else { return }
 
     let others = world.servers.indices.filter { $0 != owner && world.servers[$0].phase != .gone }.map(world.author)
@@ -98,7 +95,7 @@ import Testing
 
   @Test func ofTwoRestoresAtOnceOnlyOneGetsData() {
     for seed in UInt64(0)..<100 {
-      var world = ClaimSimulation(seed: seed, isLegacy: false)
+      var world = ClaimSimulation(seed: seed)
       world.crash(0)
       world.restoreFolder(from: 0)
       world.run(for: world.below(90))
@@ -109,7 +106,7 @@ import Testing
   }
 
   @Test func aRestoreWaitsAgainAfterAnOutage() {
-    var world = ClaimSimulation(seed: 1, isLegacy: false)
+    var world = ClaimSimulation(seed: 1)
     world.crash(0)
     world.restoreFolder(from: 0)
     world.run(for: 90)

@@ -22,7 +22,7 @@ import Testing
 
   @Test func aLoneServerNeverTakesItselfForACopy() {
     for seed in sampled(UInt64(0)..<10_000) {
-      var world = ClaimSimulation(seed: seed, isLegacy: false)
+      var world = ClaimSimulation(seed: seed)
       var disks = [world.disk(of: 0)]
       for _ in 0..<16 {
         disturb(&world, disks: &disks)
@@ -38,7 +38,7 @@ import Testing
 
   @Test func aDiskFromThePastClaimsAndACloneNeverActs() {
     for seed in sampled(UInt64(0)..<10_000) {
-      var world = ClaimSimulation(seed: seed, isLegacy: false)
+      var world = ClaimSimulation(seed: seed)
       var disks = [world.disk(of: 0)]
       for _ in 0..<8 { disturb(&world, disks: &disks, hasOutages: false) }
       world.save(0)
@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test func aCloneWithoutEvidenceIsReportedAndPausesNobodyUntilAPersonDecides() {
-    var world = ClaimSimulation(seed: 1, isLegacy: false)
+    var world = ClaimSimulation(seed: 1)
     world.save(0)
     world.clone(world.disk(of: 0))
     world.save(1)

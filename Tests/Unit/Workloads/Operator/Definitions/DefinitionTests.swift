@@ -114,12 +114,6 @@ struct DefinitionTests {
     for managers in [[], ["helm"], ["helm", "coffer"]] { #expect(try !installed(foreign, managers: managers).isOwn) }
   }
 
-  @Test func aVersionThatWasAddedBesideAWebhookIsFound() throws {
-    #expect(try installed(foreign, managers: ["helm"]).unconvertibleVersions.isEmpty)
-    let broken = try installed(DefinitionMerge.union(foreign, ours("SecretStore")), managers: ["helm", "coffer"])
-    #expect(broken.unconvertibleVersions == ["v1"] && broken.hasConflictingManager && broken.problem != nil)
-  }
-
   @Test func adoptionEndsTheWebhookUnlessStoredObjectsNeedIt() throws {
     let adopted = try installed(foreign, managers: ["helm"]).adopted()
     #expect(adopted.spec["conversion"] == ["strategy": "None"] && adopted.fieldManagers.map(\.name) == ["coffer"])

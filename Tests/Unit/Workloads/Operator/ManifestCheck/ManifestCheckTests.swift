@@ -19,6 +19,7 @@ private final class TestServer {
       let path = request["path"]?.stringValue ?? ""
       var response = self.responses[path] ?? ["allowed": false, "missing_rule": .string("path \"\(path)\" {}")]
       response["path"] = .string(path)
+      response["mount"] = response["mount"] ?? .string(path.prefix { $0 != "/" } + "/")
       return .object(response)
     }
     var data = data

@@ -2,6 +2,7 @@ internal import CommandFramework
 internal import ConfigurationAsCode
 internal import JSONText
 internal import Primitives
+internal import YAML
 
 struct AppManifestsCommand: Command {
   let words = ["app", "manifests"]
@@ -86,11 +87,11 @@ struct AppManifestsCommand: Command {
         resources = manifests.resources(in: namespace, restarting: workloads, restartsOutdated: call[restartsOutdated])
       }
       for object in [manifests.serviceAccount(in: namespace)] + resources {
-        call.environment.writeOutput(Array(("---\n" + YAMLWriter.text(object)).utf8))
+        call.environment.writeOutput(Array(("---\n" + object.yaml).utf8))
       }
     }
     call.print("# Add this to the pod template of the application:")
-    let template = YAMLWriter.text(usesOperator ? manifests.templateWithSecrets : manifests.templateWithAgent)
+    let template = (usesOperator ? manifests.templateWithSecrets : manifests.templateWithAgent).yaml
     for line in template.utf8.split(separator: UInt8(ascii: "\n")) { call.print("#   \(Substring(line))") }
     if !manifests.transitKeys.isEmpty {
       let keys = manifests.transitKeys.joined(separator: ", ")

@@ -1,16 +1,16 @@
 internal import JSONText
 internal import Primitives
 
-/// What a text without quotes means to kubectl, which follows YAML 1.1: `on` is true, and `010` is 8. Dates and `1:30`
+/// What a text without quotes means to kubectl and Go programs, which follow YAML 1.1: `on` is true, and `010` is 8. Dates and `1:30`
 /// are texts.
-enum PlainScalar {
+package enum PlainScalar {
   case null, text
   /// `isWord` for those such as `yes`, which are texts in YAML 1.2.
   case bool(Bool, isWord: Bool)
   case integer(Int128)
   case fraction(Double)
 
-  init(_ text: String) {
+  package init(_ text: String) {
     switch text {
     case "", "null", "~", "Null", "NULL": self = .null
     case "true", "True", "TRUE": self = .bool(true, isWord: false)

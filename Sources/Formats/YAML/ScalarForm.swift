@@ -3,10 +3,10 @@ internal import Primitives
 /// Which texts need quotes, because a reader of YAML 1.1 or 1.2 would take them for another type.
 ///
 /// Only the form counts. Readers differ in the numbers that they can hold.
-package enum ScalarForm {
+enum ScalarForm {
   /// - Parameter likeGo: leaves out what no reader takes for another value, but PyYAML fails on: `=`, `<<` and a date
   ///   such as 2024-13-01. Templates render the same bytes as Vault Agent then.
-  package static func needsQuotes(_ text: String, likeGo: Bool = false) -> Bool {
+  static func needsQuotes(_ text: String, likeGo: Bool = false) -> Bool {
     guard case .text = PlainScalar(text) else { return true }
     if text == "=" || text == "<<" { return !likeGo }
     guard let first = text.utf8.first, "+-.0123456789".utf8.contains(first) else { return false }

@@ -1,6 +1,7 @@
 package import Client
 package import JSONText
 internal import Primitives
+internal import YAML
 
 /// Prints results in the requested format.
 package struct Output {
@@ -32,7 +33,7 @@ package struct Output {
   package func structured(_ value: JSONValue) {
     if format == .yaml {
       // The document already ends with a newline.
-      environment.writeOutput(Array(YAMLWriter.text(value).utf8))
+      environment.writeOutput(Array(value.yaml.utf8))
     } else {
       line(IndentedJSON.text(value))
     }
@@ -63,7 +64,7 @@ package struct Output {
     switch format {
     case .table, .raw, .pretty: bare(value.plainText)
     case .json: bare(IndentedJSON.text(value.sortedByName))
-    case .yaml: bare(YAMLWriter.text(value))
+    case .yaml: bare(value.yaml)
     }
   }
 

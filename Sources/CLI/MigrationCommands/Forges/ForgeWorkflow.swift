@@ -1,6 +1,7 @@
 internal import CommandFramework
 internal import JSONText
 internal import Primitives
+internal import YAML
 
 /// A workflow that writes secrets of a forge into a KV engine. Forges show secrets only to jobs.
 struct ForgeWorkflow {
@@ -108,7 +109,7 @@ struct ForgeWorkflow {
     ]
     if forge != .gitlab { settings["COFFER_AUDIENCE"] = .string(audience) }
     if !authorities.isEmpty { settings["COFFER_CA"] = .string(authorities) }
-    return YAMLWriter.text(.object(settings))
+    return JSONValue.object(settings).yaml
   }
 
   // MARK: Shell
@@ -174,6 +175,6 @@ struct ForgeWorkflow {
   }
 
   private static func quoted(_ text: String) -> String {
-    YAMLWriter.text(.string(text)).trimmingWhitespace()
+    JSONValue.string(text).yaml.trimmingWhitespace()
   }
 }

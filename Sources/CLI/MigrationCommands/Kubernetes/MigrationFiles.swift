@@ -3,6 +3,7 @@ internal import CommandFramework
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import YAML
 
 /// The files that a migration writes for Git: a folder for each namespace, and a file for each object. They contain no
 /// secrets.
@@ -12,7 +13,7 @@ struct MigrationFiles {
   /// Resources for the operator.
   mutating func add(_ resource: ReplacementResource) {
     let name = resource.secret.name
-    files.append(("\(name.namespace)/\(name.name).yaml", YAMLWriter.text(.object(resource.manifest))))
+    files.append(("\(name.namespace)/\(name.name).yaml", JSONValue.object(resource.manifest).yaml))
   }
 
   /// Patches have another ending, because `kubectl apply` would take them for whole objects.
@@ -21,7 +22,7 @@ struct MigrationFiles {
     files.append(
       (
         "\(name.namespace)/\(patch.workload.kind.lowercased())-\(name.name).patch",
-        YAMLWriter.text(.object(patch.json))
+        JSONValue.object(patch.json).yaml
       ))
   }
 

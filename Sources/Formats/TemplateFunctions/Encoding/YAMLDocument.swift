@@ -51,9 +51,22 @@ enum YAMLDocument {
     }
   }
 
+  private static func value(ofPlain text: String) -> TemplateValue {
+    // Digits that fit no signed or octal integer, such as `089`, stay a whole number.
+    var unsigned: TemplateValue? { UInt64(text.replacing("_", with: "")).map { .uint($0, .uint64) } }
+    switch PlainScalar(text) {
+    case .null: return .null
+    case .text: return .string(text)
+    case .bool(let flag, _): return .bool(flag)
+    case .integer(let number):
+      return Int64(exactly: number).map { .int($0) } ?? unsigned ?? (number < 0 ? .float(Double(number)) : .string(text))
+    case .fraction(let number): return unsigned ?? .float(number)
+    }
+  }
+
   private static func value(_ node: YAMLNode) -> TemplateValue {
     switch node.content {
-    case .scalar(let text, let isPlain): return isPlain ? YAMLScalar.value(text) : .string(text)
+    case .scalar(let text, let isPlain): return isPlain ? value(ofPlain: text) : .string(text)
     case .sequence(let nodes): return .list(nodes.map(value))
     case .mapping(let members):
       var entries: [TemplateMapKey: TemplateValue] = [:]

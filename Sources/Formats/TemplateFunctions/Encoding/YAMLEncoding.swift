@@ -1,99 +1,63 @@
 internal import GoTemplate
 internal import Primitives
+internal import YAML
 
-/// Writes values as YAML in the layout of Go's package yaml, version 2: lists are not indented in maps.
-struct YAMLEncoding {
-  private var out: [UInt8] = []
+/// Writes the values of a template as YAML, at the cost of its execution.
+struct YAMLEncoding: YAMLSource {
+  typealias Failure = TemplateError
+
   private let execution: TemplateExecution
 
   /// Ends with a line end.
   static func text(_ value: TemplateValue, _ call: FunctionCall) throws(TemplateError) -> ByteString {
-    var encoding = YAMLEncoding(call.execution)
-    try encoding.write(value, indentation: 0, after: .start)
-    return ByteString(encoding.out)
+    ByteString(try YAMLWriter.bytes(of: value, from: YAMLEncoding(execution: call.execution), layout: .go))
   }
 
-  private init(_ execution: TemplateExecution) { self.execution = execution }
-
-  /// What comes before a value. It decides whether the value begins on a line of its own.
-  private enum Position { case start, key, dash }
-
-  private mutating func append(_ text: some Collection<UInt8>) throws(TemplateError) {
-    try execution.allocate(bytes: text.count)
-    out += text
-  }
-
-  private mutating func indent(_ count: Int) throws(TemplateError) {
-    try append([UInt8](repeating: 32, count: count))
-  }
-
-  private mutating func write(
-    _ value: TemplateValue, indentation: Int, after position: Position
-  ) throws(TemplateError) {
+  func enter(_ value: TemplateValue) throws(TemplateError) -> YAMLShape<TemplateValue> {
+    let shape = try shape(of: value)
     try execution.enter()
-    defer { execution.leave() }
+    return shape
+  }
+
+  func leave() { execution.leave() }
+  func reserve(bytes: Int) throws(TemplateError) { try execution.reserve(bytes: bytes) }
+  func allocate(bytes: Int) throws(TemplateError) { try execution.allocate(bytes: bytes) }
+
+  private func shape(of value: TemplateValue) throws(TemplateError) -> YAMLShape<TemplateValue> {
     switch value {
-    case .map(let map) where map.count > 0:
+    case .map(let map):
       let unordered = try map.sorted(execution)
       // Each comparison reads both keys whole, and a long key can meet all others.
       let longest = unordered.reduce(0) { max($0, $1.key.value.textBytes) }
       try execution.spend(steps: unordered.count * (16 + longest))
-      let entries = unordered.sorted { YAMLKeyOrder.precedes($0.key, $1.key) }
-      try members(entries.map { ($0.key.value, $0.value) }, indentation, position)
+      return .mapping(unordered.sorted { YAMLKeyOrder.precedes($0.key, $1.key) }.map { ($0.key.value, $0.value) })
     case .object(let object) where object.underlying == nil && object.text == nil && !object.fields.isEmpty:
-      try members(object.fields.map { (.string($0.name.lowercased()), $0.value) }, indentation, position)
-    case .list(let list) where !list.values.isEmpty:
-      // In a map, the dashes are below the key.
-      let level = position == .key ? indentation - 2 : indentation
-      if position == .key { try append([10]) }
-      for (index, element) in list.values.enumerated() {
-        if index > 0 || position != .dash { try indent(level) }
-        try append("- ".utf8)
-        try write(element, indentation: level + 2, after: .dash)
-      }
-    default:
-      if position == .key { try append([32]) }
-      try append(try scalar(value, indentation: indentation, isKey: false))
-      if out.last != 10 { try append([10]) }
+      return .mapping(object.fields.map { (.string($0.name.lowercased()), $0.value) })
+    case .list(let list): return .sequence(list.values)
+    default: return try scalar(value)
     }
   }
 
-  private mutating func members(
-    _ members: [(TemplateValue, TemplateValue)], _ indentation: Int, _ position: Position
-  ) throws(TemplateError) {
-    if position == .key { try append([10]) }
-    for (index, (key, value)) in members.enumerated() {
-      if index > 0 || position != .dash { try indent(indentation) }
-      try append(try scalar(key, indentation: indentation, isKey: true))
-      try append(":".utf8)
-      try write(value, indentation: indentation + 2, after: .key)
-    }
-  }
-
-  private func scalar(_ value: TemplateValue, indentation: Int, isKey: Bool) throws(TemplateError) -> [UInt8] {
+  private func scalar(_ value: TemplateValue) throws(TemplateError) -> YAMLShape<TemplateValue> {
+    func literal(_ text: String) -> YAMLShape<TemplateValue> { .literal(Array(text.utf8)) }
     switch value.underlying {
-    case .missing, .null: return Array("null".utf8)
-    case .bool(let flag): return Array((flag ? "true" : "false").utf8)
+    case .missing, .null: return literal("null")
+    case .bool(let flag): return literal(flag ? "true" : "false")
     case .float(let number):
-      if number.isNaN { return Array(".nan".utf8) }
-      if number.isInfinite { return Array((number < 0 ? "-.inf" : ".inf").utf8) }
-      return Array(FloatFormat.text(number, .general).utf8)
-    case .list: return Array("[]".utf8)
-    case .map: return Array("{}".utf8)
-    case .string(let text): return try self.text(text.bytes, indentation, isKey)
-    case .number(let text): return Array(text.utf8)
-    case .bytes(let bytes): return try self.text(bytes, indentation, isKey)
-    default: return try value.printed(execution).bytes
+      if number.isNaN { return literal(".nan") }
+      return literal(number.isInfinite ? (number < 0 ? "-.inf" : ".inf") : FloatFormat.text(number, .general))
+    case .list: return .sequence([])
+    case .map: return .mapping([])
+    case .string(let text): return try self.text(text.bytes)
+    case .number(let text): return literal(text)
+    case .bytes(let bytes): return try text(bytes)
+    default: return .literal(try value.printed(execution).bytes)
     }
   }
 
-  private func text(_ bytes: [UInt8], _ indentation: Int, _ isKey: Bool) throws(TemplateError) -> [UInt8] {
+  private func text(_ bytes: [UInt8]) throws(TemplateError) -> YAMLShape<TemplateValue> {
     try execution.pay(.characters, bytes: bytes.count)
-    // A line can end at each of these.
-    try execution.reserve(bytes: indentation * bytes.count { $0 == 10 || $0 == 32 })
-    let line = out[((out.lastIndex(of: 10) ?? -1) + 1)...]
-    let text = YAMLText(indentation: max(indentation, 2), column: UTF8Decoding.count(Array(line)), isKey: isKey)
-    return text.encode(bytes)
+    return .text(bytes)
   }
 }
 

@@ -1,12 +1,8 @@
-internal import GoTemplate
 internal import Primitives
-internal import YAML
 
 /// Writes texts in the style that libyaml chooses: plain if possible, with quotes, or as a block of lines.
-struct YAMLText {
-  /// Lines are broken at the first space after this column.
-  private static let width = 80
-
+struct ScalarWriter {
+  let layout: YAMLLayout
   /// Of further lines.
   let indentation: Int
   /// Where the text begins.
@@ -23,13 +19,14 @@ struct YAMLText {
   }
 
   func encode(_ bytes: [UInt8]) -> [UInt8] {
-    guard let text = ByteString(bytes).validText else {
+    guard let text = String(validating: bytes, as: UTF8.self) else {
       return Array("!!binary ".utf8) + Array(Base64.encode(bytes).utf8)
     }
-    let analysis = Self.analyze(UTF8Decoding.scalars(bytes))
-    if ScalarForm.needsQuotes(text, likeGo: true) { return doubleQuoted(bytes) }
+    let scalars = Array(text.unicodeScalars)
+    let analysis = Self.analyze(scalars)
+    if ScalarForm.needsQuotes(text, likeGo: layout == .go) { return doubleQuoted(scalars) }
     if analysis.hasLineBreak, analysis.allowsBlock, !isKey { return block(bytes) }
-    if analysis.hasLineBreak || !analysis.allowsSingleQuotes { return doubleQuoted(bytes) }
+    if analysis.hasLineBreak || !analysis.allowsSingleQuotes { return doubleQuoted(scalars) }
     if analysis.allowsPlain { return folded(bytes) { [$0] } }
     return [39] + folded(bytes, quotes: 1) { $0 == 39 ? [39, 39] : [$0] } + [39]
   }
@@ -42,7 +39,7 @@ struct YAMLText {
     for (index, byte) in bytes.enumerated() {
       let isSingleSpace =
         byte == 32 && index > 0 && index < bytes.count - 1 && bytes[index - 1] != 32 && bytes[index + 1] != 32
-      if isSingleSpace, column > Self.width, !isKey {
+      if isSingleSpace, column > layout.width, !isKey {
         out += [10] + [UInt8](repeating: 32, count: indentation)
         column = indentation
       } else {
@@ -101,12 +98,11 @@ struct YAMLText {
     }
   }
 
-  private func doubleQuoted(_ bytes: [UInt8]) -> [UInt8] {
+  private func doubleQuoted(_ scalars: [UnicodeScalar]) -> [UInt8] {
     var out = [UInt8(ascii: "\"")]
     var column = self.column + 1
-    let scalars = UTF8Decoding.scalars(bytes)
     for (index, scalar) in scalars.enumerated() {
-      if scalar == " ", column > Self.width, !isKey, index > 0, index < scalars.count - 1, scalars[index - 1] != " " {
+      if scalar == " ", column > layout.width, !isKey, index > 0, index < scalars.count - 1, scalars[index - 1] != " " {
         out += [10] + [UInt8](repeating: 32, count: indentation)
         column = indentation
         // Further spaces would be lost.
@@ -116,7 +112,7 @@ struct YAMLText {
       var text: [UInt8] = []
       switch scalar {
       case "\"", "\\": text = [UInt8(ascii: "\\"), UInt8(truncatingIfNeeded: scalar.value)]
-      case _ where Self.isPrintable(scalar): UTF8Decoding.append(scalar, to: &text)
+      case _ where Self.isPrintable(scalar): text = Array(scalar.utf8)
       default: text = Array(Self.escape(scalar).utf8)
       }
       out += text

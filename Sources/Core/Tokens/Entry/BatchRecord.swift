@@ -10,7 +10,7 @@ enum BatchRecord {
   /// The minimum length that makes the token long enough for those scanners.
   private static let minimumBytes = 64
 
-  private enum Tag: UInt64 {
+  fileprivate enum Tag: UInt64 {
     case end = 0
     case displayName, policies, metadata, entityID, ttl, creationTTL, explicitMaxTTL, period, creationTime, expireTime
     case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole, loginTime, namespace
@@ -18,7 +18,8 @@ enum BatchRecord {
   }
 
   static func encode(_ entry: TokenEntry) -> [UInt8] {
-    var writer = Writer()
+    var writer = ByteWriter()
+    writer.byte(version)
     writer.field(.displayName, entry.displayName)
     writer.field(.policies, entry.policies)
     if let named = entry.namedIdentityPolicies { writer.field(.namedIdentityPolicies, named) }
@@ -53,8 +54,8 @@ enum BatchRecord {
 
   /// Nil if the bytes are not a record of this version.
   static func decode(_ bytes: [UInt8]) -> TokenEntry? {
-    guard bytes.first == version else { return nil }
-    var reader = Reader(bytes: bytes.dropFirst())
+    var reader = ByteReader(bytes)
+    guard (try? reader.byte()) == version else { return nil }
     var entry = TokenEntry(type: .batch, path: "", policies: [], creationTime: Timestamp(nanoseconds: 0))
     var creationTTL: TimeSpan?
     while let raw = reader.number() {
@@ -108,79 +109,50 @@ enum BatchRecord {
     entry.creationTTL = creationTTL ?? entry.ttl
     return entry
   }
+}
 
-  // MARK: Numbers and texts
-
-  /// Numbers have seven bits in each byte, lowest bits first. Strings follow their length.
-  private struct Writer {
-    var bytes = [BatchRecord.version]
-
-    mutating func field(_ tag: Tag, _ text: String) {
-      if !text.isEmpty { field(tag, bytes: Array(text.utf8)) }
-    }
-
-    mutating func field(_ tag: Tag, bytes block: [UInt8]) {
-      write(tag.rawValue)
-      write(block)
-    }
-
-    mutating func field(_ tag: Tag, _ number: Int64) {
-      if number <= 0 { return }
-      write(tag.rawValue)
-      write(UInt64(number))
-    }
-
-    mutating func field(_ tag: Tag, _ texts: [String]) {
-      write(tag.rawValue)
-      write(UInt64(texts.count))
-      for text in texts { write(Array(text.utf8)) }
-    }
-
-    private mutating func write(_ number: UInt64) {
-      var rest = number
-      while rest > 0x7F {
-        bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-        rest >>= 7
-      }
-      bytes.append(UInt8(truncatingIfNeeded: rest))
-    }
-
-    private mutating func write(_ block: [UInt8]) {
-      write(UInt64(block.count))
-      bytes += block
-    }
+/// Numbers are varints. Strings follow their length.
+extension ByteWriter {
+  fileprivate mutating func field(_ tag: BatchRecord.Tag, _ text: String) {
+    if !text.isEmpty { field(tag, bytes: Array(text.utf8)) }
   }
 
-  /// All functions return nil if the bytes end too early.
-  private struct Reader {
-    var bytes: ArraySlice<UInt8>
+  fileprivate mutating func field(_ tag: BatchRecord.Tag, bytes: [UInt8]) {
+    varint(tag.rawValue)
+    block(bytes)
+  }
 
-    mutating func number() -> UInt64? {
-      var number: UInt64 = 0
-      for shift in stride(from: 0 as UInt64, to: 64, by: 7) {
-        guard let byte = bytes.popFirst() else { return nil }
-        number |= UInt64(byte & 0x7F) << shift
-        if byte < 0x80 { return number }
-      }
-      return nil
+  fileprivate mutating func field(_ tag: BatchRecord.Tag, _ number: Int64) {
+    if number <= 0 { return }
+    varint(tag.rawValue)
+    varint(UInt64(number))
+  }
+
+  fileprivate mutating func field(_ tag: BatchRecord.Tag, _ texts: [String]) {
+    varint(tag.rawValue)
+    varint(UInt64(texts.count))
+    for text in texts { block(text.utf8) }
+  }
+
+  private mutating func block(_ bytes: some Collection<UInt8>) {
+    varint(UInt64(bytes.count))
+    raw(bytes)
+  }
+}
+
+/// All functions return nil if the bytes end too early.
+extension ByteReader {
+  fileprivate mutating func number() -> UInt64? { try? varint() }
+  fileprivate mutating func block() -> ArraySlice<UInt8>? { try? take(Int(clamping: varint())) }
+  fileprivate mutating func text() -> String? { block().map { String(decoding: $0, as: UTF8.self) } }
+
+  fileprivate mutating func texts() -> [String]? {
+    guard let count = number(), count <= rest.count else { return nil }
+    var texts: [String] = []
+    for _ in 0..<count {
+      guard let text = text() else { return nil }
+      texts.append(text)
     }
-
-    mutating func block() -> ArraySlice<UInt8>? {
-      guard let count = number(), count <= bytes.count else { return nil }
-      defer { bytes = bytes.dropFirst(Int(count)) }
-      return bytes.prefix(Int(count))
-    }
-
-    mutating func text() -> String? { block().map { String(decoding: $0, as: UTF8.self) } }
-
-    mutating func texts() -> [String]? {
-      guard let count = number(), count <= bytes.count else { return nil }
-      var texts: [String] = []
-      for _ in 0..<count {
-        guard let text = text() else { return nil }
-        texts.append(text)
-      }
-      return texts
-    }
+    return texts
   }
 }

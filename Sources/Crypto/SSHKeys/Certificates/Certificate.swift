@@ -45,7 +45,7 @@ package struct Certificate: Sendable, Equatable {
     guard principals.count <= Self.maximumPrincipals, criticalOptions.count <= Self.maximumOptions,
       extensions.count <= Self.maximumOptions
     else { throw SSHKeyError.tooLarge }
-    var writer = WireWriter()
+    var writer = ByteWriter()
     writer.string(key.algorithm.certificateName)
     writer.string(nonce)
     var keyFields = WireReader(key.blob)
@@ -67,17 +67,17 @@ package struct Certificate: Sendable, Equatable {
   }
 
   private static func packed(_ principals: [String]) -> [UInt8] {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     for principal in principals { writer.string(principal) }
     return writer.bytes
   }
 
   /// Encodes options sorted by name. A value that is not empty is a string inside of a string.
   private static func packed(_ options: StringMap<String>) -> [UInt8] {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     for (name, value) in options.sorted(by: { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }) {
       writer.string(name)
-      var data = WireWriter()
+      var data = ByteWriter()
       if !value.isEmpty { data.string(value) }
       writer.string(data.bytes)
     }

@@ -57,7 +57,7 @@ package struct SignedCertificate: Sendable, Equatable {
 
   /// Reads the fields of the key and builds a public key from them.
   private static func key(_ algorithm: KeyAlgorithm, _ reader: inout WireReader) throws(SSHKeyError) -> PublicKey {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     writer.string(algorithm.rawValue)
     let fields = (algorithm.curve != nil || algorithm == .rsa ? 2 : 1) + (algorithm.isSecurityKey ? 1 : 0)
     for _ in 0..<fields { writer.string(try reader.string()) }

@@ -50,7 +50,7 @@ package enum SignatureAlgorithm: String, Sendable, Hashable, CaseIterable {
     case .ecdsa(let curve):
       let der = try key.sign(hash.digest(of: message), .ecdsa)
       guard let numbers = try? ECDSASignature.p1363(der: der, curve: curve) else { throw .library }
-      var writer = WireWriter()
+      var writer = ByteWriter()
       writer.number(numbers[..<curve.fieldBytes])
       writer.number(numbers[curve.fieldBytes...])
       return writer.bytes
@@ -109,7 +109,7 @@ package struct CertificateSigner: Sendable {
 
   /// The signature after the name of its algorithm.
   func sign(_ message: [UInt8]) throws(CryptographyError) -> [UInt8] {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     writer.string(algorithm.rawValue)
     writer.string(try algorithm.sign(message, by: key))
     return writer.bytes

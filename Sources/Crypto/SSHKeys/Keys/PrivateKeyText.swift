@@ -41,7 +41,7 @@ package enum PrivateKeyText {
     _ key: AsymmetricKey, comment: String, check: UInt32
   ) throws(CryptographyError) -> String {
     let publicKey = try PublicKey(key)
-    var secret = WireWriter()
+    var secret = ByteWriter()
     secret.uint32(check)
     secret.uint32(check)
     try write(key, as: publicKey, to: &secret)
@@ -51,7 +51,7 @@ package enum PrivateKeyText {
       pad += 1
       secret.raw([pad])
     }
-    var file = WireWriter()
+    var file = ByteWriter()
     file.raw(magic)
     file.string("none")
     file.string("none")
@@ -63,7 +63,7 @@ package enum PrivateKeyText {
   }
 
   private static func write(
-    _ key: AsymmetricKey, as publicKey: PublicKey, to writer: inout WireWriter
+    _ key: AsymmetricKey, as publicKey: PublicKey, to writer: inout ByteWriter
   ) throws(CryptographyError) {
     writer.string(publicKey.algorithm.rawValue)
     switch key.kind {

@@ -49,7 +49,7 @@ package struct PublicKey: Sendable, Equatable {
 
   /// The public part of a key.
   package init(_ key: AsymmetricKey) throws(CryptographyError) {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     switch key.kind {
     case .rsa:
       let numbers = try key.rsaPublic()

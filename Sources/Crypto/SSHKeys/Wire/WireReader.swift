@@ -3,41 +3,28 @@ internal import Primitives
 /// Reads the fields of SSH's binary format (RFC 4251, section 5). It checks a length in the input before it copies
 /// bytes.
 package struct WireReader: ~Copyable {
-  private let bytes: [UInt8]
-  private var offset: Int
-  private let end: Int
+  private var reader: ByteReader
 
-  package init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-    offset = 0
-    end = bytes.count
-  }
+  package init(_ bytes: [UInt8]) { reader = ByteReader(bytes) }
 
-  package var isAtEnd: Bool { offset == end }
+  package var isAtEnd: Bool { reader.isAtEnd }
 
-  /// The remaining bytes.
-  package mutating func rest() -> [UInt8] {
-    defer { offset = end }
-    return Array(bytes[offset..<end])
-  }
+  /// Takes the remaining bytes.
+  package mutating func rest() -> [UInt8] { (try? take(reader.rest.count)) ?? [] }
 
   package mutating func take(_ count: Int) throws(SSHKeyError) -> [UInt8] {
-    guard count >= 0, count <= end - offset else { throw .malformed }
-    defer { offset += count }
-    return Array(bytes[offset..<(offset + count)])
+    do { return Array(try reader.take(count)) } catch { throw .malformed }
   }
 
   package mutating func uint32() throws(SSHKeyError) -> UInt32 {
-    try take(4).reduce(0) { $0 << 8 | UInt32($1) }
+    do { return try reader.uint32() } catch { throw .malformed }
   }
 
   package mutating func uint64() throws(SSHKeyError) -> UInt64 {
-    try take(8).reduce(0) { $0 << 8 | UInt64($1) }
+    do { return try reader.uint64() } catch { throw .malformed }
   }
 
-  package mutating func string() throws(SSHKeyError) -> [UInt8] {
-    try take(Int(try uint32()))
-  }
+  package mutating func string() throws(SSHKeyError) -> [UInt8] { try take(Int(try uint32())) }
 
   package mutating func text() throws(SSHKeyError) -> String {
     let bytes = try string()
@@ -56,6 +43,6 @@ package struct WireReader: ~Copyable {
   }
 
   package consuming func finish() throws(SSHKeyError) {
-    if offset != end { throw .malformed }
+    if !isAtEnd { throw .malformed }
   }
 }

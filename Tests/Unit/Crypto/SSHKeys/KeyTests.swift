@@ -75,7 +75,7 @@ import Testing
   }
 
   private func rsaBlob(_ exponent: [UInt8], _ modulus: [UInt8]) -> [UInt8] {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     writer.string("ssh-rsa")
     writer.string(exponent)
     writer.string(modulus)
@@ -116,7 +116,7 @@ import Testing
   }
 
   @Test func securityKeysAreSupported() throws {
-    var writer = WireWriter()
+    var writer = ByteWriter()
     writer.string("sk-ssh-ed25519@openssh.com")
     writer.string(try PrivateKeyText.read(Samples.edPrivate).rawPublicKey())
     writer.string("ssh:")

@@ -12,17 +12,17 @@ struct PlainRecord {
   static func encode(_ fields: JSONObject) -> [UInt8] {
     let duration = leaseDuration(of: fields)
     let json = JSONText(sorting: .object(fields)).bytes
-    var writer = RecordWriter(reserving: json.count + 10)
+    var writer = ByteWriter(reserving: json.count + 10)
     writer.byte(format)
     writer.byte(duration == nil ? 0 : 1)
     writer.int64(duration ?? 0)
-    writer.rest(json)
+    writer.raw(json)
     return writer.bytes
   }
 
-  init(_ bytes: [UInt8]) throws(RecordReader.Damaged) {
-    var reader = RecordReader(bytes)
-    guard try reader.byte() == Self.format else { throw RecordReader.Damaged() }
+  init(_ bytes: [UInt8]) throws(ByteReader.Damaged) {
+    var reader = ByteReader(bytes)
+    guard try reader.byte() == Self.format else { throw ByteReader.Damaged() }
     let isSet = try reader.byte() != 0
     let seconds = try reader.int64()
     leaseDuration = isSet ? seconds : nil

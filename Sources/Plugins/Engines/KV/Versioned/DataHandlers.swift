@@ -140,7 +140,7 @@ extension VersionedSecrets {
         {
           return ReadVersion(summary: summary, json: json)
         }
-      } catch is RecordReader.Damaged { throw KVError.damaged }
+      } catch is ByteReader.Damaged { throw KVError.damaged }
     }
     throw KVError.damaged
   }

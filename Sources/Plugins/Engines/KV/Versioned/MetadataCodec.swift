@@ -25,12 +25,12 @@ extension KeyMetadata {
       if authors.count > Self.comparedAuthors { indexes[author] = UInt32(truncatingIfNeeded: authors.count) }
       return UInt32(truncatingIfNeeded: authors.count)
     }
-    var writer = RecordWriter(reserving: 320 + customMetadata.count + versions.count * Self.entrySize)
+    var writer = ByteWriter(reserving: 320 + customMetadata.count + versions.count * Self.entrySize)
     writer.byte(Self.format)
     writer.byte((casRequired ? 1 : 0) | (hasRotationState ? 2 : 0))
     writer.int64(current)
     writer.int64(oldest)
-    writer.text(customMetadata)
+    writer.counted(customMetadata)
     writer.uint32(UInt32(truncatingIfNeeded: versions.count))
     for version in versions {
       writer.byte((version.destroyed ? 1 : 0) | (version.deletion == nil ? 0 : 2))
@@ -46,23 +46,23 @@ extension KeyMetadata {
     writer.uint32(index(lastUpdatedBy))
     writer.uint32(UInt32(truncatingIfNeeded: authors.count))
     for author in authors {
-      writer.text(author.actor.utf8)
-      writer.text(author.clientID.utf8)
-      writer.text(author.entityID.utf8)
-      writer.text(author.operation.utf8)
+      writer.counted(author.actor.utf8)
+      writer.counted(author.clientID.utf8)
+      writer.counted(author.entityID.utf8)
+      writer.counted(author.operation.utf8)
     }
     return writer.bytes
   }
 
-  init(decoding bytes: [UInt8]) throws(RecordReader.Damaged) {
-    var reader = RecordReader(bytes)
-    guard try reader.byte() == Self.format else { throw RecordReader.Damaged() }
+  init(decoding bytes: [UInt8]) throws(ByteReader.Damaged) {
+    var reader = ByteReader(bytes)
+    guard try reader.byte() == Self.format else { throw ByteReader.Damaged() }
     let flags = try reader.byte()
     let current = try reader.int64()
     let oldest = try reader.int64()
-    let custom = Array(try reader.text())
+    let custom = Array(try reader.counted())
     let count = Int(try reader.uint32())
-    guard count <= bytes.count / Self.entrySize else { throw RecordReader.Damaged() }
+    guard count <= bytes.count / Self.entrySize else { throw ByteReader.Damaged() }
     var states: [VersionState] = []
     var authorIndexes: [(created: UInt32, deleted: UInt32)] = []
     // A write adds a version.
@@ -84,9 +84,9 @@ extension KeyMetadata {
           actor: try reader.string(), clientID: try reader.string(), entityID: try reader.string(),
           operation: try reader.string()))
     }
-    func author(_ index: UInt32) throws(RecordReader.Damaged) -> Attribution? {
+    func author(_ index: UInt32) throws(ByteReader.Damaged) -> Attribution? {
       if index == 0 { return nil }
-      guard Int(index) <= authors.count else { throw RecordReader.Damaged() }
+      guard Int(index) <= authors.count else { throw ByteReader.Damaged() }
       return authors[Int(index) - 1]
     }
     for (position, indexes) in authorIndexes.enumerated() {
@@ -108,7 +108,7 @@ extension KeyMetadata {
 
   static func hasRotationState(_ bytes: [UInt8]) -> Bool { bytes.count > 1 && bytes[1] & 2 != 0 }
 
-  fileprivate static func entry(_ reader: inout RecordReader) throws(RecordReader.Damaged) -> VersionState {
+  fileprivate static func entry(_ reader: inout ByteReader) throws(ByteReader.Damaged) -> VersionState {
     let flags = try reader.byte()
     let created = try reader.timestamp()
     let deletion = try reader.timestamp()
@@ -125,13 +125,13 @@ extension KeyMetadata {
 
   /// Decodes the summary of one version without decoding the rest of the record. 0 and negative numbers mean the
   /// current version. Nil if the version does not exist.
-  static func summary(_ bytes: [UInt8], version: Int64) throws(RecordReader.Damaged) -> VersionSummary? {
-    var reader = RecordReader(bytes)
-    guard try reader.byte() == format else { throw RecordReader.Damaged() }
+  static func summary(_ bytes: [UInt8], version: Int64) throws(ByteReader.Damaged) -> VersionSummary? {
+    var reader = ByteReader(bytes)
+    guard try reader.byte() == format else { throw ByteReader.Damaged() }
     _ = try reader.byte()
     let current = try reader.int64()
     _ = try reader.int64()
-    let custom = try reader.text()
+    let custom = try reader.counted()
     let count = Int64(try reader.uint32())
     let number = version > 0 ? version : current
     let first = current - count + 1
@@ -145,22 +145,22 @@ extension KeyMetadata {
 /// read checks that the value belongs to the metadata.
 enum VersionRecord {
   static func encode(created: Timestamp, json: some Collection<UInt8>) -> [UInt8] {
-    var writer = RecordWriter(reserving: json.count + 8)
+    var writer = ByteWriter(reserving: json.count + 8)
     writer.int64(created.nanoseconds)
-    writer.rest(json)
+    writer.raw(json)
     return writer.bytes
   }
 
   /// The value as JSON, or nil if the record belongs to a version with another creation time.
-  static func json(_ bytes: [UInt8], created: Timestamp) throws(RecordReader.Damaged) -> ArraySlice<UInt8>? {
-    var reader = RecordReader(bytes)
+  static func json(_ bytes: [UInt8], created: Timestamp) throws(ByteReader.Damaged) -> ArraySlice<UInt8>? {
+    var reader = ByteReader(bytes)
     return try reader.timestamp() == created ? reader.rest : nil
   }
 }
 
 extension MountConfiguration {
   var encoded: [UInt8] {
-    var writer = RecordWriter(reserving: 18)
+    var writer = ByteWriter(reserving: 18)
     writer.byte(1)
     writer.byte(casRequired ? 1 : 0)
     writer.int64(maxVersions)
@@ -168,9 +168,9 @@ extension MountConfiguration {
     return writer.bytes
   }
 
-  init(decoding bytes: [UInt8]) throws(RecordReader.Damaged) {
-    var reader = RecordReader(bytes)
-    guard try reader.byte() == 1 else { throw RecordReader.Damaged() }
+  init(decoding bytes: [UInt8]) throws(ByteReader.Damaged) {
+    var reader = ByteReader(bytes)
+    guard try reader.byte() == 1 else { throw ByteReader.Damaged() }
     casRequired = try reader.byte() & 1 != 0
     maxVersions = try reader.int64()
     deleteVersionAfter = TimeSpan(nanoseconds: try reader.int64())

@@ -6,8 +6,8 @@ internal import StorageAPI
 enum KeyRecordCodec {
   private static let format: UInt8 = 1
 
-  /// A reader ignores flags that it does not know. So one that is safe to lose needs no new format, which the older
-  /// nodes of a cluster could not read.
+  /// A reader ignores flags that it does not know. So one that is safe to lose needs no new format, which the other
+  /// nodes could not read during an upgrade.
   private struct Flags: OptionSet {
     let rawValue: UInt16
     static let derived = Flags(rawValue: 1 << 0)
@@ -34,7 +34,7 @@ enum KeyRecordCodec {
     if record.backup != nil { flags.insert(.backedUp) }
     if record.restoration != nil { flags.insert(.restored) }
     if record.refusesUnusedBindings { flags.insert(.refusesUnusedBindings) }
-    var writer = Writer()
+    var writer = ByteWriter()
     writer.byte(format)
     writer.text(Array(record.type.rawValue.utf8))
     writer.int64(Int64(flags.rawValue))
@@ -57,15 +57,15 @@ enum KeyRecordCodec {
   }
 
   static func decode(_ bytes: [UInt8]) throws(StoreError) -> KeyRecord {
-    do throws(Reader.Damaged) { return try read(bytes) } catch {
+    do throws(ByteReader.Damaged) { return try read(bytes) } catch {
       throw .damaged("a transit key cannot be read: restore it from a snapshot")
     }
   }
 
-  private static func read(_ bytes: [UInt8]) throws(Reader.Damaged) -> KeyRecord {
-    var reader = Reader(bytes)
+  private static func read(_ bytes: [UInt8]) throws(ByteReader.Damaged) -> KeyRecord {
+    var reader = ByteReader(bytes)
     guard try reader.byte() == format, let type = KeyType(rawValue: String(decoding: try reader.text(), as: UTF8.self))
-    else { throw Reader.Damaged() }
+    else { throw ByteReader.Damaged() }
     var record = KeyRecord(type: type)
     let flags = Flags(rawValue: UInt16(truncatingIfNeeded: try reader.int64()))
     record.isDerived = flags.contains(.derived)
@@ -76,7 +76,7 @@ enum KeyRecordCodec {
     record.isImported = flags.contains(.imported)
     record.allowsRotationWhenImported = flags.contains(.importedRotation)
     record.refusesUnusedBindings = flags.contains(.refusesUnusedBindings)
-    guard let derivation = KeyRecord.Derivation(rawValue: try reader.byte()) else { throw Reader.Damaged() }
+    guard let derivation = KeyRecord.Derivation(rawValue: try reader.byte()) else { throw ByteReader.Damaged() }
     record.derivation = derivation
     record.convergence = try reader.int64()
     record.keySize = Int(clamping: try reader.int64())
@@ -94,111 +94,78 @@ enum KeyRecordCodec {
       record.versions[number] = try reader.version()
       left -= 1
     }
-    guard count >= 0, reader.isAtEnd else { throw Reader.Damaged() }
+    guard count >= 0, reader.isAtEnd else { throw ByteReader.Damaged() }
     return record
   }
+}
 
-  private struct Writer {
-    private(set) var bytes: [UInt8] = []
-
-    mutating func byte(_ value: UInt8) { bytes.append(value) }
-    mutating func int64(_ value: Int64) { withUnsafeBytes(of: value.bigEndian) { bytes.append(contentsOf: $0) } }
-    mutating func text(_ value: [UInt8]) {
-      int64(Int64(value.count))
-      bytes.append(contentsOf: value)
-    }
-    mutating func secret(_ value: SecretBytes) {
-      int64(Int64(value.count))
-      value.withBytes { bytes.append(contentsOf: $0) }
-    }
-    mutating func optional(_ value: SecretBytes?) {
-      byte(value == nil ? 0 : 1)
-      if let value { secret(value) }
-    }
-
-    mutating func version(_ version: KeyVersion) {
-      int64(version.created.nanoseconds)
-      int64(version.convergence)
-      secret(version.hmacKey)
-      switch version.material {
-      case .secret(let secret):
-        byte(0)
-        self.secret(secret)
-      case .ed25519(let seed, let publicKey):
-        byte(1)
-        optional(seed)
-        text(publicKey)
-      case .pair(let pkcs8, let info):
-        byte(2)
-        optional(pkcs8)
-        text(info)
-      }
-      int64(Int64(version.certificates.count))
-      for certificate in version.certificates { text(certificate) }
-    }
+extension ByteWriter {
+  fileprivate mutating func text(_ value: [UInt8]) {
+    int64(Int64(value.count))
+    bytes.append(contentsOf: value)
+  }
+  fileprivate mutating func secret(_ value: SecretBytes) {
+    int64(Int64(value.count))
+    value.withBytes { bytes.append(contentsOf: $0) }
+  }
+  fileprivate mutating func optional(_ value: SecretBytes?) {
+    byte(value == nil ? 0 : 1)
+    if let value { secret(value) }
   }
 
-  private struct Reader {
-    struct Damaged: Error {}
-
-    private let bytes: [UInt8]
-    private var at = 0
-
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
-
-    var isAtEnd: Bool { at == bytes.count }
-
-    mutating func byte() throws(Damaged) -> UInt8 {
-      guard at < bytes.count else { throw Damaged() }
-      at += 1
-      return bytes[at - 1]
+  fileprivate mutating func version(_ version: KeyVersion) {
+    int64(version.created.nanoseconds)
+    int64(version.convergence)
+    secret(version.hmacKey)
+    switch version.material {
+    case .secret(let secret):
+      byte(0)
+      self.secret(secret)
+    case .ed25519(let seed, let publicKey):
+      byte(1)
+      optional(seed)
+      text(publicKey)
+    case .pair(let pkcs8, let info):
+      byte(2)
+      optional(pkcs8)
+      text(info)
     }
+    int64(Int64(version.certificates.count))
+    for certificate in version.certificates { text(certificate) }
+  }
+}
 
-    mutating func int64() throws(Damaged) -> Int64 {
-      guard bytes.count - at >= 8 else { throw Damaged() }
-      let value = bytes[at..<at + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-      at += 8
-      return Int64(bitPattern: value)
+extension ByteReader {
+  fileprivate mutating func text() throws(Damaged) -> [UInt8] { Array(try take(Int(clamping: try int64()))) }
+  fileprivate mutating func secret() throws(Damaged) -> SecretBytes { SecretBytes(copying: try take(Int(clamping: try int64()))) }
+  fileprivate mutating func optional() throws(Damaged) -> SecretBytes? { try byte() == 0 ? nil : try secret() }
+
+  fileprivate mutating func event() throws(Damaged) -> KeyRecord.BackupEvent {
+    let time = try timestamp()
+    return KeyRecord.BackupEvent(time: time, version: try int64())
+  }
+
+  fileprivate mutating func version() throws(Damaged) -> KeyVersion {
+    let created = try timestamp()
+    let convergence = try int64()
+    let hmacKey = try secret()
+    let material: KeyMaterial
+    switch try byte() {
+    case 0: material = .secret(try secret())
+    case 1:
+      let seed = try optional()
+      material = .ed25519(seed: seed, publicKey: try text())
+    case 2:
+      let pkcs8 = try optional()
+      material = .pair(pkcs8: pkcs8, subjectPublicKeyInfo: try text())
+    default: throw Damaged()
     }
-
-    private mutating func slice() throws(Damaged) -> ArraySlice<UInt8> {
-      let count = try int64()
-      guard count >= 0, count <= bytes.count - at else { throw Damaged() }
-      at += Int(count)
-      return bytes[at - Int(count)..<at]
+    var version = KeyVersion(created: created, hmacKey: hmacKey, material: material, convergence: convergence)
+    var left = try int64()
+    while left > 0 {
+      version.certificates.append(try text())
+      left -= 1
     }
-
-    mutating func text() throws(Damaged) -> [UInt8] { Array(try slice()) }
-    mutating func secret() throws(Damaged) -> SecretBytes { SecretBytes(copying: try slice()) }
-    mutating func optional() throws(Damaged) -> SecretBytes? { try byte() == 0 ? nil : try secret() }
-
-    mutating func event() throws(Damaged) -> KeyRecord.BackupEvent {
-      let time = Timestamp(nanoseconds: try int64())
-      return KeyRecord.BackupEvent(time: time, version: try int64())
-    }
-
-    mutating func version() throws(Damaged) -> KeyVersion {
-      let created = Timestamp(nanoseconds: try int64())
-      let convergence = try int64()
-      let hmacKey = try secret()
-      let material: KeyMaterial
-      switch try byte() {
-      case 0: material = .secret(try secret())
-      case 1:
-        let seed = try optional()
-        material = .ed25519(seed: seed, publicKey: try text())
-      case 2:
-        let pkcs8 = try optional()
-        material = .pair(pkcs8: pkcs8, subjectPublicKeyInfo: try text())
-      default: throw Damaged()
-      }
-      var version = KeyVersion(created: created, hmacKey: hmacKey, material: material, convergence: convergence)
-      var left = try int64()
-      while left > 0 {
-        version.certificates.append(try text())
-        left -= 1
-      }
-      return version
-    }
+    return version
   }
 }

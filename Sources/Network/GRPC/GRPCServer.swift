@@ -44,13 +44,15 @@ private final class Acceptor: Sendable {
   private let limits: GRPCLimits
   /// One for all connections, because the requests of a closed one can still be running.
   private let budget: ByteBudget
-  private let pool: HandlerPool
+  private let pool: ThreadPool
 
   init(_ socket: Descriptor, wakeup: Wakeup, limits: GRPCLimits) {
     state = Locked(State(listener: (socket, wakeup)))
     self.limits = limits
     budget = ByteBudget(limits.maxBufferedBytes)
-    pool = HandlerPool(limits: limits)
+    pool = ThreadPool(
+      maxThreads: limits.maxRunningHandlers, maxWaiting: limits.maxCalls, idleTimeout: limits.idleThreadTimeout
+    ) { ServingThread.start("grpc-handler", $0) }
   }
 
   func start(credentials: GRPCCredentials, handler: @escaping GRPCServer.Handler) throws(GRPCError) {
@@ -104,7 +106,7 @@ private final class Acceptor: Sendable {
   private func remove(_ connection: Connection) { state.withLock { $0.connections.removeAll { $0 === connection } } }
 
   private static func dispatch(
-    _ request: ServedRequest, of connection: Connection, to handler: @escaping GRPCServer.Handler, in pool: HandlerPool
+    _ request: ServedRequest, of connection: Connection, to handler: @escaping GRPCServer.Handler, in pool: ThreadPool
   ) {
     let isAccepted = pool.run {
       guard connection.satisfies({ $0.isAwaited(request.id) }) else { return }

@@ -33,7 +33,7 @@ package final class Carriers: Sendable {
   ) throws {
     var event = epoll_event(events: EPOLLIN.rawValue, data: epoll_data_t(u64: 1))
     epoll_ctl(epoll, EPOLL_CTL_ADD, wakeup, &event)
-    let helpers = HelperThreads { body in
+    let helpers = ThreadPool { body in
       guard hasHelpers, let thread = BackgroundThread(body) else { return false }
       thread.detach()
       return true

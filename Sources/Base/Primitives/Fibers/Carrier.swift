@@ -30,7 +30,7 @@ package final class Carrier: @unchecked Sendable {
   private static let reservedBytes = 64 << 20
 
   let makeWorker: @Sendable () -> any FiberWorker
-  let helpers: HelperThreads
+  let helpers: ThreadPool
   private let epoll: Int32
   private let limit: Int
   private let outbound: OutboundLimit
@@ -71,7 +71,7 @@ package final class Carrier: @unchecked Sendable {
   ///   - hasMemory: whether there is memory for another fiber. Nil asks the system.
   ///   - makeWorker: called once on each new fiber.
   package init(
-    epoll: Int32, limit: Int, outbound: OutboundLimit, helpers: HelperThreads,
+    epoll: Int32, limit: Int, outbound: OutboundLimit, helpers: ThreadPool,
     hasMemory: (@Sendable () -> Bool)? = nil,
     makeWorker: @escaping @Sendable () -> any FiberWorker
   ) {

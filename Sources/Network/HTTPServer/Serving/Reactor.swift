@@ -45,7 +45,7 @@ final class Reactor: @unchecked Sendable {
   /// The number of running carriers and stream threads, plus the supervisor.
   let liveThreads = ConditionLocked(0)
   let carriers = Locked<[Carrier]>([])
-  let helpers = HelperThreads { AvailableMemory.allowsThread && ServingThread.start("http-helper", $0) }
+  let helpers = ThreadPool { AvailableMemory.allowsThread && ServingThread.start("http-helper", $0) }
   private let stopping = Atomic(false)
   private let stopped = Atomic(false)
   /// Listeners that could not accept because descriptors or memory ran out. The supervisor resumes them.

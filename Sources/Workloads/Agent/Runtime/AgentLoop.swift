@@ -13,9 +13,9 @@ final class AgentLoop {
   let events: EventQueue
   let keeper: TokenKeeper?
   let log: Logger
-  let requests: WorkerPool
+  let requests: BackgroundWork
   /// Not the same threads as for requests, so that a server that hangs does not delay files.
-  let rendering: WorkerPool
+  let rendering: BackgroundWork
   let problems: ProblemFile
   let watch: WatchLoop
   private let sinks: SinkWriter
@@ -56,8 +56,8 @@ final class AgentLoop {
     self.sinks = sinks
     self.keeper = keeper
     log = environment.log.logger("agent")
-    requests = WorkerPool(limit: configuration.templateSettings.maxConnections, environment.background)
-    rendering = WorkerPool(limit: 2, environment.background)
+    requests = environment.background.limited(to: configuration.templateSettings.maxConnections)
+    rendering = environment.background.limited(to: 2)
     supervisor = configuration.exec.map { Supervisor($0) }
     problems = ProblemFile(environment.variables)
     watch = WatchLoop(

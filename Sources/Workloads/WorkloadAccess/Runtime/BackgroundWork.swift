@@ -19,5 +19,11 @@ package struct BackgroundWork: Sendable {
 
   package func run(_ task: @escaping @Sendable () -> Void) { if !startTask(task) { task() } }
 
+  /// Runs at most this many tasks at once. The others wait.
+  package func limited(to count: Int) -> BackgroundWork {
+    let pool = ThreadPool(maxThreads: max(1, count), maxWaiting: .max, idleTimeout: .seconds(5), startThread: startTask)
+    return BackgroundWork(startTask: { pool.run($0) }, startStream: startStream)
+  }
+
   private static let startThread: Start = { work in BackgroundThread(work)?.detach() != nil }
 }

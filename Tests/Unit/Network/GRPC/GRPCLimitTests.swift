@@ -62,34 +62,6 @@ import TimeFixture
     #expect(server.calls == 2)
   }
 
-  @Test func limitsHandlersAndEndsIdleThreads() {
-    var limits = GRPCLimits()
-    limits.maxRunningHandlers = 2
-    limits.maxCalls = 3
-    limits.idleThreadTimeout = .milliseconds(1)
-    let (pool, latch, done) = (HandlerPool(limits: limits), Latch(), Locked(0))
-    let job: HandlerPool.Job = {
-      latch.wait()
-      done.withLock { $0 += 1 }
-    }
-    #expect((0..<6).map { _ in pool.run(job) } == [true, true, true, true, true, false])
-    #expect(pool.threadCount == 2)
-    latch.open()
-    #expect(eventually { pool.threadCount == 0 })
-    // These arrive at about the time at which the thread ends.
-    for count in 6..<50 { #expect(pool.run(job) && eventually { done.withLock { $0 } == count }) }
-  }
-
-  @Test func closingEndsIdleHandlerThreads() {
-    var limits = GRPCLimits()
-    limits.idleThreadTimeout = .hours(1)
-    let pool = HandlerPool(limits: limits)
-    for _ in 0..<10 { #expect(pool.run {}) }
-    pool.close()
-    #expect(!pool.run {})
-    #expect(eventually { pool.threadCount == 0 })
-  }
-
   @Test func limitsConnections() throws {
     let server = try GRPCTestServer { $0.maxConnections = 1 }
     let first = try server.connect()

@@ -81,8 +81,8 @@ let formats = Folder(
     Module(
       "TemplateFunctions",
       imports: [
-        "COpenSSL", "CPKCS12", "Cryptography", "EnvironmentText", "GoTemplate", "JOSE", "RegularExpression", "X509",
-        "YAML",
+        "COpenSSL", "CPKCS12", "Cryptography", "CZlib", "EnvironmentText", "GoTemplate", "JOSE", "RegularExpression",
+        "X509", "YAML",
       ]),
     Module("VaultRecords", imports: ["Cryptography"]),
     Module("XMLText", imports: ["CExpat"]),
@@ -345,9 +345,9 @@ let workloads = Folder(
     Module(
       "Agent",
       imports: [
-        "AutoAuth", "Client", "Cryptography", "EnvironmentText", "GoTemplate", "HCL", "HTTPClientAPI", "HTTPServer",
-        "RegularExpression", "ServerConfiguration", "ServerLogging", "ServerMetrics", "TemplateFunctions",
-        "WorkloadAccess", "X509",
+        "AutoAuth", "ChildPrograms", "Client", "Cryptography", "EnvironmentText", "GoTemplate", "HCL", "HTTPClientAPI",
+        "HTTPServer", "RegularExpression", "ServerConfiguration", "ServerLogging", "ServerMetrics",
+        "TemplateFunctions", "WorkloadAccess", "X509",
       ]),
     Module("Injector", imports: ["GoTemplate", "KubernetesClient"]),
     Module(

@@ -57,7 +57,7 @@ package struct ChildProgram: Sendable {
       .file(0, path: source.path, flags: O_RDONLY), .file(1, path: output.path, flags: O_WRONLY | O_APPEND),
     ]
     if !showsErrors { launch.redirections.append(.file(2, path: errors.path, flags: O_WRONLY | O_APPEND)) }
-    launch.restoredSignals = [SIGPIPE]
+    launch.restoredSignals = hasOwnGroup ? ProgramLaunch.allSignals : [SIGPIPE]
     launch.unblocksSignals = hasOwnGroup
     launch.hasOwnGroup = hasOwnGroup
     let child: pid_t

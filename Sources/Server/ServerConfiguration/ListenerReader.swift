@@ -281,12 +281,7 @@ package struct ListenerReader {
   }
 
   private static func header(_ set: Stanza, _ name: String) throws(ConfigurationError) -> CustomResponseHeaders.Header {
-    let isToken =
-      !name.isEmpty
-      && name.utf8.allSatisfy { c in
-        c.isASCIIAlphanumeric || "!#$%&'*+-.^_`|~".utf8.contains(c)
-      }
-    if !isToken { throw set.error("invalid header name", at: name) }
+    if name.isEmpty || !name.utf8.allSatisfy(\.isTokenCharacter) { throw set.error("invalid header name", at: name) }
     if name.lowercased().hasPrefix("x-vault-") {
       throw set.error("\"\(name)\" is reserved for the server", at: name)
     }

@@ -52,11 +52,6 @@ package struct PluginConfiguration: Sendable, Equatable {
     words += list("args").map { "-args=" + $0 }
     // The values of variables can be credentials, and this message goes to the log.
     words += list("env").map { "-env=\($0.cut(at: "=").before)=VALUE" }
-    return (["coffer", "plugin", "register"] + (words + block.labels).map(quoted)).joined(separator: " ")
-  }
-
-  private static func quoted(_ word: String) -> String {
-    let isPlain = word.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-_=./:+,@".utf8.contains($0) }
-    return isPlain ? word : "'" + word.replacing("'", with: "'\\''") + "'"
+    return (["coffer", "plugin", "register"] + (words + block.labels).map(\.shellWord)).joined(separator: " ")
   }
 }

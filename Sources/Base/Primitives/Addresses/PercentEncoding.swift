@@ -25,10 +25,12 @@ package enum PercentEncoding {
   }
 
   /// Escapes everything except unreserved characters (RFC 3986, section 2.3) and those in `keeping`.
-  package static func encode(_ text: String, keeping kept: String = "") -> String {
+  package static func encode(_ text: String, keeping kept: String = "") -> String { encode(text.utf8, keeping: kept) }
+
+  package static func encode(_ bytes: some Sequence<UInt8>, keeping kept: String = "") -> String {
     let also = Array(kept.utf8)
     var out: [UInt8] = []
-    for byte in text.utf8 {
+    for byte in bytes {
       switch byte {
       case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
         UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),

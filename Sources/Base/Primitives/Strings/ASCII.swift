@@ -12,4 +12,10 @@ extension UInt8 {
   /// Printable, and not a space.
   @inlinable
   public var isASCIIGraphic: Bool { self > 0x20 && self < 0x7F }
+  /// Allowed in HTTP's methods and in the names of headers (RFC 9110, section 5.6.2). It reads a bit set over ASCII.
+  @inlinable
+  public var isTokenCharacter: Bool {
+    let bits: UInt64 = self < 64 ? 0x03FF_6CFA_0000_0000 : self < 128 ? 0x57FF_FFFF_C7FF_FFFE : 0
+    return bits &>> UInt64(self) & 1 == 1
+  }
 }

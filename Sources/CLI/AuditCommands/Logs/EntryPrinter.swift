@@ -60,10 +60,6 @@ struct EntryPrinter {
   private static func singleLine(_ text: String) -> String {
     let parts = text.unicodeScalars.split { $0 == "\n" || $0 == "\r" || $0 == "\t" }
     let line = parts.map { String($0).trimmingWhitespace() }.filter { !$0.isEmpty }.joined(separator: " ")
-    return String(String.UnicodeScalarView(line.unicodeScalars.map { isControl($0) ? "\u{FFFD}" : $0 }))
-  }
-
-  private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-    scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
+    return line.withControlsReplaced
   }
 }

@@ -38,17 +38,11 @@ package enum PlainText {
   }
 
   /// One word for a shell, for names in commands that people paste.
-  package static func shellWord(_ text: String) -> String {
-    let isPlain =
-      !text.isEmpty && text.utf8.allSatisfy { $0.isASCIIAlphanumeric || "_./:@%+=-".utf8.contains($0) }
-    return isPlain ? text : "'" + oneLine(text).replacing("'", with: #"'\''"#) + "'"
-  }
+  package static func shellWord(_ text: String) -> String { oneLine(text).shellWord }
 
   /// An error of another system on one line. Its control characters could change what a terminal shows.
   package static func oneLine(_ text: String) -> String {
-    let words = text.unicodeScalars.split {
-      $0.value <= 0x20 || (0x7F...0x9F).contains($0.value) || $0.properties.isBidiControl
-    }
+    let words = text.unicodeScalars.split { $0 == " " || $0.isControl }
     return words.map { String(Substring($0)) }.joined(separator: " ")
   }
 

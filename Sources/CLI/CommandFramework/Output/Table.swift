@@ -39,12 +39,10 @@ package enum Table {
     guard text.containsByte(where: { $0 < 0x20 || $0 >= 0x7F }) else { return text }
     let scalars = Array(text.unicodeScalars)
     return zip(scalars, scalars.dropFirst() + [" "]).map { scalar, next in
-      if scalar.properties.isBidiControl {
-        return "\\u" + Hex.encode([UInt8(clamping: scalar.value >> 8), UInt8(truncatingIfNeeded: scalar.value)])
-      }
       let isLayout = scalar == "\n" || scalar == "\t" || scalar == "\r" && next == "\n"
-      return scalar.properties.generalCategory == .control && !isLayout
-        ? "\\x" + Hex.encode([UInt8(clamping: scalar.value)]) : String(scalar)
+      guard scalar.isControl, !isLayout else { return String(scalar) }
+      let low = UInt8(truncatingIfNeeded: scalar.value)
+      return scalar.value > 0xFF ? "\\u" + Hex.encode([UInt8(clamping: scalar.value >> 8), low]) : "\\x" + Hex.encode([low])
     }.joined()
   }
 

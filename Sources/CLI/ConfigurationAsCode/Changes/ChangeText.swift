@@ -90,7 +90,7 @@ package enum ChangeText {
       old.lines.count > 1 || new.lines.count > 1
     {
       var lines = ["\(name):"]
-      for line in LineDifference.lines(old.lines, new.lines) { lines.append("  \(printable(line))") }
+      for line in LineDifference.lines(old.lines, new.lines) { lines.append("  \(line.withControlsReplaced)") }
       return lines
     }
     if case .array(let old) = change.old, case .array(let new) = change.new, !isNew, change.type == .list {
@@ -105,15 +105,5 @@ package enum ChangeText {
   private static func text(_ value: JSONValue, _ type: Field.FieldType) -> String {
     if type == .duration, let seconds = value.int64Value { return HCLText.duration(seconds: seconds) }
     return JSONText(value).string
-  }
-
-  /// Without control characters, which could change what a terminal shows.
-  private static func printable(_ line: String) -> String {
-    var out = String.UnicodeScalarView()
-    for scalar in line.unicodeScalars {
-      let isControl = scalar.value < 0x20 && scalar != "\t" || (0x7F...0x9F).contains(scalar.value)
-      out.append(isControl ? "\u{FFFD}" : scalar)
-    }
-    return String(out)
   }
 }

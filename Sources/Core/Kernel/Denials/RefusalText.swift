@@ -87,7 +87,7 @@ enum RefusalText {
   private static func printable(_ text: String) -> String {
     guard text.containsByte(where: { $0 < 0x20 || $0 > 0x7E }) else { return text }
     let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
-      [.control, .format, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+      scalar.isControl || [.format, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
         ? " " : scalar
     }
     return String(String.UnicodeScalarView(scalars))

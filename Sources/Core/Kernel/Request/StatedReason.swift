@@ -21,7 +21,6 @@ package enum StatedReason {
 
   /// Whether a Unicode scalar can break the line, or change the order in which the other characters appear.
   private static func disturbsLine(_ scalar: Unicode.Scalar) -> Bool {
-    scalar.properties.isBidiControl
-      || [.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+    scalar.isControl || [.lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
   }
 }

@@ -105,18 +105,13 @@ extension SystemEngine {
     let values = try call[Fields.values] ?? []
     guard !values.isEmpty else { throw EngineError.invalid("header and values must be specified") }
     guard !name.hasPrefix("x-vault-") else { throw EngineError.invalid("X-Vault headers cannot be set") }
-    guard name.utf8.allSatisfy(isHeaderNameCharacter) else { throw EngineError.invalid("invalid header name") }
+    guard name.utf8.allSatisfy(\.isTokenCharacter) else { throw EngineError.invalid("invalid header name") }
     for text in values where text.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
       throw EngineError.invalid("a header cannot contain control characters")
     }
     try call.active.state.responseHeaders.change { $0[name] = .strings(values) }
     guard name == "content-security-policy" else { return .data(.null) }
     return .warning("overriding default Content-Security-Policy which is secure by default, proceed with caution")
-  }
-
-  /// The characters of a token (RFC 9110, section 5.6.2).
-  private static func isHeaderNameCharacter(_ byte: UInt8) -> Bool {
-    byte.isASCIIAlphanumeric || "!#$%&'*+-.^_`|~".utf8.contains(byte)
   }
 
   private static func removeHeader(_ call: Call) throws -> Reply {

@@ -1,19 +1,12 @@
 internal import COpenSSL
+internal import CZlib
 package import GoTemplate
 internal import Primitives
 
 /// Sums that templates and older operators still use for names and comparisons. They protect nothing.
 package enum Checksum {
   /// Adler-32 (RFC 1950, section 8.2).
-  static func adler32(_ bytes: [UInt8]) -> UInt32 {
-    var a: UInt32 = 1
-    var b: UInt32 = 0
-    for byte in bytes {
-      a = (a + UInt32(byte)) % 65_521
-      b = (b + a) % 65_521
-    }
-    return b << 16 | a
-  }
+  static func adler32(_ bytes: [UInt8]) -> UInt32 { UInt32(truncatingIfNeeded: adler32_z(1, bytes, bytes.count)) }
 
   /// MD5 (RFC 1321).
   package static func md5(_ bytes: [UInt8]) throws(TemplateError) -> [UInt8] {

@@ -29,7 +29,7 @@ extension ExternalSecretsFunctions {
     }
     table.define("certSANs", [.string]) { call throws(TemplateError) in
       let names = try certificates(call, 0).first?.alternativeNames ?? AlternativeNames()
-      let addresses = names.ipAddresses.map { AddressText.text($0) }
+      let addresses = names.ipAddresses.map { IPAddress.text($0) }
       return .strings(names.dnsNames + addresses + names.emailAddresses + names.uris)
     }
   }
@@ -46,27 +46,5 @@ extension Certificate {
   fileprivate var placeInChain: String {
     if subject.der == issuer.der { return isAuthority ? "root" : "leaf" }
     return isAuthority ? "intermediate" : "leaf"
-  }
-}
-
-/// IP addresses as text.
-private enum AddressText {
-  static func text(_ bytes: [UInt8]) -> String {
-    if bytes.count == 4 { return bytes.map { String($0) }.joined(separator: ".") }
-    let groups = stride(from: 0, to: bytes.count - 1, by: 2).map { UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]) }
-    // The longest run of zeros is left out (RFC 5952, section 4.2).
-    var longest = 0..<0
-    var start: Int?
-    for (index, group) in (groups + [1]).enumerated() {
-      if group == 0 {
-        start = start ?? index
-      } else if let first = start {
-        if index - first > max(1, longest.count) { longest = first..<index }
-        start = nil
-      }
-    }
-    func join(_ part: ArraySlice<UInt16>) -> String { part.map { String($0, radix: 16) }.joined(separator: ":") }
-    if longest.isEmpty { return join(groups[...]) }
-    return join(groups[..<longest.lowerBound]) + "::" + join(groups[longest.upperBound...])
   }
 }

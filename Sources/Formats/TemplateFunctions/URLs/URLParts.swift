@@ -91,19 +91,10 @@ struct URLParts {
     } else {
       if !host.isEmpty || !userinfo.isEmpty { text += "//" + (userinfo.isEmpty ? "" : userinfo + "@") + host }
       if !path.isEmpty, path.first != UInt8(ascii: "/"), !host.isEmpty { text += "/" }
-      text += Self.escaped(path, keeping: "$&+,/:;=@")
+      text += PercentEncoding.encode(path, keeping: "$&+,/:;=@")
     }
     if !query.isEmpty { text += "?" + query }
-    if !fragment.isEmpty { text += "#" + Self.escaped(fragment, keeping: "$&+,/:;=?@!()*") }
+    if !fragment.isEmpty { text += "#" + PercentEncoding.encode(fragment, keeping: "$&+,/:;=?@!()*") }
     return text
-  }
-
-  private static func escaped(_ bytes: [UInt8], keeping kept: String) -> String {
-    bytes.map { kept.utf8.contains($0) ? String(UnicodeScalar($0)) : escape($0) }.joined()
-  }
-
-  private static func escape(_ byte: UInt8) -> String {
-    if byte < 0x80 { return PercentEncoding.encode(String(UnicodeScalar(byte))) }
-    return "%" + Hex.encode([byte]).uppercased()
   }
 }

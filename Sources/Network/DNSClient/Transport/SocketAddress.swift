@@ -17,15 +17,8 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
 
   /// - Parameter host: an address in text form, without brackets.
   package init?(host: String, port: UInt16) {
-    guard let address = Self.address(host) else { return nil }
+    guard let address = IPAddress.bytes(host) else { return nil }
     self.init(address: address, port: port)
-  }
-
-  /// The bytes of an address in text form; nil for anything else.
-  package static func address(_ text: String) -> [UInt8]? {
-    var bytes = [UInt8](repeating: 0, count: 16)
-    if inet_pton(AF_INET, text, &bytes) == 1 { return Array(bytes.prefix(4)) }
-    return inet_pton(AF_INET6, text, &bytes) == 1 ? bytes : nil
   }
 
   /// The text form of the address.

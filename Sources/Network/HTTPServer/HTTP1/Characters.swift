@@ -2,9 +2,6 @@ internal import Primitives
 
 /// Character classes of HTTP as bit sets over ASCII.
 extension UInt8 {
-  /// RFC 9110, section 5.6.2.
-  var isTokenCharacter: Bool { Self.contains(0x03FF_6CFA_0000_0000, 0x57FF_FFFF_C7FF_FFFE, self) }
-
   /// Characters of a host with its port (RFC 3986, section 3.2.2), including the brackets of IPv6 addresses.
   var isHostCharacter: Bool { Self.contains(0x2FFF_7FF2_0000_0000, 0x47FF_FFFE_AFFF_FFFE, self) }
 

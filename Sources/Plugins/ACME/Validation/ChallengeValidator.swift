@@ -30,7 +30,7 @@ package struct ChallengeValidator: Sendable {
   /// - Parameter host: a name, or an address without brackets.
   func addresses(of host: String) throws(ACMEProblem) -> [[UInt8]] {
     let found: [[UInt8]]
-    if let address = SocketAddress.address(host) {
+    if let address = IPAddress.bytes(host) {
       found = [address]
     } else {
       do throws(DNSFailure) { found = try resolver.addresses(of: host) } catch {

@@ -43,7 +43,7 @@ extension ChallengeValidator {
       // The client's control of the name is only now being validated, so it has no certificate yet (RFC 8555, section
       // 8.3).
       request.tls.skipsVerification = true
-      request.tls.serverName = SocketAddress.address(target.host) == nil ? target.host : ""
+      request.tls.serverName = IPAddress.bytes(target.host) == nil ? target.host : ""
       request.proxy = .none
       request.limits.connect = .seconds(5)
       request.limits.total = .seconds(10)

@@ -64,15 +64,6 @@ struct ProxyTarget {
 
   /// Escapes what RFC 3986 does not allow in a segment. Escapes that are there stay.
   private static func escaped(_ bytes: some Sequence<UInt8>, leaving others: String) -> String {
-    var out: [UInt8] = []
-    for byte in bytes {
-      let isPlain = byte.isASCIIAlphanumeric
-      if isPlain || "-._~!$&'()*+,;=:@%".utf8.contains(byte) || others.utf8.contains(byte) {
-        out.append(byte)
-      } else {
-        out += ("%" + Hex.encode([byte]).uppercased()).utf8
-      }
-    }
-    return String(decoding: out, as: UTF8.self)
+    PercentEncoding.encode(bytes, keeping: "!$&'()*+,;=:@%" + others)
   }
 }

@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Files
 internal import GoTemplate
 internal import Primitives
@@ -77,8 +78,12 @@ enum AgentFunctions {
       let words = call.arguments.indices.map { call.text($0).trimmingWhitespace() }.filter { !$0.isEmpty }
       guard !words.isEmpty else { throw TemplateError("plugin: the name is empty") }
       try call.execution.spend(steps: 20_000)
-      do throws(ChildProcessError) {
-        let output = try CapturedCommand.run(words, variables: context.readVariables(), timeout: pluginTimeout)
+      var program = ChildProgram(words, variables: context.readVariables())
+      program.showsErrors = true
+      program.hasOwnGroup = true
+      program.maximumBytes = 4 << 20
+      do throws(ChildProgram.Failure) {
+        let output = try program.run(atMost: pluginTimeout)
         context.systemReturned(output)
         return .string(String(decoding: output, as: UTF8.self).trimmingWhitespace())
       } catch { throw TemplateError("exec \(words[0]): \(error)") }

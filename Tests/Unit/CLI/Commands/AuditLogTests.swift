@@ -247,9 +247,10 @@ private func gzipped(_ bytes: [UInt8]) -> [UInt8] {
 
 /// Values from clients are printed without control characters.
 @Test func queryShowsNoControlCharacters() {
-  let fixture = fixture(["a.log": Array(entry(0, path: #"a\u001b[2J\nb"#).utf8)])
+  let fixture = fixture(["a.log": Array(entry(0, path: #"a\u001b[2J\n\u202eb"#).utf8)])
   #expect(fixture.run("audit", "query", "a.log") == 0)
   #expect(!fixture.output.contains("\u{1B}"))
+  #expect(!fixture.output.contains("\u{202E}"))
   #expect(fixture.output.split(separator: "\n").count == 3)
 }
 

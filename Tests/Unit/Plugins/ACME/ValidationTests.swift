@@ -97,7 +97,7 @@ import Testing
 
   @Test func knowsForbiddenTargets() throws {
     func isForbidden(_ text: String, _ targets: ForbiddenTargets) throws -> Bool {
-      targets.contains(try #require(SocketAddress.address(text)))
+      targets.contains(try #require(IPAddress.bytes(text)))
     }
     let usual = ForbiddenTargets(access: .unrestricted, own: ["10.0.0.9", "2001:db8::9"])
     let forbidden = [

@@ -345,7 +345,7 @@ export const secrets = {
       wrapped: "this looks like the end of base64 from the line above. Join the lines, or write NAME=''",
       substitution:
         'the value needs a command, or a variable that no earlier line sets. Single quotes keep it as it is',
-      control: 'there is a control character',
+      control: 'there is a control character, such as a CR without LF',
       tooLarge: 'variables make the values too large',
     },
     /** @param {string} name @param {string} program */

@@ -29,7 +29,7 @@ package struct JSONLimits: Sendable, Equatable {
 package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
   package enum Code: Sendable, Equatable {
     case endOfInput, unexpectedCharacter, invalidNumber, invalidString, duplicateName, trailingBytes
-    case utf16, notUTF8
+    case notUTF8
     case tooDeep, stringTooLong, tooManyEntries, tooManyElements, tooManyTokens
   }
   package let code: Code
@@ -63,8 +63,7 @@ package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
     case .invalidString: "invalid string"
     case .duplicateName: "duplicate key"
     case .trailingBytes: "data after the top-level value"
-    case .utf16: InputText.EncodingError.utf16.description
-    case .notUTF8: InputText.EncodingError.notUTF8.description
+    case .notUTF8: InputText.Failure.notUTF8.description
     case .tooDeep: "nesting exceeds the allowed depth"
     case .stringTooLong: "string exceeds the allowed length"
     case .tooManyEntries: "object exceeds the allowed number of entries"
@@ -74,8 +73,8 @@ package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   package var description: String {
-    if code == .utf16 { return reason }
-    return line > 0 ? "\(reason) at line \(line), column \(column)" : "\(reason) at offset \(offset)"
+    let place = line > 0 ? "line \(line), column \(column)" : "offset \(offset)"
+    return code == .notUTF8 ? "\(place): \(reason)" : "\(reason) at \(place)"
   }
 }
 
@@ -108,7 +107,8 @@ package enum JSONParser {
         try reader.expectEnd()
         result = .success(value)
       } catch {
-        let error = InputText.isUTF16(buffer) ? JSONError(code: .utf16, offset: 0) : error
+        let isOtherEncoding = error.code == .unexpectedCharacter && (try? InputText.read(buffer)) == nil
+        let error = isOtherEncoding ? JSONError(code: .notUTF8, offset: error.offset) : error
         result = .failure(error.located(in: buffer))
       }
     }
@@ -126,7 +126,7 @@ struct JSONReader {
   init(input: UnsafeBufferPointer<UInt8>, limits: JSONLimits) {
     self.input = input
     self.limits = limits
-    if input.starts(with: InputText.byteOrderMark) { at = InputText.byteOrderMark.count }
+    at = input.withoutByteOrderMark.startIndex
   }
 
   mutating func expectEnd() throws(JSONError) {

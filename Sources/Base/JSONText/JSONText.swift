@@ -18,7 +18,7 @@ package struct JSONText: Sendable, Equatable {
   /// Validates the bytes and stores them without a byte order mark.
   package init(checking bytes: [UInt8], limits: JSONLimits = .default) throws(JSONError) {
     _ = try JSONParser.parse(bytes, limits: limits)
-    self.bytes = bytes.starts(with: InputText.byteOrderMark) ? Array(bytes.dropFirst(3)) : bytes
+    self.bytes = Array(bytes.withoutByteOrderMark)
   }
 
   package static let null = JSONText(trusted: Array("null".utf8))

@@ -58,7 +58,7 @@ struct ChartValues {
     var found: [JSONValue] = []
     var parameters: [String] = []
     do throws(YAMLError) {
-      for document in YAMLDocument.all(in: Array(file.text.utf8)) {
+      for document in YAMLDocument.all(in: file.text) {
         let root = try YAMLReader.read(Array(document.text))
         guard let spec = root["spec"] else {
           found.append(root)

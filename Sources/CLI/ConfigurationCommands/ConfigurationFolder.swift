@@ -108,7 +108,7 @@ package enum ConfigurationFolder {
   static func file(_ path: String, _ environment: CommandEnvironment) throws(CommandFailure) -> SourceFile {
     do throws(FileError) {
       return SourceFile(
-        path: path, text: InputText.withLineFeeds(try TextFile.text(try environment.files.read(path).get())))
+        path: path, text: try TextFile.hcl(try environment.files.read(path).get()))
     } catch { throw .local("Error reading \(path): \(error)") }
   }
 }

@@ -26,7 +26,7 @@ package struct EnvironmentFile {
         case .substitution:
           "the value needs a command, or a variable that no earlier line sets. Write its result, or put the value in "
             + "single quotes to keep it as it is"
-        case .control: "there is a control character"
+        case .control: "there is a control character, such as a CR without LF"
         case .tooLarge: "variables make the values too large"
         }
       return "line \(line): \(text)"
@@ -125,9 +125,8 @@ package struct EnvironmentFile {
     private var lastUnquoted: (nextLine: Int, value: [UInt8]) = (-1, [])
 
     init(_ text: String) {
-      // Beside line feeds, a bare CR is refused, or is part of a quoted value.
-      let text = InputText.withoutByteOrderMark(text)
-      let bytes = Array((text.utf8.contains(10) ? text : InputText.withLineFeeds(text)).utf8)
+      // A bare CR is refused, or is part of a quoted value.
+      let bytes = Array(text.utf8.withoutByteOrderMark)
       self.bytes = Array(bytes.split(separator: [13, 10], omittingEmptySubsequences: false).joined(separator: [10]))
     }
 

@@ -10,7 +10,7 @@ struct HCLJSONReader {
   private var lineStart = 0
 
   init(_ text: String, limits: HCLLimits) {
-    bytes = Array(InputText.withoutByteOrderMark(text).utf8)
+    bytes = Array(text.withoutByteOrderMark.utf8)
     self.limits = limits
   }
 

@@ -5,8 +5,7 @@ internal import Primitives
 package enum HCLParser {
   /// Parses both syntaxes: JSON if the first character other than white space is `{`, otherwise HCL.
   package static func parse(_ text: String, limits: HCLLimits = .default) throws(HCLError) -> HCLBody {
-    let text = InputText.withoutByteOrderMark(text)
-    let first = text.utf8.first { $0 != 0x20 && !(9...13).contains($0) }
+    let first = text.utf8.withoutByteOrderMark.first { $0 != 0x20 && !(9...13).contains($0) }
     return first == UInt8(ascii: "{") ? try parse(json: text, limits: limits) : try parse(hcl: text, limits: limits)
   }
 

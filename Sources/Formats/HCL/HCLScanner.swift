@@ -59,7 +59,7 @@ struct HCLScanner {
   private var wasNewlineBefore = false
 
   init(_ text: String) {
-    input = Array(InputText.withoutByteOrderMark(text).unicodeScalars)
+    input = Array(text.withoutByteOrderMark.unicodeScalars)
   }
 
   mutating func next() throws(HCLError) -> HCLToken {

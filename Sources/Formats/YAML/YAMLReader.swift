@@ -35,12 +35,10 @@ package struct YAMLReader {
     guard bytes.count <= maxMegabytes << 20 else {
       throw YAMLError(line: 1, message: "the text is longer than \(maxMegabytes) MiB")
     }
-    let bytes = YAMLDocument.utf8(bytes)
-    guard String(validating: bytes, as: UTF8.self) != nil else {
-      throw YAMLError(line: 1, message: "the text is not UTF-8")
-    }
+    let text: String
+    do { text = try InputText.read(bytes) } catch { throw YAMLError(line: 1, message: error.description) }
     do throws(YAMLError) {
-      var composer = try NodeComposer(bytes, isLiteral: isLiteral)
+      var composer = try NodeComposer(Array(text.utf8), isLiteral: isLiteral)
       var reader = YAMLReader(isLiteral: isLiteral)
       while let (line, root) = try composer.nextDocument() {
         // A marker at the end of a file begins an empty document.

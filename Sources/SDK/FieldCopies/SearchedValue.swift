@@ -35,6 +35,6 @@ package struct SearchedValue: Sendable {
   /// `key=@FILE` stores a file as it is, also with a byte order mark.
   private static func bare(_ value: JSONValue) -> String {
     let text = value.stringValue ?? (value.isNull ? "" : JSONText(value).string)
-    return (text.after(prefix: "\u{FEFF}").map(String.init) ?? text).trimmingWhitespace()
+    return text.withoutByteOrderMark.trimmingWhitespace()
   }
 }

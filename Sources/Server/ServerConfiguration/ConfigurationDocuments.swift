@@ -52,7 +52,7 @@ package enum ConfigurationDocuments {
 
   private static func document(_ path: String, _ bytes: [UInt8]) throws(ConfigurationError) -> Stanza {
     let text: String
-    do throws(InputText.EncodingError) { text = InputText.withLineFeeds(try InputText.read(bytes)) } catch {
+    do { text = try InputText.readHCL(bytes) } catch {
       throw ConfigurationError(file: path, message: error.description)
     }
     do throws(HCLError) {

@@ -28,7 +28,7 @@ const PLAIN_WORDS = /[^\0-\x1f\\`=$#]*[^\0- \\`=$#]/y;
  * @throws {MalformedEnv}
  */
 export function readEnv(text) {
-  const reader = new Reader(text.replace(/^\uFEFF/, '').replaceAll(text.includes('\n') ? '\r\n' : '\r', '\n'));
+  const reader = new Reader(text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n'));
   reader.read();
   return { values: reader.values, notes: reader.notes };
 }

@@ -19,5 +19,10 @@ extension String {
 
 extension Collection<UInt8> {
   /// Some editors begin files in UTF-8 with this mark.
-  package var withoutByteOrderMark: SubSequence { dropFirst(starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0) }
+  @inlinable
+  public var withoutByteOrderMark: SubSequence { dropFirst(first == 0xEF && starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0) }
+}
+
+extension String {
+  package var withoutByteOrderMark: String { String(Substring(utf8.withoutByteOrderMark)) }
 }

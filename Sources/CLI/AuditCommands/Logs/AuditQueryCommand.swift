@@ -203,7 +203,7 @@ struct AuditQueryCommand: Command {
 
   /// The value without line ends at its end, and as it is if it has any: `key=@FILE` stores a value with its line end.
   private static func withAndWithoutLineEnds(_ bytes: [UInt8]) -> [String] {
-    var bytes = TextFile.withoutByteOrderMark(bytes)
+    var bytes = Array(bytes.withoutByteOrderMark)
     let whole = bytes
     while bytes.last == UInt8(ascii: "\n") || bytes.last == UInt8(ascii: "\r") { bytes.removeLast() }
     return (bytes == whole ? [bytes] : [bytes, whole]).map { String(decoding: $0, as: UTF8.self) }

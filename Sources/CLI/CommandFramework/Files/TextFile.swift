@@ -3,12 +3,12 @@ internal import Primitives
 
 /// Decodes the data of files and of standard input.
 package enum TextFile {
-  package static func withoutByteOrderMark(_ bytes: [UInt8]) -> [UInt8] { Array(bytes.withoutByteOrderMark) }
-
   package static func text(_ bytes: [UInt8]) throws(FileError) -> String {
-    do throws(InputText.EncodingError) { return try InputText.read(bytes) } catch {
-      throw FileError(error.description)
-    }
+    do { return try InputText.read(bytes) } catch { throw FileError(error.description) }
+  }
+
+  package static func hcl(_ bytes: [UInt8]) throws(FileError) -> String {
+    do { return try InputText.readHCL(bytes) } catch { throw FileError(error.description) }
   }
 
   package static func json(_ bytes: [UInt8]) throws(FileError) -> JSONValue {

@@ -18,7 +18,7 @@ package struct TokenFile {
       }
     }
     switch environment.files.read(path) {
-    case .success(let bytes): return Self.trimmed(String(decoding: TextFile.withoutByteOrderMark(bytes), as: UTF8.self))
+    case .success(let bytes): return Self.trimmed(String(decoding: bytes.withoutByteOrderMark, as: UTF8.self))
     case .failure(let error):
       // Without a home folder, there is no stored token. The server then reports that the token is missing.
       if error.isNotFound || environment.variables["HOME"]?.isEmpty != false { return nil }
@@ -61,8 +61,8 @@ package struct TokenFile {
   }
 
   private func tokenHelper(in bytes: [UInt8], _ path: String) throws(CommandFailure) -> String? {
-    do throws(HCLError) {
-      let settings = try HCLParser.parse(InputText.withLineFeeds(String(decoding: bytes, as: UTF8.self)))
+    do {
+      let settings = try HCLParser.parse(TextFile.hcl(bytes))
       if let unknown = settings.unknownKeys(known: ["token_helper"]).first {
         throw HCLError(message: "invalid key \"\(unknown.key)\" on line \(unknown.line)")
       }

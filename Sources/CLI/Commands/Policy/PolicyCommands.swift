@@ -116,7 +116,7 @@ extension Invocation {
         throw .remote("Error opening policy file: \(error)")
       }
     }
-    do throws(FileError) { return try TextFile.text(bytes) } catch { throw .remote("Error reading policy: \(error)") }
+    do throws(FileError) { return try TextFile.hcl(bytes) } catch { throw .remote("Error reading policy: \(error)") }
   }
 }
 

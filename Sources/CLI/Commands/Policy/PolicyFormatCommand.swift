@@ -22,7 +22,7 @@ struct PolicyFormatCommand: Command {
     let path = call.environment.expanded(call.argument(0))
     let written: String
     do throws(FileError) {
-      written = InputText.withLineFeeds(try TextFile.text(try call.environment.files.read(path).get()))
+      written = try TextFile.hcl(try call.environment.files.read(path).get())
     } catch {
       throw .local("Error reading source file: \(error)")
     }

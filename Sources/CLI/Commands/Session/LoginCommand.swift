@@ -133,7 +133,7 @@ struct LoginCommand: Command {
     var data = try DataArguments.parse(words, call.environment, or: "Error parsing configuration")
     // Values can come from files. A password keeps its mark, because it may have been set from the same file.
     for member in data.members where member.name != "password" {
-      if let text = member.value.stringValue { data[member.name] = .string(InputText.withoutByteOrderMark(text)) }
+      if let text = member.value.stringValue { data[member.name] = .string(text.withoutByteOrderMark) }
     }
     return data
   }

@@ -126,7 +126,7 @@ enum LoginPrompt {
     if call[ClientFlags.nonInteractive] { return nil }
     if call.environment.isInputTerminal { call.environment.writeErrorBytes(Array("\(prompt): ".utf8)) }
     guard let line = call.environment.readLine(true) else { return nil }
-    let text = InputText.withoutByteOrderMark(line).trimmingWhitespace()
+    let text = line.withoutByteOrderMark.trimmingWhitespace()
     return text.isEmpty ? nil : text
   }
 }

@@ -57,7 +57,7 @@ enum WatchedFiles {
     var files: [SourceFile] = []
     for (key, text) in entries("data") {
       do throws(FileError) {
-        files.append(SourceFile(path: key, text: InputText.withLineFeeds(try TextFile.text(Array(text.utf8)))))
+        files.append(SourceFile(path: key, text: try TextFile.hcl(Array(text.utf8))))
       } catch {
         throw .local("Error reading \(key): \(error)")
       }

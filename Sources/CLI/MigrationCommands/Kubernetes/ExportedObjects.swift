@@ -20,7 +20,7 @@ struct ExportedObjects {
     _ bytes: [UInt8], from source: String, decrypt: ([UInt8], String) throws(UnreadableImport) -> [UInt8]
   ) throws(FileError) {
     if let what = Ciphertext.describe(file: bytes) { throw FileError("\(source) is \(what). Import its plain text") }
-    let bytes = YAMLDocument.utf8(bytes)
+    let bytes = Array(bytes.withoutByteOrderMark)
     var documents = try Self.documents(bytes, source)
     if documents.contains(where: { SOPSFile.isEncrypted($0.objectValue ?? [:]) }) {
       // One checksum covers all documents of the file.
@@ -51,6 +51,8 @@ struct ExportedObjects {
   private static func isJSON(_ bytes: [UInt8]) -> Bool { bytes.first { $0 > 32 } == UInt8(ascii: "{") }
 
   private static func documents(_ bytes: [UInt8], _ source: String) throws(FileError) -> [JSONValue] {
+    let text: String
+    do { text = try InputText.read(bytes) } catch { throw FileError("\(source): \(error)") }
     var notJSON: FileError?
     if isJSON(bytes) {
       do throws(JSONError) { return [try JSONParser.parse(bytes, limits: .unlimited)] } catch {
@@ -59,7 +61,7 @@ struct ExportedObjects {
       }
     }
     var documents: [JSONValue] = []
-    for document in YAMLDocument.all(in: bytes) {
+    for document in YAMLDocument.all(in: text) {
       do throws(YAMLError) {
         documents.append(try YAMLReader.read(Array(document.text), maxMegabytes: maxMegabytes))
       } catch {

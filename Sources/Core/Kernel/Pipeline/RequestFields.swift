@@ -7,12 +7,13 @@ enum RequestFields {
   /// - Throws: an `EngineError` with status 400, or 413 if a limit is exceeded.
   static func read(_ request: InboundRequest) throws(EngineError) -> JSONObject {
     guard request.operation.isWrite || request.operation == .patch else { return request.query }
-    var body = request.body
-    if body.starts(with: InputText.byteOrderMark) { body.removeFirst(InputText.byteOrderMark.count) }
+    let body = request.body.withoutByteOrderMark
     guard let first = body.first(where: { !Self.isBlank($0) }) else { return [:] }
-    if request.contentType == "application/x-www-form-urlencoded" && !isJSON(body, first) { return try form(body) }
+    if request.contentType == "application/x-www-form-urlencoded" && !isJSON(body, first) {
+      return try form(Array(body))
+    }
     let value: JSONValue
-    do { value = try JSONParser.parse(body, limits: request.limits) } catch {
+    do { value = try JSONParser.parse(request.body, limits: request.limits) } catch {
       if let text = limitText(error.code) { throw EngineError(status: 413, messages: [text]) }
       throw .invalid("error parsing JSON: failed to parse JSON input: \(error.description)")
     }
@@ -24,9 +25,9 @@ enum RequestFields {
     }
   }
 
-  /// Some clients send JSON with the content type of a form, for example `curl` by default.
-  private static func isJSON(_ body: [UInt8], _ first: UInt8) -> Bool {
-    first == UInt8(ascii: "{") || first == UInt8(ascii: "[") || InputText.isUTF16(body)
+  /// Some clients send JSON with the content type of a form, for example `curl` by default. No form has a NUL.
+  private static func isJSON(_ body: ArraySlice<UInt8>, _ first: UInt8) -> Bool {
+    first == UInt8(ascii: "{") || first == UInt8(ascii: "[") || body.contains(0)
   }
 
   private static func limitText(_ code: JSONError.Code) -> String? {

@@ -19,7 +19,9 @@ package struct Manifests: Sendable {
   /// Adds all objects of a file.
   /// - Throws: if an object that may need secrets cannot be read. Others can have anything in them.
   package mutating func add(_ bytes: [UInt8], from source: String) throws(Unreadable) {
-    for document in YAMLDocument.all(in: bytes) {
+    let text: String
+    do { text = try InputText.read(bytes) } catch { throw Unreadable(description: "\(source): \(error)") }
+    for document in YAMLDocument.all(in: text) {
       do throws(YAMLError) { add(try YAMLReader.read(Array(document.text))) } catch {
         guard Self.mayNeedSecrets(document.text) else { continue }
         throw Unreadable(description: "\(source), line \(document.line + error.line - 1): \(error.message)")

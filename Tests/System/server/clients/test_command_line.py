@@ -96,18 +96,17 @@ def test_versions_of_a_plain_engine_are_not_deleted(terminal):
     assert terminal.run("kv", "get", "-field=b", "plain/a").stdout == "c"
 
 
-def test_bare_carriage_returns_end_lines(terminal):
+def test_lines_that_end_with_a_bare_carriage_return_are_refused(terminal):
     terminal.put("main.hcl", '# mounts\rmount "from-a-mac" {\r  type = "kv"\r}\r')
-    terminal.run("config", "apply", "main.hcl")
-    assert "from-a-mac/" in terminal.run("secrets", "list").stdout
+    assert "line 1 has a CR without LF" in terminal.run("config", "apply", "main.hcl", status=1).stderr
 
 
 @pytest.mark.parametrize("comment", ["# deny", "// deny"])
-def test_a_bare_carriage_return_ends_a_comment_among_line_feeds(terminal, comment):
+def test_a_comment_cannot_swallow_the_rule_after_a_bare_carriage_return(terminal, comment):
     rules = 'path "a/*" { capabilities = ["read"] }', 'path "a/x" { capabilities = ["deny"] }'
     terminal.put("mixed.hcl", f"{rules[0]}\n{comment}\r{rules[1]}\n")
-    terminal.run("policy", "write", "mixed", "mixed.hcl")
-    assert terminal.run("policy", "explain", "-policy=mixed", "read", "a/x").stdout.startswith("Denied")
+    assert "line 2 has a CR without LF" in terminal.run("policy", "write", "mixed", "mixed.hcl", status=2).stderr
+    assert "mixed" not in terminal.run("policy", "list").stdout
 
 
 def test_a_mistyped_mount_leads_to_the_real_one(terminal):

@@ -178,7 +178,7 @@ import Testing
     #expect(fixture.run("write", "x", "k=@key.der") == 1)
     #expect(fixture.errors.contains("not UTF-8 text: save text as UTF-8, and encode other data as base64"))
     #expect(fixture.run("write", "x", "@utf16.json") == 1)
-    #expect(fixture.errors.contains("UTF-16"))
+    #expect(fixture.errors.contains("save it as UTF-8"))
     #expect(fixture.run("write", "x", "@bad.json") == 1)
     #expect(fixture.errors.hasSuffix("invalid character at line 3, column 3\n"))
     #expect(fixture.requests.isEmpty)

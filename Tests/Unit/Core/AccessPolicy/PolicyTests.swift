@@ -67,15 +67,15 @@ private func refusal(_ text: String) -> String {
     #expect(try PolicyText.decoded("") == "")
   }
 
-  @Test func linesCanEndWithCR() throws {
-    #expect(try PolicyText.decoded("# Shop\rpath \"a\" { }\r") == "# Shop\npath \"a\" { }\n")
+  @Test func linesCanEndWithCRLFButNotWithCR() throws {
+    #expect { try PolicyText.decoded("\n# Shop\rpath \"a\" { }\r") } throws: { "\($0)".contains("line 2 has a CR") }
     #expect(try PolicyText.decoded("# Shop\r\npath \"a\" { }\r\n") == "# Shop\r\npath \"a\" { }\r\n")
   }
 
   @Test(
     arguments: [
-      (Array("path \"caf".utf8) + [0xE9] + Array("\" { }".utf8), "the text is not encoded as UTF-8"),
-      ([0xFF, 0xFE, 0x23, 0], "the text is encoded as UTF-16; save it as UTF-8"),
+      (Array("path \"caf".utf8) + [0xE9] + Array("\" { }".utf8), "the text is not encoded as UTF-8; save it as UTF-8"),
+      ([0xFF, 0xFE, 0x23, 0], "the text is not encoded as UTF-8; save it as UTF-8"),
     ] as [([UInt8], String)]) func otherEncodings(bytes: [UInt8], reason: String)
   {
     #expect(throws: PolicyError("failed to parse policy: " + reason)) {

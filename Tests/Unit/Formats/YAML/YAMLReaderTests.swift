@@ -62,9 +62,9 @@ import Testing
   @Test(arguments: [".inf", "!!int x", "!!null x", "{~: a}", "{[a]: b}", "{<<: 1}", "{<<: ~}", "&a [*a]", "*a"])
   func refusesWhatKubectlRefuses(text: String) { #expect(throws: YAMLError.self) { try read(text) } }
 
-  @Test func readsUTF16() throws {
-    let bytes = "\u{FEFF}a: ü\r\n---\r\nb: 2".utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
-    #expect(try YAMLDocument.all(in: bytes).map { try YAMLReader.read(Array($0.text)) } == [["a": "ü"], ["b": 2]])
+  @Test(arguments: ["\u{FEFF}", ""]) func refusesUTF16(mark: String) {
+    let bytes = (mark + "a: b").utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+    #expect { try YAMLReader.read(bytes) } throws: { ($0 as? YAMLError)?.message.hasSuffix("save it as UTF-8") == true }
   }
 
   @Test func limitsWhatAliasesAdd() {

@@ -465,15 +465,15 @@ struct AuditStanzaTests {
     }
   }
 
-  @Test func linesMayEndWithCRAlone() throws {
+  @Test func linesMustNotEndWithCRAlone() {
     let text = "# The main server\n" + completeConfiguration("default_lease_ttl = \"1h\"")
     let old = String(text.unicodeScalars.map { $0 == "\n" ? "\r" : Character($0) })
-    #expect(try read(old).defaultLeaseTTL == .hours(1))
+    #expect { try read(old) } throws: { "\($0)".contains("line 1 has a CR without LF") }
   }
 
   @Test func otherEncodingsAreNamed() {
     let files = ConfigurationFiles { _ in .file([0xFF, 0xFE, 0x23, 0]) }
-    #expect(throws: ConfigurationError(file: "c.hcl", message: "the text is encoded as UTF-16; save it as UTF-8")) {
+    #expect(throws: ConfigurationError(file: "c.hcl", message: "the text is not encoded as UTF-8; save it as UTF-8")) {
       try ConfigurationReader(files: files).read(paths: ["c.hcl"])
     }
   }

@@ -43,7 +43,7 @@ struct PolicyCaseFile {
     let name = path.lowercased()
     do {
       if name.hasSuffix(".yaml") || name.hasSuffix(".yml") {
-        let document = try YAMLReader.readLiterally(Array(InputText.withLineFeeds(TextFile.text(bytes)).utf8))
+        let document = try YAMLReader.readLiterally(bytes)
         if let line = document.booleanLines.first {
           throw FormatError(
             description: "line \(line): a word is a boolean in some versions of YAML: quote it, or use true or false")
@@ -52,7 +52,7 @@ struct PolicyCaseFile {
       } else if name.hasSuffix(".json") {
         root = try TextFile.json(bytes)
       } else {
-        root = .object(try HCLCases.object(HCLParser.parse(InputText.withLineFeeds(TextFile.text(bytes)))))
+        root = .object(try HCLCases.object(HCLParser.parse(TextFile.hcl(bytes))))
       }
     } catch { throw FormatError(description: "\(error)") }
     try self.init(root)

@@ -7,7 +7,7 @@ enum StatementText {
   /// can split them, because a semicolon can also occur in a literal, a comment or a function body.
   static func statements(_ sent: [String]) -> [String] {
     sent.flatMap { text in
-      let plain = InputText.withoutByteOrderMark(decoded(text))
+      let plain = decoded(text).withoutByteOrderMark
       if plain.utf8.first == UInt8(ascii: "["), let list = (try? JSONParser.parse(plain))?.arrayValue {
         return list.compactMap(\.stringValue)
       }

@@ -102,7 +102,7 @@ let network = Folder(
     Module("RequestRetries", imports: ["HTTPClientAPI"]),
     Module("SocketStream", imports: ["COpenSSL", "MemoryFiles"]),
     Module("Tracing", imports: ["HTTPClientAPI", "ServerLogging", "ServerMetrics"]),
-  ], tests: ["CertificateFixture", "FiberFixture", "HTTPServerFixture", "SocketFixture"])
+  ], tests: ["CertificateFixture", "FiberFixture", "HTTPServerFixture", "NameServerFixture", "SocketFixture"])
 
 /// Clients of other systems, and of Coffer itself.
 let clients = Folder(
@@ -156,7 +156,7 @@ let plugins = Folder(
     Module(
       "ACME",
       imports: ["Cryptography", "DNSClient", "HTTPClientAPI", "JOSE", "SocketStream", "X509"],
-      tests: ["ACMEFixture", "CertificateFixture", "EngineFixture"]),
+      tests: ["ACMEFixture", "CertificateFixture", "EngineFixture", "NameServerFixture"]),
     Module("AuditConnection", at: "AuditDevices/Connection", imports: ["AuditAPI", "SocketStream"]),
     .auditDevice("File", imports: ["Archive", "AuditChain", "CFileSpace", "CSystem"], tests: []),
     .auditDevice("HTTP", imports: ["Client", "HTTPClientAPI"], tests: ["HTTPClient"]),
@@ -211,7 +211,7 @@ let plugins = Folder(
       tests: ["EngineFixture"]),
     .engine(
       "PKI", imports: ["ACME", "DNSClient", "SocketStream", "VaultRecords", "X509"],
-      tests: ["ACMEFixture", "EngineFixture"]),
+      tests: ["ACMEFixture", "EngineFixture", "NameServerFixture"]),
     .engine("RabbitMQ", imports: ["LoginBrakes", "ManagedAccounts", "NameTemplates"], tests: ["EngineFixture"]),
     .engine("SSH", imports: ["SSHKeys", "VaultRecords"], tests: ["EngineFixture"]),
     .engine("TOTP", imports: ["OneTimePasswords", "QRCode"], tests: ["EngineFixture"]),
@@ -524,7 +524,7 @@ let executable = Target.executableTarget(
 
 /// What several test targets share, in Tests/Support.
 let fixtures: [Target] = [
-  fixture("ACMEFixture", imports: ["Cryptography", "DNSClient", "JOSE"]),
+  fixture("ACMEFixture", imports: ["Cryptography", "JOSE"]),
   fixture("ArchiveFixture", imports: ["Archive"]),
   fixture("CertificateFixture", imports: ["FolderFixture"]),
   fixture("CheckoutFixture"),
@@ -536,6 +536,7 @@ let fixtures: [Target] = [
   fixture("GnuPGFixture", imports: ["FolderFixture"]),
   fixture("GoFixture", imports: ["CheckoutFixture", "GoTemplate"], excluding: ["recorded"]),
   fixture("HTTPServerFixture", imports: ["FolderFixture", "HTTPServer", "TimeFixture"]),
+  fixture("NameServerFixture", imports: ["DNSClient"]),
   fixture("ProgramFixture"),
   fixture("SampleFixture"),
   fixture("SocketFixture"),

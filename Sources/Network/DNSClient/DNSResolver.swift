@@ -1,3 +1,4 @@
+internal import CAres
 package import Primitives
 
 /// Why a name has no answer.
@@ -30,27 +31,19 @@ package enum DNSFailure: Error, Sendable, Equatable, CustomStringConvertible {
 
 /// Asks recursive name servers for records, and follows aliases.
 ///
-/// c-ares parses the responses, but its resolver is not used. That one varies the time limit from attempt to attempt,
-/// takes options from the machine, and does not ask again for the target of an alias, which delegated challenges need.
+/// c-ares does not ask again for the target of an alias, which delegated challenges need.
 package struct DNSResolver: Sendable {
   private static let maxAliases = 8
 
-  private let servers: [SocketAddress]
-  private let transport: any DNSTransport
-  private let random: RandomSource
-  private let attemptLimit: TimeSpan
-  private let attempts: Int
+  let servers: [SocketAddress]
+  let attemptLimit: TimeSpan
+  let attempts: Int
 
   /// - Parameters:
   ///   - servers: asked in turn until one responds.
   ///   - attempts: how often each server is asked.
-  package init(
-    servers: [SocketAddress], transport: any DNSTransport = NetworkDNSTransport(), random: RandomSource = .system,
-    attemptLimit: TimeSpan = .seconds(3), attempts: Int = 2
-  ) {
+  package init(servers: [SocketAddress], attemptLimit: TimeSpan = .seconds(3), attempts: Int = 2) {
     self.servers = servers
-    self.transport = transport
-    self.random = random
     self.attemptLimit = attemptLimit
     self.attempts = attempts
   }
@@ -59,10 +52,8 @@ package struct DNSResolver: Sendable {
   package func addresses(of name: String) throws(DNSFailure) -> [[UInt8]] {
     var found: [[UInt8]] = []
     var failure = DNSFailure.noRecords
-    for type in [DNSRecordType.a, .aaaa] {
-      do throws(DNSFailure) {
-        for case .address(let address) in try values(of: name, type) { found.append(address) }
-      } catch {
+    for type in [ARES_REC_TYPE_A, ARES_REC_TYPE_AAAA] {
+      do { found += try data(of: name, type) } catch {
         if error != .noRecords { failure = error }
         if error == .noSuchName { break }
       }
@@ -72,62 +63,24 @@ package struct DNSResolver: Sendable {
   }
 
   /// The TXT records of the name, each as one string.
-  package func texts(of name: String) throws(DNSFailure) -> [[UInt8]] {
-    var found: [[UInt8]] = []
-    for case .text(let text) in try values(of: name, .txt) { found.append(text) }
-    return found
-  }
+  package func texts(of name: String) throws(DNSFailure) -> [[UInt8]] { try data(of: name, ARES_REC_TYPE_TXT) }
 
-  private func values(of text: String, _ type: DNSRecordType) throws(DNSFailure) -> [DNSRecord.Value] {
-    guard var name = DomainName(text) else { throw .invalidName }
+  private func data(of text: String, _ type: ares_dns_rec_type_t) throws(DNSFailure) -> [[UInt8]] {
+    guard var name = DomainName(text)?.description else { throw .invalidName }
     var aliases = 0
     while true {
       let asked = name
-      let records = try ask(DNSQuestion(asked, type))
+      let records = try DNSQuery(type).ask(asked, of: self)
       // A response usually contains the whole chain of aliases.
-      while case .alias(let target)? = records.first(where: { $0.name == name && $0.isAlias })?.value {
+      while let target = records.first(where: { $0.name == name && $0.alias != nil })?.alias {
         aliases += 1
         guard aliases <= Self.maxAliases else { throw .tooManyAliases }
         name = target
       }
-      let found = records.filter { $0.name == name && !$0.isAlias }
-      if !found.isEmpty { return found.map(\.value) }
+      let found = records.filter { $0.name == name }.compactMap(\.data)
+      if !found.isEmpty { return found }
       // The chain may have led to a name that was not asked for yet.
       guard name != asked else { throw .noRecords }
     }
   }
-
-  private func ask(_ question: DNSQuestion) throws(DNSFailure) -> [DNSRecord] {
-    var failure = DNSFailure.unreachable
-    for _ in 0..<attempts {
-      for server in servers {
-        do throws(DNSFailure) { return try ask(question, server) } catch {
-          if error == .noSuchName { throw error }
-          failure = error
-        }
-      }
-    }
-    throw failure
-  }
-
-  private func ask(_ question: DNSQuestion, _ server: SocketAddress) throws(DNSFailure) -> [DNSRecord] {
-    for overTCP in [false, true] {
-      let id = random.bytes(2).reduce(UInt16(0)) { $0 << 8 | UInt16($1) }
-      let message = try transport.exchange(
-        question.encoded(id: id), with: server, overTCP: overTCP, within: attemptLimit
-      ) { DNSResponse($0, to: question, id: id) != nil }
-      guard let response = DNSResponse(message, to: question, id: id) else { throw .malformedResponse }
-      if response.isTruncated { continue }
-      switch response.outcome {
-      case .success: return response.records
-      case .noSuchName: throw .noSuchName
-      case .failure(let code): throw .refused(code)
-      }
-    }
-    throw .malformedResponse
-  }
-}
-
-extension DNSRecord {
-  fileprivate var isAlias: Bool { if case .alias = value { true } else { false } }
 }

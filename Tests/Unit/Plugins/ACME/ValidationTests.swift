@@ -4,22 +4,26 @@ import Cryptography
 import DNSClient
 import EngineFixture
 import HTTPClientAPI
+import NameServerFixture
 import Primitives
 import Testing
+import TimeFixture
 
 @testable import ACME
 
 @Suite struct ValidationTests {
   private let name: ACMEIdentifier
-  private let server = SocketAddress(address: [192, 0, 2, 53], port: 53)!
+  private let servers = Locked<[NameServer]>([])
 
   init() throws { name = try ACMEIdentifier(dns: "shop.example.com") }
 
   private func validator(
-    _ dns: ScriptedDNS, own: [String] = [], http: any HTTPClient = UnavailableHTTPClient()
+    _ dns: NameServer.Zone, own: [String] = [], http: any HTTPClient = UnavailableHTTPClient()
   ) -> ChallengeValidator {
-    ChallengeValidator(
-      resolver: DNSResolver(servers: [server], transport: dns, random: .seeded(1)), http: http,
+    let server = NameServer { dns.respond(to: $0) }
+    servers.withLock { $0.append(server) }
+    return ChallengeValidator(
+      resolver: DNSResolver(servers: [server.address], attemptLimit: .hangLimit), http: http,
       forbidden: ForbiddenTargets(access: .unrestricted, own: own))
   }
 
@@ -32,10 +36,10 @@ import Testing
     let digest = HashFunction.sha256.digest(of: Array("\(challenge.token).thumb".utf8))
     let text = Base64.encode(digest, alphabet: .url, padded: false)
     let record = "_acme-challenge.shop.example.com"
-    try validator(ScriptedDNS(texts: [record: ["other", text]])).check(challenge, for: name, thumbprint: "thumb")
+    try validator(NameServer.Zone(texts: [record: ["other", text]])).check(challenge, for: name, thumbprint: "thumb")
     for texts: StringMap<[String]> in [[record: ["other"]], [:]] {
       #expect(throws: ACMEProblem.self) {
-        try validator(ScriptedDNS(texts: texts)).check(challenge, for: name, thumbprint: "thumb")
+        try validator(NameServer.Zone(texts: texts)).check(challenge, for: name, thumbprint: "thumb")
       }
     }
   }
@@ -49,7 +53,7 @@ import Testing
       }
       return OutboundResponse(status: 200, body: Array("\(challenge.token).thumb\n".utf8))
     }
-    let dns = ScriptedDNS(addresses: [
+    let dns = NameServer.Zone(addresses: [
       "shop.example.com": [[10, 1, 2, 3]], "www.example.com": [Array(repeating: 0x20, count: 16)],
     ])
     try validator(dns, http: client).check(challenge, for: name, thumbprint: "thumb")
@@ -68,7 +72,7 @@ import Testing
     let challenge = try challenge(.http)
     for address: [UInt8] in [[127, 0, 0, 1], [169, 254, 169, 254], [10, 0, 0, 9]] {
       let client = ScriptedHTTPClient { _ in OutboundResponse(status: 200) }
-      let dns = ScriptedDNS(addresses: ["shop.example.com": [address]])
+      let dns = NameServer.Zone(addresses: ["shop.example.com": [address]])
       #expect(throws: ACMEProblem.self) {
         try validator(dns, own: ["10.0.0.9"], http: client).check(challenge, for: name, thumbprint: "t")
       }
@@ -80,7 +84,7 @@ import Testing
     ]
     for target in targets {
       let client = ScriptedHTTPClient { _ in OutboundResponse(status: 301, headers: [("location", target)]) }
-      let dns = ScriptedDNS(addresses: ["shop.example.com": [[10, 1, 2, 3]], "inner.example.com": [[169, 254, 1, 1]]])
+      let dns = NameServer.Zone(addresses: ["shop.example.com": [[10, 1, 2, 3]], "inner.example.com": [[169, 254, 1, 1]]])
       #expect(throws: ACMEProblem.self) {
         try validator(dns, http: client).check(challenge, for: name, thumbprint: "t")
       }

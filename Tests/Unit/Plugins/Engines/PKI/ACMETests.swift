@@ -5,6 +5,7 @@ import DNSClient
 import EngineAPI
 import EngineFixture
 import JSONText
+import NameServerFixture
 import Primitives
 import SecretMemory
 import Testing
@@ -15,22 +16,11 @@ import X509
 
 private struct NoOrigin: CallOrigin {}
 
-/// Name servers whose records tests change. Nothing uses a network.
-private final class ChangingDNS: DNSTransport {
-  let records = Locked(ScriptedDNS())
-
-  func exchange(
-    _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(DNSFailure) -> [UInt8] {
-    try records.withLock { $0 }.exchange(query, with: server, overTCP: overTCP, within: limit, accepts: accepts)
-  }
-}
-
 /// A mount with ACME, and a client of it.
 private final class ACMEMount {
   static let base = "https://ca.example.com/v1/pki/"
 
-  let dns = ChangingDNS()
+  let zone = Locked(NameServer.Zone())
   let pki: MountedPKI
   var client: TestClient
   var account = ""
@@ -38,8 +28,8 @@ private final class ACMEMount {
 
   init(_ settings: JSONObject = ["eab_policy": "not-required", "default_directory_policy": "sign-verbatim"]) throws {
     client = try TestClient()
-    let network = ValidationNetwork(
-      dns: dns, nameServers: { [SocketAddress(address: [192, 0, 2, 53], port: 53)!] }, ownAddresses: { [] })
+    let server = NameServer { [zone] query in zone.withLock { $0 }.respond(to: query) }
+    let network = ValidationNetwork(nameServers: { [server.address] }, ownAddresses: { [] })
     let mountSettings = MountSettings(
       defaultTTL: .hours(768), maxTTL: .hours(8760), options: [:],
       allowedResponseHeaders: ["location", "replay-nonce", "link"])
@@ -101,7 +91,7 @@ private final class ACMEMount {
     let token = challenge?["token"]?.stringValue ?? ""
     let thumbprint = try AccountKey(jwk: client.jwk).thumbprint
     let digest = HashFunction.sha256.digest(of: Array("\(token).\(thumbprint)".utf8))
-    dns.records.withLock {
+    zone.withLock {
       $0.texts["_acme-challenge.\(name)"] = [Base64.encode(digest, alphabet: .url, padded: false)]
     }
     #expect(try post(path(challenge?["url"]), "{}").1["status"] == "processing")

@@ -106,7 +106,7 @@ extension PKIMount {
     let settings = try acmeSettings()
     let servers = try settings.ownNameServer(context.access).map { [$0] } ?? network.nameServers()
     return ChallengeValidator(
-      resolver: DNSResolver(servers: servers, transport: network.dns, random: context.random), http: context.http,
+      resolver: DNSResolver(servers: servers), http: context.http,
       forbidden: ForbiddenTargets(
         access: context.access, own: network.ownAddresses(),
         permitted: settings.permittedRanges.compactMap { AddressBlock($0) },

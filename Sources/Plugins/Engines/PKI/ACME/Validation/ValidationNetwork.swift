@@ -5,14 +5,13 @@ internal import SocketStream
 
 /// What validations need to know about the machine. Tests pass their own.
 struct ValidationNetwork: Sendable {
-  let dns: any DNSTransport
   /// The name servers if the settings name none.
   let nameServers: @Sendable () -> [SocketAddress]
   /// Addresses of this server and of the Kubernetes API server. No client may make the server connect to them.
   let ownAddresses: @Sendable () -> [String]
 
   static let system = ValidationNetwork(
-    dns: NetworkDNSTransport(), nameServers: { SystemNameServers.read(file("/etc/resolv.conf")) },
+    nameServers: { SystemNameServers.read(file("/etc/resolv.conf")) },
     ownAddresses: {
       // Kubernetes sets this variable in each container.
       LocalAddresses.all() + [ProcessEnvironment.variable("KUBERNETES_SERVICE_HOST") ?? ""]

@@ -121,7 +121,7 @@ let clients = Folder(
     Module("Redis", imports: ["SocketStream"]),
   ], tests: ["EngineFixture", "SocketFixture"])
 
-/// The contracts of plugins and stores, and what several plugins share.
+/// The contracts of built-in parts, plugins and stores, and what several of them share.
 let sdk = Folder(
   "SDK",
   [
@@ -150,8 +150,8 @@ let sdk = Folder(
   ], tests: ["EngineFixture", "ExampleEngine"])
 
 /// Secrets engines, auth methods, seals, audit devices and places for snapshots.
-let plugins = Folder(
-  "Plugins",
+let builtIn = Folder(
+  "BuiltIn",
   [
     Module(
       "ACME",
@@ -553,7 +553,7 @@ let benchmark = Target.executableTarget(
   name: "coffer-bench", dependencies: dependencies(["CSystem"]), path: "Benchmarks/Load",
   swiftSettings: swiftSettings())
 
-let folders = [base, crypto, formats, network, clients, sdk, plugins, core, server, workloads, cli, program]
+let folders = [base, crypto, formats, network, clients, sdk, builtIn, core, server, workloads, cli, program]
 
 let package = Package(
   name: "coffer",
@@ -618,7 +618,7 @@ if let wanted = Context.environment["COFFER_TEST_TARGET"]?.split(separator: ",")
 struct Folder {
   let targets: [Target]
 
-  /// - Parameter tests: gives the whole folder one test target, with these further dependencies. Folders with plugins,
+  /// - Parameter tests: gives the whole folder one test target, with these further dependencies. Folders with built-in parts,
   ///   or with tests that use them, have a test target for each module. A change in one plugin then compiles less.
   init(_ name: String, _ modules: [Module], tests: [String]? = nil) {
     let implied = name == "Base" ? [] : essentials()

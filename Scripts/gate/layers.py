@@ -8,7 +8,7 @@ from gate.package import Target
 
 LAYERS: list[str] = [
     *("CLibraries", "Base", "Crypto", "Formats", "Network", "Clients", "SDK"),
-    *("Plugins", "Core", "Server", "Workloads", "CLI", "Program", "coffer"),
+    *("BuiltIn", "Core", "Server", "Workloads", "CLI", "Program", "coffer"),
 ]
 IMPORT: re.Pattern[str] = re.compile(r"^(?:@\w+ |\w+ )*?import (?:\w+ )?(\w+)(?:\.\w+)*$", re.MULTILINE)
 

@@ -8,9 +8,9 @@ from gate import ROOT
 FOLDERS: list[str] = [
     "Core/IdentityEngine",
     "Core/LoginMFA",
-    "Plugins/ACME",
-    "Plugins/AuthMethods",
-    "Plugins/Engines",
+    "BuiltIn/ACME",
+    "BuiltIn/AuthMethods",
+    "BuiltIn/Engines",
     "SDK/DirectoryAccess",
     "SDK/EngineAPI",
     "SDK/IdentityTokens",
@@ -33,13 +33,13 @@ WAYS_OUT: dict[str, str] = {
 
 # Each has been reviewed: it applies the mount's access itself, or gives a tenant nothing.
 EXCEPTIONS: dict[str, set[str]] = {
-    "Plugins/ACME/Validation/TLSChallenge.swift": {"unchecked sockets"},
-    "Plugins/AuthMethods/AWS/Configuration/PublishedCertificates.swift": {"C functions"},
-    "Plugins/AuthMethods/Kubernetes/Cluster/OwnPod.swift": {"the environment", "the pod"},
-    "Plugins/AuthMethods/Kubernetes/Kubernetes.swift": {"the pod"},
-    "Plugins/Engines/Kubernetes/Configuration/PodEnvironment.swift": {"the environment", "the pod"},
-    "Plugins/Engines/PKI/ACME/Validation/Validation.swift": {"unchecked sockets"},
-    "Plugins/Engines/PKI/ACME/Validation/ValidationNetwork.swift": {"files", "the environment"},
+    "BuiltIn/ACME/Validation/TLSChallenge.swift": {"unchecked sockets"},
+    "BuiltIn/AuthMethods/AWS/Configuration/PublishedCertificates.swift": {"C functions"},
+    "BuiltIn/AuthMethods/Kubernetes/Cluster/OwnPod.swift": {"the environment", "the pod"},
+    "BuiltIn/AuthMethods/Kubernetes/Kubernetes.swift": {"the pod"},
+    "BuiltIn/Engines/Kubernetes/Configuration/PodEnvironment.swift": {"the environment", "the pod"},
+    "BuiltIn/Engines/PKI/ACME/Validation/Validation.swift": {"unchecked sockets"},
+    "BuiltIn/Engines/PKI/ACME/Validation/ValidationNetwork.swift": {"files", "the environment"},
     "SDK/EngineAPI/Mount/MountContext.swift": {"an access of its own"},
     "SDK/EngineAPI/Probes/ProbeRequests.swift": {"C functions"},
 }

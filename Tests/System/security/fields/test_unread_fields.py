@@ -35,7 +35,7 @@ def unread(sources):
         for owner, name in DECLARATION.findall(text):
             # Only an engine reads its own records, but a value inside one can have a type of the SDK.
             homes = (
-                [Path(*path.parts[:3]), *([Path("SDK")] if owner else [])] if path.parts[0] == "Plugins" else [Path()]
+                [Path(*path.parts[:3]), *([Path("SDK")] if owner else [])] if path.parts[0] == "BuiltIn" else [Path()]
             )
             readers = (
                 other for place, other in code.items() if name in other and any(map(place.is_relative_to, homes))
@@ -47,7 +47,7 @@ def unread(sources):
 
 def test_each_declared_field_is_read_or_restricts_nothing():
     folder = ROOT / "Sources"
-    paths = [path for part in ("SDK", "Plugins", "Core") for path in (folder / part).rglob("*.swift")]
+    paths = [path for part in ("SDK", "BuiltIn", "Core") for path in (folder / part).rglob("*.swift")]
     listed = tomllib.loads((HERE / "unread-fields.toml").read_text())
     assert all(reason for fields in listed.values() for reason in fields.values())
     harmless = {f"{file} {name}" for file, fields in listed.items() for name in fields}
@@ -71,7 +71,7 @@ struct Role: Record {
   mutating func clear() { blocks = [] }
 }
 """
-    home = Path("Plugins/Engines/Example")
+    home = Path("BuiltIn/Engines/Example")
     sources = {home / "Role.swift": role, home / "Login.swift": "if role.limit > 0 { return }"}
-    assert unread(sources) == {"Plugins/Engines/Example/Role.swift blocks"}
+    assert unread(sources) == {"BuiltIn/Engines/Example/Role.swift blocks"}
     assert unread(sources | {home / "Check.swift": "role.blocks.contains(address)"}) == set()

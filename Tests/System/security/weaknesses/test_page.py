@@ -27,7 +27,7 @@ def names_in(suite):
     module, names = suite.removesuffix("Tests"), set()
     folder = f"*/{module}"
     if plugin := re.fullmatch(r"(\w+)(Engine|Method|AuditDevice|Seal)", module):
-        folder = f"Plugins/*{plugin[2]}s/{plugin[1]}"
+        folder = f"BuiltIn/*{plugin[2]}s/{plugin[1]}"
     for file in ROOT.glob(f"Tests/Unit/{folder}/**/*.swift"):
         names |= {file.stem, *re.findall(r"\b(?:func|struct|class) (\w+)", file.read_text())}
     return names

@@ -295,7 +295,7 @@ def test_each_type_that_opens_connections_has_a_probe_and_a_row():
         r"context\.http\b|import (HTTPClient\w*|DirectoryAccess|KubernetesClient|\w*Socket\w*|Net\w*)\b"
     )
     sources = {
-        each: "".join(file.read_text() for file in (SOURCES / "Plugins" / each).rglob("*.swift")) for each in folders
+        each: "".join(file.read_text() for file in (SOURCES / "BuiltIn" / each).rglob("*.swift")) for each in folders
     }
     # PKI connects only to ACME clients, to validate their challenges.
     connecting = {folder for folder, text in sources.items() if connects.search(text)} - {"Engines/PKI"}

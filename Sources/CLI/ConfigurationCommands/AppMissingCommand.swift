@@ -27,10 +27,10 @@ struct AppMissingCommand: Command {
     let missing: [MissingValue]
     do throws(CommandFailure) {
       let client = try call.client()
-      var stored: StringMap<StoredSecret> = [:]
+      var stored: StringMap<StoredSecretKeys> = [:]
       try call.attempt("Error reading the names of stored values") { () throws(APIError) in
         for part in declared.tree {
-          stored.merge(try SecretStore(client.entering(part.namespace)).read(part.secrets)) { $1 }
+          stored.merge(try ApplicationSecretStore(client.entering(part.namespace)).read(part.secrets)) { $1 }
         }
       }
       let labels = declared.applicationLabels

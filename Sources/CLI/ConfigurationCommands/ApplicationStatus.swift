@@ -14,7 +14,7 @@ struct ApplicationStatusReader {
   private let client: APIClient
   private let isDetailed: Bool
   /// By namespace. These and `cluster` are the same for all roles.
-  private var missingValues: StringMap<MissingValues?> = [:]
+  private var missingValues: StringMap<UnenteredValues?> = [:]
   private var listedRoles: StringMap<[JSONValue]> = [:]
   private var cluster: JSONObject??
 
@@ -60,9 +60,9 @@ struct ApplicationStatusReader {
     return listedRoles[namespace]?.first { $0["path"] == .string(path) }?.objectValue
   }
 
-  private mutating func missingValues(in namespace: String, _ client: APIClient) throws(APIError) -> MissingValues? {
+  private mutating func missingValues(in namespace: String, _ client: APIClient) throws(APIError) -> UnenteredValues? {
     if let known = missingValues[namespace] { return known }
-    let values = try ifAllowed(MissingValues.path) { () throws(APIError) in try MissingValues(client) }
+    let values = try ifAllowed(UnenteredValues.path) { () throws(APIError) in try UnenteredValues(client) }
     if values?.isComplete == false { gaps.append("Not all declared values were checked.") }
     missingValues[namespace] = .some(values)
     return values
@@ -99,7 +99,7 @@ struct ApplicationStatus {
   /// Nil if the server does not have it.
   let role: JSONObject?
   var access: JSONObject?
-  var missingValues: [MissingValues.Value]?
+  var missingValues: [UnenteredValues.Value]?
   var resources: [JSONValue]?
 
   var needsAttention: Bool { role == nil || missingValues?.isEmpty == false || !failing.isEmpty }

@@ -88,7 +88,7 @@ struct ConfigExportCommand: Command {
     }
     let files: [SourceFile]
     var missing = skipped.list.map { ["the contents of these namespaces: \($0)"] } ?? []
-    let home = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
+    let home = client.addressesTenant() ? NamespaceSpelling.prefix(client.configuration.namespace) : ""
     if call[format] == "tofu" {
       let module = OpenTofuFiles.files(objects, home: home)
       if !home.isEmpty { call.warn("The module is for \(home): set the namespace of its provider to that") }

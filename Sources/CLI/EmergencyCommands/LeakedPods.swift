@@ -23,8 +23,8 @@ struct LeakedPods {
     }
     let synced = Deadline(after: Self.syncTime)
     while true {
-      let status: ClusterStatus
-      do throws(KubernetesError) { status = try ClusterStatus(cluster, namespace: nil, pause: nil) } catch {
+      let status: ClusterWorkloads
+      do throws(KubernetesError) { status = try ClusterWorkloads(cluster, namespace: nil, pause: nil) } catch {
         return call.warn(PlainText.oneLine("Unknown: which pods have the leaked value: \(error)"))
       }
       let resources = places.flatMap { place in

@@ -31,7 +31,7 @@ package final class MySQLConnection: @unchecked Sendable {
       var fingerprints: MemoryFile?
       if let verified {
         try search.verifyMore { () throws(MySQLError) in
-          try CertificateCheck.fingerprint(of: server, verified, until: end)
+          try ServerCertificateCheck.fingerprint(of: server, verified, until: end)
         }
         fingerprints = try Self.file(SecretBytes(copying: search.fingerprints.map { $0 + "\n" }.joined().utf8))
       }

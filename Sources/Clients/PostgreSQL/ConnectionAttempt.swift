@@ -26,7 +26,7 @@ enum ConnectionAttempt {
           PQsetErrorVerbosity(handle, PQERRORS_DEFAULT)
           return handle
         }
-        let servers = ServerAddress.list(in: settings)
+        let servers = PostgreSQLAddress.list(in: settings)
         let remaining = servers.filter { $0 != unresponsive }
         // If the server is not in the list, removing it changes nothing, and the loop would never end.
         if remaining.isEmpty || remaining.count == servers.count { throw .timeout }
@@ -40,10 +40,10 @@ enum ConnectionAttempt {
   }
 
   /// - Returns: the server that did not respond in time. Nil if the connection is open.
-  private static func finish(_ handle: OpaquePointer, _ timeout: TimeSpan) throws(PostgreSQLError) -> ServerAddress? {
+  private static func finish(_ handle: OpaquePointer, _ timeout: TimeSpan) throws(PostgreSQLError) -> PostgreSQLAddress? {
     guard PQstatus(handle) != CONNECTION_BAD else { throw PostgreSQLError(.connection, of: handle) }
     var pollingStatus = PGRES_POLLING_WRITING
-    var server = ServerAddress(of: handle)
+    var server = PostgreSQLAddress(of: handle)
     var deadline = Deadline(after: timeout)
     var hasSentPassword = false
     while true {
@@ -61,7 +61,7 @@ enum ConnectionAttempt {
         verbose: PQerrorMessage(handle).map { String(cString: $0) } ?? "", hasSentPassword: hasSentPassword)
       // With `sslmode=prefer`, libpq would send a refused password again without TLS.
       if pollingStatus == PGRES_POLLING_FAILED || failure.refusesPassword { throw failure.error }
-      let next = ServerAddress(of: handle)
+      let next = PostgreSQLAddress(of: handle)
       if next != server {
         server = next
         deadline = Deadline(after: timeout)

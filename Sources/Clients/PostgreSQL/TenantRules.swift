@@ -34,8 +34,8 @@ enum TenantRules {
   }
 
   /// The permitted servers. Each has its IP address, so libpq looks nothing up.
-  static func servers(in settings: ConnectionSettings) throws(PostgreSQLError) -> [ServerAddress] {
-    let all = ServerAddress.list(in: settings)
+  static func servers(in settings: ConnectionSettings) throws(PostgreSQLError) -> [PostgreSQLAddress] {
+    let all = PostgreSQLAddress.list(in: settings)
     let host = settings["host"] ?? ""
     if all.isEmpty && !host.isEmpty {
       throw PostgreSQLError(.connection, "could not translate host name \"\(host)\" to address")

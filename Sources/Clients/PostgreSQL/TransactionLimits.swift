@@ -11,7 +11,7 @@ struct TransactionLimits {
   private var own: StringMap<Int64> = [statement: 0, lock: 0, idleness: 0]
 
   /// Asks the server in advance. A query at the start of a transaction would forbid `SET TRANSACTION` after it.
-  init(of connection: Connection, timeout: TimeSpan) throws(PostgreSQLError) {
+  init(of connection: PostgreSQLConnection, timeout: TimeSpan) throws(PostgreSQLError) {
     let names = own.keys.sorted().map { "'\($0)'" }.joined(separator: ", ")
     do throws(PostgreSQLError) {
       let rows = try connection.execute(

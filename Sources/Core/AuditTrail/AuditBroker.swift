@@ -366,7 +366,7 @@ package final class AuditBroker: Sendable {
         ?? Self.part(device, receipt.request, receipt.caller, SharedData.of(receipt.request, state.headers))
       let first = receipt.pending.map { part.requestEntry(at: $0.time, error: $0.error) }
       if let caller { part = part.by(caller) }
-      let last = AuditEntry(
+      let last = DeviceEntry(
         kind: "response", time: time, error: error, part: part, response: response, isList: isList)
       let entries = first.map { [$0, last] } ?? [last]
       return AuditDelivery.Line(

@@ -44,7 +44,7 @@ package final class AuditDeviceHandle: Sendable {
   /// Formats entries as lines for this device.
   /// - Parameter cachedHashes: values that were hashed before.
   func lines(
-    for entries: [AuditEntry], cachedHashes: [HashedText] = [], about request: AuditRequest
+    for entries: [DeviceEntry], cachedHashes: [HashedText] = [], about request: AuditRequest
   ) -> [UInt8] {
     guard options.exclusions.isEmpty, case .json = options.format else {
       return entries.reduce(into: []) { lines, entry in

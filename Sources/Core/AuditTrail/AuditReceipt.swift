@@ -33,8 +33,8 @@ package final class AuditReceipt {
     }
 
     /// - Parameter error: why the server refuses the request. Empty if it does not.
-    func requestEntry(at time: Timestamp, error: String) -> AuditEntry {
-      AuditEntry(kind: "request", time: time, error: error, part: self)
+    func requestEntry(at time: Timestamp, error: String) -> DeviceEntry {
+      DeviceEntry(kind: "request", time: time, error: error, part: self)
     }
   }
 

@@ -32,13 +32,13 @@ struct EntryWriter: ~Copyable {
   var bytes: [UInt8] { json.bytes }
 
   /// Writes the prefix, the entry and a line feed.
-  mutating func line(_ prefix: String, _ entry: AuditEntry) {
+  mutating func line(_ prefix: String, _ entry: DeviceEntry) {
     json.prefix(prefix)
     self.entry(entry)
     json.endLine()
   }
 
-  mutating func entry(_ entry: AuditEntry) {
+  mutating func entry(_ entry: DeviceEntry) {
     isLimited = entry.part.isUnauthenticated
     json.beginObject()
     if !entry.part.auth.isEmpty {

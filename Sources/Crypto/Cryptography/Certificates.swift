@@ -52,7 +52,7 @@ package enum CertificateRequest {
 /// A certificate (RFC 5280).
 ///
 /// Unchecked because it never changes.
-final class Certificate: @unchecked Sendable {
+final class OpenSSLCertificate: @unchecked Sendable {
   let pointer: OpaquePointer
 
   /// Nil if the bytes do not start with a certificate.
@@ -89,7 +89,7 @@ package struct CertificateInfo: Sendable {
   /// - Throws: `.malformedKey` if the bytes are not a certificate.
   package init(der: [UInt8]) throws(CryptographyError) {
     defer { ERR_clear_error() }
-    guard let certificate = Certificate(der: der), let key = X509_get_pubkey(certificate.pointer) else {
+    guard let certificate = OpenSSLCertificate(der: der), let key = X509_get_pubkey(certificate.pointer) else {
       throw .malformedKey
     }
     let flags = X509_get_extension_flags(certificate.pointer)

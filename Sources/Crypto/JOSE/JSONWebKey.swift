@@ -5,7 +5,7 @@ internal import Primitives
 /// The public part of a signing key as a JSON Web Key (RFC 7517; RFC 7518, section 6; RFC 8037, section 2).
 package enum JSONWebKey {
   package static func publicKey(
-    _ key: AsymmetricKey, id: String, algorithm: SignatureAlgorithm
+    _ key: AsymmetricKey, id: String, algorithm: JWSAlgorithm
   ) throws(CryptographyError) -> JSONObject {
     var object: JSONObject = ["alg": .string(algorithm.rawValue), "kid": .string(id), "use": "sig"]
     switch key.kind {

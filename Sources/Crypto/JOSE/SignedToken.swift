@@ -13,7 +13,7 @@ package struct SignedToken: Sendable {
 
   /// - Parameter header: the members besides `alg`.
   package static func sign(
-    _ claims: JSONObject, header: JSONObject, algorithm: SignatureAlgorithm, key: AsymmetricKey
+    _ claims: JSONObject, header: JSONObject, algorithm: JWSAlgorithm, key: AsymmetricKey
   ) throws(CryptographyError) -> String {
     var header = header
     header["alg"] = .string(algorithm.rawValue)
@@ -42,7 +42,7 @@ package struct SignedToken: Sendable {
   }
 
   /// - Parameter algorithm: the key's algorithm. The token must name the same one (RFC 8725, section 3.1).
-  package func isSigned(by key: AsymmetricKey, algorithm: SignatureAlgorithm) -> Bool {
+  package func isSigned(by key: AsymmetricKey, algorithm: JWSAlgorithm) -> Bool {
     // No critical extension is supported (RFC 7515, section 4.1.11).
     header["alg"]?.stringValue == algorithm.rawValue && header["crit"] == nil
       && algorithm.verify(signature, of: message, with: key)
@@ -50,8 +50,8 @@ package struct SignedToken: Sendable {
 
   /// Tries the keys with the token's key ID and those without an ID, or all keys if the token has no key ID.
   /// - Parameter algorithms: the algorithms that the verifier allows.
-  package func isSigned(byOneOf keys: [VerificationKey], algorithms: [SignatureAlgorithm]) -> Bool {
-    guard let algorithm = header["alg"]?.stringValue.flatMap(SignatureAlgorithm.init), algorithms.contains(algorithm)
+  package func isSigned(byOneOf keys: [VerificationKey], algorithms: [JWSAlgorithm]) -> Bool {
+    guard let algorithm = header["alg"]?.stringValue.flatMap(JWSAlgorithm.init), algorithms.contains(algorithm)
     else { return false }
     let id = header["kid"]?.stringValue
     return keys.contains { key in

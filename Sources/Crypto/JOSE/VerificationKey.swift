@@ -7,16 +7,16 @@ package struct VerificationKey: Sendable {
   /// Its `kid` in a JSON Web Key Set.
   package let id: String?
   /// The only algorithm that it may be used with; nil for all that fit the key.
-  package let algorithm: SignatureAlgorithm?
+  package let algorithm: JWSAlgorithm?
   package let key: AsymmetricKey
 
-  package init(_ key: AsymmetricKey, id: String? = nil, algorithm: SignatureAlgorithm? = nil) {
+  package init(_ key: AsymmetricKey, id: String? = nil, algorithm: JWSAlgorithm? = nil) {
     self.key = key
     self.id = id
     self.algorithm = algorithm
   }
 
-  package func canVerify(_ algorithm: SignatureAlgorithm) -> Bool {
+  package func canVerify(_ algorithm: JWSAlgorithm) -> Bool {
     // RFC 7518, section 3.3.
     if case .rsa(let bits) = key.kind, bits < 2048 { return false }
     return algorithm.isFor(key.kind) && (self.algorithm == nil || self.algorithm == algorithm)
@@ -31,9 +31,9 @@ extension VerificationKey {
     if let uses = jwk["key_ops"]?.arrayValue, !uses.isEmpty, !uses.contains("verify"), !uses.contains("sign") {
       return nil
     }
-    var algorithm: SignatureAlgorithm?
+    var algorithm: JWSAlgorithm?
     if let name = jwk["alg"]?.stringValue {
-      guard let named = SignatureAlgorithm(rawValue: name) else { return nil }
+      guard let named = JWSAlgorithm(rawValue: name) else { return nil }
       algorithm = named
     }
     guard let key = try? Self.key(jwk) else { return nil }

@@ -7,7 +7,7 @@ struct NodeComposer {
   private static let maxDepth = 100
   private static let standardTags = "tag:yaml.org,2002:"
 
-  private let events: EventStream
+  private let events: ParserEvents
   /// Refuses what kubectl would drop from a value.
   private let isLiteral: Bool
   private var anchors: StringMap<YAMLNode> = [:]
@@ -15,7 +15,7 @@ struct NodeComposer {
   private var allowance: (nodes: Int, bytes: Int)
 
   init(_ bytes: [UInt8], isLiteral: Bool) throws(YAMLError) {
-    events = try EventStream(bytes)
+    events = try ParserEvents(bytes)
     self.isLiteral = isLiteral
     allowance = (min(1000 + 20 * bytes.count, 1_000_000), min(65536 + 100 * bytes.count, 64 << 20))
   }
@@ -31,7 +31,7 @@ struct NodeComposer {
     }
   }
 
-  private mutating func node(_ event: EventStream.Event, depth: Int) throws(YAMLError) -> YAMLNode {
+  private mutating func node(_ event: ParserEvents.Event, depth: Int) throws(YAMLError) -> YAMLNode {
     guard depth < Self.maxDepth else { throw event.error("nested too deeply") }
     // A value cannot contain itself.
     if let anchor = event.anchor { anchors[anchor] = nil }
@@ -55,7 +55,7 @@ struct NodeComposer {
     return result
   }
 
-  private mutating func copy(of anchor: String, _ event: EventStream.Event, depth: Int) throws(YAMLError) -> YAMLNode {
+  private mutating func copy(of anchor: String, _ event: ParserEvents.Event, depth: Int) throws(YAMLError) -> YAMLNode {
     guard let node = anchors[anchor] else {
       throw event.error("an alias has no complete anchor before it; quote a text that begins with *")
     }
@@ -87,7 +87,7 @@ struct NodeComposer {
     return members
   }
 
-  private func scalar(_ text: String, isPlain: Bool, _ event: EventStream.Event) throws(YAMLError) -> YAMLNode {
+  private func scalar(_ text: String, isPlain: Bool, _ event: ParserEvents.Event) throws(YAMLError) -> YAMLNode {
     guard let tag = event.tag else {
       if isLiteral, isPlain, text.isEmpty, event.anchor != nil {
         throw event.error("an anchor has no value; quote a text that begins with &")
@@ -117,7 +117,7 @@ struct NodeComposer {
   }
 
   /// kubectl ignores tags that it does not know. For the file's own program, `!secret db` may mean something else.
-  private func checkTag(_ event: EventStream.Event, expected: String) throws(YAMLError) {
+  private func checkTag(_ event: ParserEvents.Event, expected: String) throws(YAMLError) {
     guard isLiteral, let tag = event.tag, tag != Self.standardTags + expected else { return }
     throw event.error("the meaning of a tag is unknown; quote a text that begins with !")
   }

@@ -3,7 +3,7 @@ package import Primitives
 /// One connection to a gRPC server on a Unix socket, for many threads at once. It never reconnects, and never repeats
 /// a call. It closes with the last reference.
 package final class GRPCClient: Sendable {
-  let connection: Connection
+  let connection: GRPCSessionConnection
 
   /// Returns once both sides have accepted the other's certificate.
   /// - Parameter peerProcess: the process that must be listening. Nothing is sent to another one.
@@ -16,7 +16,7 @@ package final class GRPCClient: Sendable {
 
   init(_ socket: Descriptor, credentials: GRPCCredentials, limits: GRPCLimits, until end: Deadline) throws(GRPCError) {
     let budget = ByteBudget(limits.maxBufferedBytes)
-    connection = try Connection(socket, credentials: credentials, limits: limits, budget: budget)
+    connection = try GRPCSessionConnection(socket, credentials: credentials, limits: limits, budget: budget)
     try connection.handshake(until: end)
     try GRPCThread.start("grpc-client") { [connection] in connection.run() }
   }
@@ -36,7 +36,7 @@ package final class GRPCClient: Sendable {
   ) throws(GRPCError) -> [UInt8] {
     guard !end.hasPassed else { throw .timeout }
     let headers = Self.headers(for: method) + [("grpc-timeout", Self.timeoutText(end.remaining))] + headers
-    let outcome = Call.Outcome(nil)
+    let outcome = GRPCCallState.Outcome(nil)
     let id = try connection.submit { session throws(GRPCError) in
       try session.start(.unary(outcome), headers: headers, request: request)
     }
@@ -67,7 +67,7 @@ package final class GRPCClient: Sendable {
   /// Fails all running calls at once.
   package func close() { connection.close() }
 
-  private static func headers(for method: String) -> [HTTP2Session.Header] {
+  private static func headers(for method: String) -> [GRPCSession.Header] {
     [
       (":method", "POST"), (":scheme", "https"), (":path", method), (":authority", "localhost"),
       ("content-type", "application/grpc"), ("te", "trailers"),

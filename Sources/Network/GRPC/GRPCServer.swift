@@ -36,7 +36,7 @@ private final class Acceptor: Sendable {
   private struct State {
     /// Nil once the server is closed.
     var listener: (socket: Descriptor, wakeup: Wakeup)?
-    var connections: [Connection] = []
+    var connections: [GRPCSessionConnection] = []
     var isServing: Bool = false
   }
 
@@ -64,7 +64,7 @@ private final class Acceptor: Sendable {
       while let (listener, wakeup) = state.withLock({ $0.listener }) {
         guard wakeup.wait(for: POLLIN, on: listener, until: .never) != 0 else { continue }
         do throws(GRPCError) {
-          let connection = try Connection(
+          let connection = try GRPCSessionConnection(
             try UnixSocket.accept(from: listener), credentials: credentials, limits: limits, budget: budget
           ) { [pool] request, connection in Self.dispatch(request, of: connection, to: handler, in: pool) }
           try admit(connection)
@@ -85,7 +85,7 @@ private final class Acceptor: Sendable {
     return listener != nil
   }
 
-  private func admit(_ connection: Connection) throws(GRPCError) {
+  private func admit(_ connection: GRPCSessionConnection) throws(GRPCError) {
     try state.withLock { state throws(GRPCError) in
       guard state.listener != nil, state.connections.count < limits.maxConnections else {
         throw .connection("too many connections")
@@ -103,10 +103,10 @@ private final class Acceptor: Sendable {
     }
   }
 
-  private func remove(_ connection: Connection) { state.withLock { $0.connections.removeAll { $0 === connection } } }
+  private func remove(_ connection: GRPCSessionConnection) { state.withLock { $0.connections.removeAll { $0 === connection } } }
 
   private static func dispatch(
-    _ request: ServedRequest, of connection: Connection, to handler: @escaping GRPCServer.Handler, in pool: ThreadPool
+    _ request: ServedRequest, of connection: GRPCSessionConnection, to handler: @escaping GRPCServer.Handler, in pool: ThreadPool
   ) {
     let isAccepted = pool.run {
       guard connection.satisfies({ $0.isAwaited(request.id) }) else { return }

@@ -3,9 +3,9 @@ internal import Primitives
 /// The sending half of a call that `GRPCClient.openStream` has started.
 package final class GRPCStream: Sendable {
   private let id: Int32
-  private let connection: Connection
+  private let connection: GRPCSessionConnection
 
-  init(id: Int32, connection: Connection) {
+  init(id: Int32, connection: GRPCSessionConnection) {
     self.id = id
     self.connection = connection
   }

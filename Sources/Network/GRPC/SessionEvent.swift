@@ -4,7 +4,7 @@ internal import Primitives
 enum SessionEvent {
   case request(ServedRequest)
   case message([UInt8], receive: @Sendable ([UInt8]) -> Void)
-  case ended(Call.Outcome, Result<[UInt8], GRPCError>)
+  case ended(GRPCCallState.Outcome, Result<[UInt8], GRPCError>)
 }
 
 /// A complete request that a server has received.

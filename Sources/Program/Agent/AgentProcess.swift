@@ -26,7 +26,7 @@ struct AgentProcess {
     ProcessMemory.keepSmall()
     ProcessMemory.forbidDumps()
     let logFile = try log.file.map {
-      try LogFile(path: $0, rotation: log.rotation, clock: .system, open: AgentOutput.open)
+      try ServerLogFile(path: $0, rotation: log.rotation, clock: .system, open: AgentOutput.open)
     }
     let standardError = LogSink.descriptor(STDERR_FILENO)
     let sink = LogSink(format: log.format, level: log.level) { line in
@@ -67,7 +67,7 @@ struct AgentProcess {
   }
 
   /// Receives the signals on another thread, while the agent runs on this one.
-  private func handle(_ signals: ProcessSignals, _ agent: Agent, _ proxy: RunningProxy?, _ logFile: LogFile?) {
+  private func handle(_ signals: ProcessSignals, _ agent: Agent, _ proxy: RunningProxy?, _ logFile: ServerLogFile?) {
     BackgroundThread {
       while true {
         let signal = signals.next().number

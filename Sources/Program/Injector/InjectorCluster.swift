@@ -33,7 +33,7 @@ final class InjectorCluster: Sendable {
     self.log = log
     election = LeaderElection(
       client, lease: ObjectName(namespace: client.access.namespace, name: FixedNames.installation),
-      identity: HostName.current + "_" + RandomSource.system.base62(8))
+      identity: MachineName.current + "_" + RandomSource.system.base62(8))
   }
 
   /// Whether the API server trusts this replica.

@@ -125,7 +125,7 @@ struct ConfiguredServer {
 
   func tracing() throws -> TracingSettings? {
     try TracingSettings(
-      endpoint: configuration.telemetry.otlpEndpoint, variables: environment, hostname: HostName.current)
+      endpoint: configuration.telemetry.otlpEndpoint, variables: environment, hostname: MachineName.current)
   }
 
   func listeners() throws -> [ServerPlan.Listener] { try configuration.listeners.map { try listener($0) } }
@@ -159,7 +159,7 @@ struct ConfiguredServer {
     if let size = configuration.maxInFlightRequestSize { settings.bodyBudgetBytes = Int(clamping: size) }
     settings.tidiesNewPKIMounts = configuration.tidiesNewPKIMounts
     settings.verifiesCredentials = configuration.verifiesCredentials
-    settings.hostname = HostName.current
+    settings.hostname = MachineName.current
     settings.raftNodeID = nodeID
     settings.warnings = []
     settings.prometheusIsEnabled = configuration.telemetry.prometheusRetention > .zero
@@ -275,7 +275,7 @@ struct ConfiguredServer {
       if let refusal = NetworkVolume.refusal(of: raft.path) {
         throw CommandFailure.local("Error opening the storage: \(refusal)")
       }
-      var settings = RaftStoreSettings(folder: raft.path, nodeID: raft.nodeID ?? HostName.current)
+      var settings = RaftStoreSettings(folder: raft.path, nodeID: raft.nodeID ?? MachineName.current)
       settings.snapshotThreshold = Int(clamping: raft.snapshotThreshold)
       settings.trailingLogs = Int(clamping: raft.trailingLogs)
       settings.maxEntrySize = Int(clamping: raft.maxEntrySize)
@@ -402,10 +402,10 @@ struct ConfiguredServer {
     }
     behaviour.maxTokenBytes = Int(clamping: configured.maxTokenHeaderSize)
     if configuration.enableResponseHeaderHostname {
-      behaviour.nodeHeaders.append(("X-Vault-Hostname", HostName.current))
+      behaviour.nodeHeaders.append(("X-Vault-Hostname", MachineName.current))
     }
     if configuration.enableResponseHeaderRaftNodeID, case .raft(let raft) = configuration.storage {
-      behaviour.nodeHeaders.append(("X-Vault-Raft-Node-ID", raft.nodeID ?? HostName.current))
+      behaviour.nodeHeaders.append(("X-Vault-Raft-Node-ID", raft.nodeID ?? MachineName.current))
     }
     if configured.unauthenticatedInFlightRequestAccess {
       behaviour.unauthenticatedTraits.insert(.unauthenticatedInFlightRequests)

@@ -36,7 +36,7 @@ struct DevelopmentServer {
     settings.apiAddress = apiAddress
     settings.clusterAddress = "https://\(host.contains(":") ? "[\(host)]" : host):\(port + 1)"
     settings.clusterName = "coffer-dev"
-    settings.hostname = HostName.current
+    settings.hostname = MachineName.current
     // The data is lost when the process ends, and there is no data folder for the operator's socket.
     settings.allowsUnauthenticatedRootGeneration = true
     var shown = configuration(host, port, settings, certificate)
@@ -138,7 +138,7 @@ struct DevelopmentServer {
   }
 }
 
-enum HostName {
+enum MachineName {
   static var current: String {
     var buffer = [CChar](repeating: 0, count: 256)
     guard gethostname(&buffer, buffer.count - 1) == 0 else { return "" }

@@ -40,7 +40,7 @@ struct ServerProcess {
     ProcessMemory.limitArenas()
     ProcessMemory.forbidDumps()
     ProcessMemory.zeroWhenFreed()
-    let logFile = try plan.log.file.map { try LogFile(path: $0, rotation: plan.log.rotation, clock: .system) }
+    let logFile = try plan.log.file.map { try ServerLogFile(path: $0, rotation: plan.log.rotation, clock: .system) }
     let log = LogSink(format: plan.log.format, level: plan.log.level, output: Self.output(logFile))
     coffer_report_crashes(
       "\(Version.number) \(Version.commit)".trimmingWhitespace(), logFile?.path, plan.log.format == .json)
@@ -192,7 +192,7 @@ struct ServerProcess {
     }
   }
 
-  private static func output(_ file: LogFile?) -> @Sendable ([UInt8]) -> Void {
+  private static func output(_ file: ServerLogFile?) -> @Sendable ([UInt8]) -> Void {
     let standardError = LogSink.descriptor(STDERR_FILENO)
     guard let file else { return standardError }
     return { line in
@@ -205,11 +205,11 @@ struct ServerProcess {
 /// Reloads certificates, log files and settings while the server runs.
 final class ServerControl: Sendable {
   private let log: LogSink
-  private let logFile: LogFile?
+  private let logFile: ServerLogFile?
   private let reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?
   private let attached = Locked<(server: HTTPServer, node: Node)?>(nil)
 
-  init(log: LogSink, logFile: LogFile?, reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?)
+  init(log: LogSink, logFile: ServerLogFile?, reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?)
   {
     self.log = log
     self.logFile = logFile

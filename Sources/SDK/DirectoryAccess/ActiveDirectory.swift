@@ -37,11 +37,11 @@ package struct ActiveDirectory {
     let (name, domain): (String, String) = isPrincipal ? (parts[0], parts[1]) : (parts[1], parts[0])
     // Require the login's domain to be this one: an account of a trusted domain can have the same name as a different
     // local account.
-    let own = DistinguishedName(base)
+    let own = EntryName(base)
     if own?.attributes.map(\.value).joined(separator: ".").lowercased() != domain.lowercased() {
       let partitions = "CN=Partitions," + (try root("configurationNamingContext"))
       guard let named = try only("nETBIOSName", domain, below: partitions)?.texts.first,
-        DistinguishedName(named)?.normalized == own?.normalized
+        EntryName(named)?.normalized == own?.normalized
       else { return nil }
     }
     return try only("sAMAccountName", name, below: base)?.name

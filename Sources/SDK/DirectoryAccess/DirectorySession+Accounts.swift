@@ -14,7 +14,7 @@ extension DirectorySession {
 
   /// Returns the distinguished name of an account's entry, whichever form of name the account logs in with.
   package func entry(of account: DirectoryAccount) throws(LDAPError) -> String {
-    if DistinguishedName(account.name) != nil { return account.name }
+    if EntryName(account.name) != nil { return account.name }
     guard let entry = try ActiveDirectory(self)?.entry(ofLogin: account.principal ?? account.name) else {
       throw LDAPError(.notFound, "the entry of \(account.name) was not found: write its distinguished name as binddn")
     }

@@ -7,7 +7,7 @@ package import Primitives
 package enum FilterTemplate {
   /// Nil if the template is valid.
   static func syntaxError(_ template: String) -> String? {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       _ = try NameTemplate(template)
       return nil
     } catch { return error.reason }
@@ -16,7 +16,7 @@ package enum FilterTemplate {
   package static func render(
     _ template: String, _ values: StringMap<String>, now: Timestamp, random: RandomSource
   ) throws(LDAPError) -> String {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       // A filter from a file ends with a line break.
       let template = try NameTemplate(template.trimmingWhitespace())
       return try template.render(values.mapValues { SearchFilter.escape($0) }, now: now, random: random)

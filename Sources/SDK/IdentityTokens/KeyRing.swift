@@ -24,26 +24,26 @@ package struct KeyRing: Sendable {
   /// A public key for verifiers.
   package struct PublishedKey: Sendable {
     package let id: String
-    package let algorithm: SignatureAlgorithm
+    package let algorithm: JWSAlgorithm
     package let publicKey: AsymmetricKey
   }
 
   /// Manual rotations can add many retired keys. This limits their number.
   package static let maxRetired = 100
 
-  package private(set) var signing: SigningKey
-  package private(set) var next: SigningKey
+  package private(set) var signing: TokenSigningKey
+  package private(set) var next: TokenSigningKey
   package private(set) var retired: [RetiredKey] = []
   package private(set) var nextRotation: Timestamp
 
-  package init(signing: SigningKey, next: SigningKey, now: Timestamp, rules: Rules) {
+  package init(signing: TokenSigningKey, next: TokenSigningKey, now: Timestamp, rules: Rules) {
     self.signing = signing
     self.next = next
     nextRotation = now + rules.rotationPeriod
   }
 
   /// A ring from another server.
-  package init(signing: SigningKey, next: SigningKey, retired: [RetiredKey], nextRotation: Timestamp) {
+  package init(signing: TokenSigningKey, next: TokenSigningKey, retired: [RetiredKey], nextRotation: Timestamp) {
     self.signing = signing
     self.next = next
     self.retired = retired
@@ -55,7 +55,7 @@ package struct KeyRing: Sendable {
   /// Performs a rotation that is due. Several missed periods count as one rotation.
   /// - Parameter newKey: becomes the next key.
   package mutating func rotateIfDue(
-    at now: Timestamp, rules: Rules, newKey: SigningKey
+    at now: Timestamp, rules: Rules, newKey: TokenSigningKey
   ) throws(CryptographyError) {
     guard isDue(now) else { return }
     try retire(signing, until: nextRotation + rules.verificationTTL)
@@ -69,7 +69,7 @@ package struct KeyRing: Sendable {
 
   /// Rotates now. The current signing key remains published for `verificationTTL`.
   package mutating func rotate(
-    at now: Timestamp, rules: Rules, verificationTTL: TimeSpan, newKey: SigningKey
+    at now: Timestamp, rules: Rules, verificationTTL: TimeSpan, newKey: TokenSigningKey
   ) throws(CryptographyError) {
     try retire(signing, until: min(now, nextRotation) + verificationTTL)
     signing = next
@@ -80,7 +80,7 @@ package struct KeyRing: Sendable {
 
   /// Replaces the signing key and the next key, for example after a change of the algorithm.
   package mutating func replace(
-    at now: Timestamp, rules: Rules, signing newKey: SigningKey, next followingKey: SigningKey
+    at now: Timestamp, rules: Rules, signing newKey: TokenSigningKey, next followingKey: TokenSigningKey
   ) throws(CryptographyError) {
     try retire(signing, until: min(now, nextRotation) + rules.verificationTTL)
     signing = newKey
@@ -99,7 +99,7 @@ package struct KeyRing: Sendable {
 
   package var isFull: Bool { retired.count >= Self.maxRetired }
 
-  private mutating func retire(_ key: SigningKey, until: Timestamp) throws(CryptographyError) {
+  private mutating func retire(_ key: TokenSigningKey, until: Timestamp) throws(CryptographyError) {
     retired.append(try RetiredKey(key, until: until))
   }
 
@@ -117,7 +117,7 @@ package struct KeyRing: Sendable {
     return keys
   }
 
-  private static func publishedKey(_ key: SigningKey) -> PublishedKey {
+  private static func publishedKey(_ key: TokenSigningKey) -> PublishedKey {
     PublishedKey(id: key.id, algorithm: key.algorithm, publicKey: key.pair)
   }
 
@@ -135,7 +135,7 @@ package struct KeyRing: Sendable {
   }
 
   package init?(record: JSONValue) {
-    guard let signing = SigningKey(record: record["signing"]), let next = SigningKey(record: record["next"]),
+    guard let signing = TokenSigningKey(record: record["signing"]), let next = TokenSigningKey(record: record["next"]),
       let rotation = record["rotation"]?.int64Value, let old = record["retired"]?.arrayValue
     else { return nil }
     retired = old.compactMap(RetiredKey.init(record:))

@@ -22,46 +22,46 @@ enum NameFunctions {
 
   static let table: FunctionTable = {
     var table = FunctionTable()
-    table.define("random", [.int]) { call throws(GoTemplate.TemplateError) in
+    table.define("random", [.int]) { call throws(TemplateError) in
       guard (0...maxLength).contains(call.integer(0)) else {
-        throw GoTemplate.TemplateError(
+        throw TemplateError(
           "random: length must be between 0 and \(maxLength) but was \(call.integer(0))")
       }
       return .string(call.context.random.base62(Int(call.integer(0))))
     }
-    table.define("truncate", [.int, .string]) { call throws(GoTemplate.TemplateError) in
+    table.define("truncate", [.int, .string]) { call throws(TemplateError) in
       guard call.integer(0) > 0 else {
-        throw GoTemplate.TemplateError("truncate: max length must be > 0 but was \(call.integer(0))")
+        throw TemplateError("truncate: max length must be > 0 but was \(call.integer(0))")
       }
       return .string(prefix(call.text(1), Int(call.integer(0))))
     }
     table.define("truncate_sha256", [.int, .string], truncateSHA256)
-    table.define("uppercase", [.string]) { call throws(GoTemplate.TemplateError) in .string(call.text(0).uppercased()) }
-    table.define("lowercase", [.string]) { call throws(GoTemplate.TemplateError) in .string(call.text(0).lowercased()) }
-    table.define("replace", [.string, .string, .string]) { call throws(GoTemplate.TemplateError) in
-      if call.text(0).isEmpty { throw GoTemplate.TemplateError("replace: the text to replace is empty") }
+    table.define("uppercase", [.string]) { call throws(TemplateError) in .string(call.text(0).uppercased()) }
+    table.define("lowercase", [.string]) { call throws(TemplateError) in .string(call.text(0).lowercased()) }
+    table.define("replace", [.string, .string, .string]) { call throws(TemplateError) in
+      if call.text(0).isEmpty { throw TemplateError("replace: the text to replace is empty") }
       let parts = call.text(2).split(separator: call.text(0), omittingEmptySubsequences: false)
       try call.execution.allocate(bytes: parts.count * call.text(1).utf8.count)
       return .string(parts.joined(separator: call.text(1)))
     }
-    table.define("sha256", [.string]) { call throws(GoTemplate.TemplateError) in .string(digest(call.text(0))) }
-    table.define("base64", [.string]) { call throws(GoTemplate.TemplateError) in
+    table.define("sha256", [.string]) { call throws(TemplateError) in .string(digest(call.text(0))) }
+    table.define("base64", [.string]) { call throws(TemplateError) in
       .string(Base64.encode(call.string(0).bytes))
     }
     // Active Directory expects passwords in this encoding.
-    table.define("utf16le", [.string]) { call throws(GoTemplate.TemplateError) in
+    table.define("utf16le", [.string]) { call throws(TemplateError) in
       .string(ByteString(call.text(0).utf16.flatMap { [UInt8(truncatingIfNeeded: $0), UInt8($0 >> 8)] }))
     }
-    table.define("unix_time") { call throws(GoTemplate.TemplateError) in .string(String(call.context.now.seconds)) }
-    table.define("unix_time_millis") { call throws(GoTemplate.TemplateError) in
+    table.define("unix_time") { call throws(TemplateError) in .string(String(call.context.now.seconds)) }
+    table.define("unix_time_millis") { call throws(TemplateError) in
       .string(String(call.context.now.milliseconds))
     }
-    table.define("timestamp", [.string]) { call throws(GoTemplate.TemplateError) in
+    table.define("timestamp", [.string]) { call throws(TemplateError) in
       .string(TimeLayout.format(call.context.now, call.text(0)))
     }
-    table.define("uuid") { call throws(GoTemplate.TemplateError) in .string(call.context.random.uuid()) }
+    table.define("uuid") { call throws(TemplateError) in .string(call.context.random.uuid()) }
     // Go would write an error message into the name.
-    table.define("printf", [.string], rest: .any) { call throws(GoTemplate.TemplateError) in
+    table.define("printf", [.string], rest: .any) { call throws(TemplateError) in
       .string(try call.string(0).formatted(Array(call.arguments.dropFirst()), call.execution, isStrict: true))
     }
     return table
@@ -84,10 +84,10 @@ enum NameFunctions {
   /// The last 8 characters are a hash of the removed text.
   @Sendable private static func truncateSHA256(
     _ call: FunctionCall
-  ) throws(GoTemplate.TemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     let text = call.text(1)
     guard call.integer(0) > 8 else {
-      throw GoTemplate.TemplateError(
+      throw TemplateError(
         "truncate_sha256: max length must be > 8 to leave room for the hash, but was \(call.integer(0))")
     }
     let length = Int(call.integer(0))

@@ -34,18 +34,18 @@ package struct NameTemplate: Sendable {
   private let size: Size
 
   /// - Throws: for syntax errors and unknown functions.
-  package init(_ source: String, size: Size = .name) throws(TemplateError) {
+  package init(_ source: String, size: Size = .name) throws(NameTemplateError) {
     self.source = source
     self.size = size
     guard source.utf8.count <= size.sourceBytes else {
-      throw TemplateError("the template is longer than \(size.sourceBytes) bytes")
+      throw NameTemplateError("the template is longer than \(size.sourceBytes) bytes")
     }
     var templates = TemplateSet(functions: NameFunctions.table)
-    do throws(GoTemplate.TemplateError) { try templates.parse(Self.name, source) } catch {
-      throw TemplateError(error.reason)
+    do throws(TemplateError) { try templates.parse(Self.name, source) } catch {
+      throw NameTemplateError(error.reason)
     }
     guard templates.features(of: Self.name).isDisjoint(with: Self.refused) else {
-      throw TemplateError("a template for names can only use fields, texts, whole numbers, functions, variables and if")
+      throw NameTemplateError("a template for names can only use fields, texts, whole numbers, functions, variables and if")
     }
     self.templates = templates
   }
@@ -54,12 +54,12 @@ package struct NameTemplate: Sendable {
   /// - Throws: for unknown fields, for arguments of the wrong type or number, and for more output than the size allows.
   package func render(
     _ fields: StringMap<String>, now: Timestamp, random: RandomSource
-  ) throws(TemplateError) -> String {
+  ) throws(NameTemplateError) -> String {
     let execution = TemplateExecution(templates, size.limits)
     _ = execution.state(NameContext.key) { NameContext(now: now, random: random) }
-    do throws(GoTemplate.TemplateError) {
+    do throws(TemplateError) {
       return try execution.render(Self.name, .object(NameFields(fields: fields))).text
-    } catch { throw TemplateError(error.reason) }
+    } catch { throw NameTemplateError(error.reason) }
   }
 }
 
@@ -70,9 +70,9 @@ private struct NameFields: TemplateObject {
 
   init(fields: StringMap<String>) { self.fields = fields.map { TemplateField($0.key, .string($0.value)) } }
 
-  func call(_ method: String, _ call: FunctionCall) throws(GoTemplate.TemplateError) -> TemplateValue? {
+  func call(_ method: String, _ call: FunctionCall) throws(TemplateError) -> TemplateValue? {
     guard fields.contains(where: { $0.name == method }) else {
-      throw GoTemplate.TemplateError("can't evaluate field \(method)")
+      throw TemplateError("can't evaluate field \(method)")
     }
     return nil
   }

@@ -32,7 +32,7 @@ extension RemoteDocument where Value == [VerificationKey] {
   /// Verifies a token with the cached keys. If none fits, fetches the sets again, because the issuer may have new keys.
   /// - Throws: if there are no keys at all because no set can be fetched.
   package static func verify(
-    _ token: SignedToken, withOneOf sets: [RemoteKeySet], algorithms: [SignatureAlgorithm], now: Timestamp
+    _ token: SignedToken, withOneOf sets: [RemoteKeySet], algorithms: [JWSAlgorithm], now: Timestamp
   ) throws -> Bool {
     // A token with another algorithm is invalid whatever the keys are, and causes no fetch.
     guard let name = token.header["alg"]?.stringValue, algorithms.contains(where: { $0.rawValue == name }) else {

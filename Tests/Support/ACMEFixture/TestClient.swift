@@ -6,10 +6,10 @@ internal import Primitives
 /// Signs requests as a client does.
 package struct TestClient {
   package let key: AsymmetricKey
-  package let algorithm: SignatureAlgorithm
+  package let algorithm: JWSAlgorithm
   package let jwk: JSONObject
 
-  package init(_ algorithm: SignatureAlgorithm = .es256) throws {
+  package init(_ algorithm: JWSAlgorithm = .es256) throws {
     self.algorithm = algorithm
     key = try algorithm.generateKey()
     let whole = try JSONWebKey.publicKey(key, id: "", algorithm: algorithm)

@@ -62,7 +62,7 @@ package struct SignedRequest: Sendable {
 
   /// Checks the signature of an account's key.
   package func verify(_ key: AccountKey) throws(ACMEProblem) {
-    guard let algorithm = SignatureAlgorithm(rawValue: algorithm), algorithm.isFor(key.key.kind) else {
+    guard let algorithm = JWSAlgorithm(rawValue: algorithm), algorithm.isFor(key.key.kind) else {
       throw Self.malformed("the signature algorithm does not fit the key")
     }
     guard algorithm.verify(signature, of: message, with: key.key) else {

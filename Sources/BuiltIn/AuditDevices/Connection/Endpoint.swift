@@ -9,7 +9,7 @@ package enum Endpoint: Sendable, Equatable {
   case unix(path: String, SocketKind)
 
   /// - Parameter timeout: for connecting to each address, and for each `send`. Nil means no limit.
-  package func connect(within timeout: TimeSpan?) throws(AuditDeviceError) -> Connection {
+  package func connect(within timeout: TimeSpan?) throws(AuditDeviceError) -> DeviceConnection {
     switch self {
     case .unix(let path, let kind):
       guard let address = SystemAddress(unixPath: path) else {
@@ -29,10 +29,10 @@ package enum Endpoint: Sendable, Equatable {
 
   private static func connect(
     _ kind: SocketKind, toFirstOf addresses: [SystemAddress], name: String, within timeout: TimeSpan?
-  ) throws(AuditDeviceError) -> Connection {
+  ) throws(AuditDeviceError) -> DeviceConnection {
     var reason = "no address"
     for address in addresses {
-      do throws(SocketError) { return try Connection(kind, to: address, timeout: timeout) } catch {
+      do throws(SocketError) { return try DeviceConnection(kind, to: address, timeout: timeout) } catch {
         reason = error.kind == .timeout ? "Connection timed out" : error.description
       }
     }

@@ -4,19 +4,19 @@ internal import Primitives
 /// Opens a connection when it is first needed, reuses it, and reconnects after the receiver has disconnected.
 package final class PersistentConnection: Sendable {
   private struct State {
-    var connection: Connection?
+    var connection: DeviceConnection?
     var isClosed = false
   }
 
-  private let open: @Sendable () throws(AuditDeviceError) -> Connection
+  private let open: @Sendable () throws(AuditDeviceError) -> DeviceConnection
   private let state = Locked(State())
 
-  package init(open: @escaping @Sendable () throws(AuditDeviceError) -> Connection) { self.open = open }
+  package init(open: @escaping @Sendable () throws(AuditDeviceError) -> DeviceConnection) { self.open = open }
 
   /// Sends everything through one connection. If the existing one fails, sends everything again through a new one, so
   /// the receiver may get a part twice. Entries of earlier calls may be lost, because the system may not have delivered
   /// them yet.
-  package func send(_ body: (Connection) throws(AuditDeviceError) -> Void) throws(AuditDeviceError) {
+  package func send(_ body: (DeviceConnection) throws(AuditDeviceError) -> Void) throws(AuditDeviceError) {
     if let existing = state.withLock({ $0.connection }), existing.isUp {
       do throws(AuditDeviceError) { return try body(existing) } catch { drop() }
     }

@@ -18,7 +18,7 @@ package enum AWSLogins {
 
 /// One mount of the auth method. Its storage keys:
 ///
-/// - `config/client`: a `ClientConfiguration`;
+/// - `config/client`: a `AWSClientConfiguration`;
 /// - `config/identity`: an `IdentityConfiguration`;
 /// - `config/certificate/NAME`: a `CertificateRecord`;
 /// - `config/sts/ACCOUNT`: an `AccountRole`;
@@ -37,7 +37,7 @@ final class AWSMethod: Engine {
   private let ownCredentials: AWSAccess.Credentials?
   private let roleCache = DecodedRecords<AWSRole>()
   private let certificateCache = DecodedRecords<CertificateRecord>()
-  private let access = Locked<ServerAccess?>(nil)
+  private let access = Locked<OwnAWSRequests?>(nil)
 
   init(
     context: MountContext, address: @escaping @Sendable (_ service: String, _ region: String) -> String,
@@ -49,7 +49,7 @@ final class AWSMethod: Engine {
   }
 
   var storage: StorageView { context.storage }
-  var client: StoredRecord<ClientConfiguration> { StoredRecord(storage, ClientConfiguration.key) }
+  var client: StoredRecord<AWSClientConfiguration> { StoredRecord(storage, AWSClientConfiguration.key) }
   var identity: StoredRecord<IdentityConfiguration> { StoredRecord(storage, IdentityConfiguration.key) }
   var accountRoles: StoredCollection<AccountRole> { StoredCollection(storage, AccountRole.folder) }
   var roles: StoredCollection<AWSRole> { StoredCollection(storage, AWSRole.folder, cache: roleCache) }
@@ -58,16 +58,16 @@ final class AWSMethod: Engine {
     StoredCollection(storage, CertificateRecord.folder, cache: certificateCache)
   }
 
-  func clientConfiguration() throws -> ClientConfiguration { try serverAccess().configuration }
+  func clientConfiguration() throws -> AWSClientConfiguration { try serverAccess().configuration }
 
   func identityConfiguration() throws -> IdentityConfiguration { try identity.get() ?? IdentityConfiguration() }
 
   /// The stored configuration, with the credentials that belong to it.
-  func serverAccess() throws -> ServerAccess {
-    let stored = try storage.get(ClientConfiguration.key)
+  func serverAccess() throws -> OwnAWSRequests {
+    let stored = try storage.get(AWSClientConfiguration.key)
     if let access = access.withLock({ $0 }), access.index == stored?.index { return access }
-    let configuration = try stored.map { try ClientConfiguration(encoded: $0.bytes) } ?? ClientConfiguration()
-    let new = ServerAccess(
+    let configuration = try stored.map { try AWSClientConfiguration(encoded: $0.bytes) } ?? AWSClientConfiguration()
+    let new = OwnAWSRequests(
       configuration, index: stored?.index, context: context, address: address, ownCredentials: ownCredentials)
     access.withLock { $0 = new }
     return new

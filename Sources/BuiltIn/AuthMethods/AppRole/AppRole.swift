@@ -27,7 +27,7 @@ final class AppRoleMethod: Engine {
 
   let context: MountContext
   private let digestKey = Locked<HMACKey?>(nil)
-  private let roleCache = DecodedRecords<Role>()
+  private let roleCache = DecodedRecords<AppRoleRecord>()
   /// These records do not contain the SecretIDs themselves.
   let secretIDCache: DecodedRecords<SecretID> = DecodedRecords()
   let tidying = Locked(Tidying())
@@ -39,12 +39,12 @@ final class AppRoleMethod: Engine {
   init(context: MountContext) { self.context = context }
 
   var storage: StorageView { context.storage }
-  var roles: StoredCollection<Role> { StoredCollection(storage, "role/", cache: roleCache) }
+  var roles: StoredCollection<AppRoleRecord> { StoredCollection(storage, "role/", cache: roleCache) }
 
   static func roleIDKey(_ digest: String) -> String { "role-id/" + digest }
-  static func secretIDs(_ role: Role) -> String { "secret-id/\(role.folder)/" }
+  static func secretIDs(_ role: AppRoleRecord) -> String { "secret-id/\(role.folder)/" }
   static let accessorFolders = "accessor/"
-  static func accessors(_ role: Role) -> String { accessorFolders + role.folder + "/" }
+  static func accessors(_ role: AppRoleRecord) -> String { accessorFolders + role.folder + "/" }
   static let digestKeyName = "key"
 
   /// A keyed digest in hexadecimal form.
@@ -57,7 +57,7 @@ final class AppRoleMethod: Engine {
   }
 
   /// The digest by which a SecretID of this role is stored.
-  func digest(secretID: String, of role: Role) throws -> String {
+  func digest(secretID: String, of role: AppRoleRecord) throws -> String {
     if role.secretIDKey.isEmpty { return try digest(secretID) }
     return Hex.encode(HMACKey(SecretBytes(copying: role.secretIDKey.utf8)).authenticate(secretID))
   }

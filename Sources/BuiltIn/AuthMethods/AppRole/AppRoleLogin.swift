@@ -11,7 +11,7 @@ extension AppRoleMethod {
 
   /// The role with the RoleID of a login. Fails if there is none, so that a guessed RoleID never counts as a user's
   /// failed login.
-  func loginRole(_ call: Call) throws -> Role {
+  func loginRole(_ call: Call) throws -> AppRoleRecord {
     let roleID = try call[AppRoleFields.roleID] ?? ""
     if roleID.isEmpty {
       throw EngineError.invalid("failed to determine alias name from login request").privatelyBecause("missing role_id")
@@ -46,7 +46,7 @@ extension AppRoleMethod {
   }
 
   /// Finds the SecretID of a login and counts one use. Fails if no use is left.
-  private func useSecretID(of role: Role, _ call: Call) throws -> SecretID {
+  private func useSecretID(of role: AppRoleRecord, _ call: Call) throws -> SecretID {
     let digest = try digest(secretID: try call.required(AppRoleFields.secretID), of: role)
     guard let found = try secretID(digest: digest, of: role, now: call.now) else { throw Self.invalidCredentials }
     // Check the client's address first: a login from a wrong address does not count as a use.
@@ -70,7 +70,7 @@ extension AppRoleMethod {
     }
   }
 
-  private func checkAddress(_ secretID: SecretID, of role: Role, _ call: Call) throws(EngineError) {
+  private func checkAddress(_ secretID: SecretID, of role: AppRoleRecord, _ call: Call) throws(EngineError) {
     guard CIDRBlocks.contain(secretID.blocks, call.remoteAddress) else {
       if secretID.usesLeft > 0 { throw Self.unauthorized(call, by: "secret ID") }
       throw .invalid(

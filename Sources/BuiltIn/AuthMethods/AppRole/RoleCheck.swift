@@ -37,7 +37,7 @@ extension AppRoleMethod {
     return CheckRoute.reply(findings, lockoutName: roleID.isEmpty ? nil : roleID, accessor: context.accessor)
   }
 
-  private func findings(_ role: Role, _ call: Call) throws -> [Finding] {
+  private func findings(_ role: AppRoleRecord, _ call: Call) throws -> [Finding] {
     let address = try CheckRoute.address(call)
     func admits(_ name: String, _ blocks: [String]) -> Finding {
       .address(name, address, in: blocks.compactMap { AddressBlock($0) })

@@ -8,17 +8,17 @@ struct RoleFieldEndpoint: Sendable {
   let path: String
   let fields: [FieldDescription]
   private let summary: String
-  private var show: @Sendable (Role) -> JSONObject
+  private var show: @Sendable (AppRoleRecord) -> JSONObject
   /// Returns false if the request does not contain the field.
-  private let write: @Sendable (inout Role, Call) throws -> Bool
-  private var reset: @Sendable (inout Role) -> Void
+  private let write: @Sendable (inout AppRoleRecord, Call) throws -> Bool
+  private var reset: @Sendable (inout AppRoleRecord) -> Void
   private var warnings: [String] = []
 
   /// - Parameters:
   ///   - legacy: if a request writes the field by this name, reads show both names.
   ///   - parse: the checks and their errors differ from those of a write to the whole role.
   private init<Value, Sent>(
-    _ path: String, _ property: any WritableKeyPath<Role, Value> & Sendable, _ field: Field<Sent>, _ summary: String,
+    _ path: String, _ property: any WritableKeyPath<AppRoleRecord, Value> & Sendable, _ field: Field<Sent>, _ summary: String,
     legacy: (field: Field<Sent>, name: TokenParameters.LegacyFieldNames)? = nil,
     parse: @escaping @Sendable (Sent) throws -> Value
   ) {
@@ -36,7 +36,7 @@ struct RoleFieldEndpoint: Sendable {
     }
     reset = { role in
       if let legacy { role.token.legacyNames.remove(legacy.name) }
-      role[keyPath: property] = Role()[keyPath: property]
+      role[keyPath: property] = AppRoleRecord()[keyPath: property]
     }
   }
 

@@ -11,7 +11,7 @@ extension AppRoleMethod {
     EngineError(status: status, messages: ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
   }
 
-  func requiredRole(_ call: Call, status: Int = 404) throws -> Role {
+  func requiredRole(_ call: Call, status: Int = 404) throws -> AppRoleRecord {
     guard let role = try roles[Self.name(call)].get() else { throw Self.roleNotFound(call, status: status) }
     return role
   }
@@ -20,7 +20,7 @@ extension AppRoleMethod {
   ///
   /// If the role does not exist, the status is 500. From this status and the message, Terraform's provider recognises
   /// that the SecretID was deleted together with its role, and continues.
-  func roleOfSecretID(_ call: Call) throws -> Role {
+  func roleOfSecretID(_ call: Call) throws -> AppRoleRecord {
     guard let role = try roles[Self.name(call)].get() else {
       throw EngineError.list(status: 500, ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
     }
@@ -30,7 +30,7 @@ extension AppRoleMethod {
   /// Reads the role in a transaction. The transaction fails if the role changes before the commit.
   func role(
     _ call: Call, _ transaction: inout Transaction, orThrow missing: EngineError? = nil
-  ) throws -> Role {
+  ) throws -> AppRoleRecord {
     guard let role = try roles[Self.name(call)].get(in: &transaction) else {
       throw missing ?? Self.roleNotFound(call)
     }
@@ -42,7 +42,7 @@ extension AppRoleMethod {
     guard name.utf8.count <= 4096 else {
       throw EngineError.invalid("role_name is longer than maximum of 4096 bytes")
     }
-    let newRole = Role(name: name, folder: context.random.uuid(), roleID: context.random.uuid())
+    let newRole = AppRoleRecord(name: name, folder: context.random.uuid(), roleID: context.random.uuid())
     return try storage.transaction { transaction in
       let stored = try roles[name].get(in: &transaction)
       var role = stored ?? newRole
@@ -54,7 +54,7 @@ extension AppRoleMethod {
     }
   }
 
-  private func reply(to role: Role, _ call: Call) throws -> Reply {
+  private func reply(to role: AppRoleRecord, _ call: Call) throws -> Reply {
     var warnings: [String] = []
     if let kind = try call[TokenFields.kind], let adjusted = TokenParameters.adjusted(kind) {
       warnings.append("\(kind) has no useful meaning; adjusting to \(adjusted.rawValue)")
@@ -67,7 +67,7 @@ extension AppRoleMethod {
     return .warnings(warnings)
   }
 
-  func checkPeriod(_ role: Role) throws(EngineError) {
+  func checkPeriod(_ role: AppRoleRecord) throws(EngineError) {
     let maxTTL = context.settings().maxTTL
     guard role.token.period > maxTTL else { return }
     throw .invalid(
@@ -76,7 +76,7 @@ extension AppRoleMethod {
   }
 
   /// Writes the role and the index entry that maps its RoleID to its name.
-  func save(_ role: Role, replacing stored: Role?, _ transaction: inout Transaction) throws {
+  func save(_ role: AppRoleRecord, replacing stored: AppRoleRecord?, _ transaction: inout Transaction) throws {
     let idKey = Self.roleIDKey(try digest(role.roleID))
     if let owner = try transaction.get(idKey) {
       if !owner.elementsEqual(role.name.utf8) { throw EngineError.list(status: 400, ["role_id already in use"]) }
@@ -107,7 +107,7 @@ extension AppRoleMethod {
   }
 
   /// Changes an existing role in a transaction, for the endpoints of single fields.
-  func change(_ call: Call, _ body: (inout Role) throws -> Void) throws -> Reply {
+  func change(_ call: Call, _ body: (inout AppRoleRecord) throws -> Void) throws -> Reply {
     try storage.transaction { (transaction: inout Transaction) in
       let stored = try role(call, &transaction, orThrow: .unsupportedPath)
       var role = stored

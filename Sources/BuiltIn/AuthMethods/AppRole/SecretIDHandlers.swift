@@ -40,7 +40,7 @@ extension AppRoleMethod {
     return reply
   }
 
-  private func newSecretID(of role: Role, _ call: Call, accessor: String) throws -> SecretID {
+  private func newSecretID(of role: AppRoleRecord, _ call: Call, accessor: String) throws -> SecretID {
     guard role.bindsSecretID else { throw EngineError.invalid("bind_secret_id is not set on the role") }
     let blocks = try CIDRBlocks.validated(try call[AppRoleFields.cidrList] ?? [], error: { .list(status: 400, [$0]) })
     try CIDRBlocks.checkSubset(blocks, of: role.secretIDBlocks)
@@ -124,12 +124,12 @@ extension AppRoleMethod {
   }
 
   /// Nil if the SecretID does not exist or is expired, even if its record is not deleted yet.
-  func secretID(digest: String, of role: Role, now: Timestamp) throws -> SecretID? {
+  func secretID(digest: String, of role: AppRoleRecord, now: Timestamp) throws -> SecretID? {
     let secretID = try secretIDCache.record(Self.secretIDs(role) + digest, in: storage) { try SecretID($0) }
     return secretID?.isExpired(at: now) == true ? nil : secretID
   }
 
-  private func digest(accessor: String, of role: Role) throws -> String? {
+  private func digest(accessor: String, of role: AppRoleRecord) throws -> String? {
     guard Self.isAccessor(accessor) else { return nil }
     return try storage.get(Self.accessors(role) + accessor).map { String(decoding: $0.bytes, as: UTF8.self) }
   }
@@ -147,11 +147,11 @@ extension AppRoleMethod {
     }
   }
 
-  private func destroy(digest: String, of role: Role) throws {
+  private func destroy(digest: String, of role: AppRoleRecord) throws {
     try storage.transaction { transaction in try Self.destroy(digest: digest, of: role, &transaction) }
   }
 
-  static func destroy(digest: String, of role: Role, _ transaction: inout Transaction) throws {
+  static func destroy(digest: String, of role: AppRoleRecord, _ transaction: inout Transaction) throws {
     guard let bytes = try transaction.get(secretIDs(role) + digest) else { return }
     transaction.delete(secretIDs(role) + digest)
     if let secretID = try? SecretID(bytes) { transaction.delete(accessors(role) + secretID.accessor) }

@@ -50,7 +50,7 @@ final class JWTMethod: Engine {
     guard let stored = try storage.get(Self.configurationKey) else { return nil }
     if let current = active.withLock({ $0 }), current.index == stored.index { return current }
     let new = ActiveConfiguration(
-      try Configuration(encoded: stored.bytes), index: stored.index, http: context.http, now: context.clock.now())
+      try JWTConfiguration(encoded: stored.bytes), index: stored.index, http: context.http, now: context.clock.now())
     return active.withLock { current in
       // Concurrent requests share the first one, and with it the limit on fetches.
       if let current, current.index == stored.index { return current }

@@ -37,7 +37,7 @@ final class KubernetesMethod: Engine {
   var storage: StorageView { context.storage }
 
   /// The index changes with each write.
-  typealias StoredConfiguration = (value: Configuration, index: CommitIndex)
+  typealias StoredConfiguration = (value: KubernetesLoginConfiguration, index: CommitIndex)
 
   func configuration() throws -> StoredConfiguration? {
     guard let stored = try storage.get(Self.configurationKey) else {
@@ -45,7 +45,7 @@ final class KubernetesMethod: Engine {
       return nil
     }
     if let current = currentConfiguration.withLock({ $0 }), current.index == stored.index { return current }
-    let configuration = (try Configuration(encoded: stored.bytes), stored.index)
+    let configuration = (try KubernetesLoginConfiguration(encoded: stored.bytes), stored.index)
     currentConfiguration.withLock { $0 = configuration }
     return configuration
   }

@@ -18,8 +18,8 @@ package enum AWSSecrets {
 /// A mount of the engine, for one AWS account. Its storage keys:
 ///
 /// - `config/root`: a `RootConfiguration`;
-/// - `config/lease`: the `LeaseSettings`;
-/// - `roles/NAME`: a `RoleRecord`;
+/// - `config/lease`: the `AWSLeaseSettings`;
+/// - `roles/NAME`: a `AWSRoleRecord`;
 /// - `static-roles/NAME`: a `StaticRole`;
 /// - `rotations/NAME`: a `KeyJournal`;
 /// - `creations/ID`: the record of a user that has no lease yet;
@@ -39,8 +39,8 @@ struct AWSMount: Engine {
   let daily: DailyVerification
   var storage: StorageView { context.storage }
   var rootConfiguration: StoredRecord<RootConfiguration> { StoredRecord(storage, "config/root") }
-  var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
-  var roles: StoredCollection<RoleRecord> { StoredCollection(storage, "roles/") }
+  var leaseSettings: StoredRecord<AWSLeaseSettings> { StoredRecord(storage, "config/lease") }
+  var roles: StoredCollection<AWSRoleRecord> { StoredCollection(storage, "roles/") }
   var journals: StoredCollection<KeyJournal> { StoredCollection(storage, "rotations/") }
   var staticRoles: StoredCollection<StaticRole> { StoredCollection(storage, StaticRole.folder) }
 
@@ -86,7 +86,7 @@ struct AWSMount: Engine {
   }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let settings = try leaseSettings.get() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? AWSLeaseSettings()
     var renewed = lease
     renewed.ttl = increment > .zero ? increment : settings.ttl
     renewed.maxTTL = settings.maxTTL

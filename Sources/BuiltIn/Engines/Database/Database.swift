@@ -10,8 +10,8 @@ internal import StorageAPI
 package enum Database {
   package static let type = EngineType(
     name: "database", mountClass: .secret, version: "v1.0.0+builtin.coffer",
-    databasePlugins: PluginCatalog.types.map(\.name), engine: DatabaseMount.self
-  ) { context in MountedEngine(DatabaseMount(context: context, plugins: PluginCatalog.types)) }
+    databasePlugins: BuiltInDrivers.types.map(\.name), engine: DatabaseMount.self
+  ) { context in MountedEngine(DatabaseMount(context: context, plugins: BuiltInDrivers.types)) }
 }
 
 /// A mount of the engine, with its connections, roles and open databases.

@@ -15,8 +15,8 @@ package enum KubernetesSecrets {
 
 /// A mount of the engine, for one cluster. Its storage keys:
 ///
-/// - `config`: the `Configuration`;
-/// - `roles/NAME`: a `RoleRecord`;
+/// - `config`: the `KubernetesMountConfiguration`;
+/// - `roles/NAME`: a `KubernetesRoleRecord`;
 /// - `creations/ID`: the record of an account that has no lease yet.
 struct KubernetesMount: Engine {
   static let names: NameForm = .exact
@@ -26,8 +26,8 @@ struct KubernetesMount: Engine {
   let context: MountContext
   let pod: PodEnvironment
   let creations: AccountCreations
-  var configuration: StoredRecord<Configuration> { StoredRecord(context.storage, Configuration.key) }
-  var roles: StoredCollection<RoleRecord> { StoredCollection(context.storage, "roles/") }
+  var configuration: StoredRecord<KubernetesMountConfiguration> { StoredRecord(context.storage, KubernetesMountConfiguration.key) }
+  var roles: StoredCollection<KubernetesRoleRecord> { StoredCollection(context.storage, "roles/") }
 
   init(context: MountContext, pod: PodEnvironment = .current) {
     self.context = context

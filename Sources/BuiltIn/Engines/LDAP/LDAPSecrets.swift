@@ -46,7 +46,7 @@ struct LDAPMount: Engine {
   init(context: MountContext, connect: @escaping Connect) {
     self.context = context
     self.connect = connect
-    bindAccount = BindAccount(context: context, configurationKey: Configuration.key)
+    bindAccount = BindAccount(context: context, configurationKey: LDAPMountConfiguration.key)
     creations = AccountCreations(context)
     restored = RestoreVerification(context, longestPause: .minutes(5))
     daily = DailyVerification(context)

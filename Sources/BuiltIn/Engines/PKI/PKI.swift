@@ -60,7 +60,7 @@ final class PKIMount: Engine {
   /// Private keys that were used, by ID. Parsing a key takes longer than signing with it.
   let cachedKeys = Locked<StringMap<AsymmetricKey>>([:])
 
-  let cachedRoles = DecodedRecords<Role>()
+  let cachedRoles = DecodedRecords<PKIRole>()
   let cachedCRLConfig = DecodedRecords<CRLConfig>()
   let crlCache = CRLCache()
   let tidy = ConditionLocked(TidyStatus())

@@ -3,7 +3,7 @@ internal import ManagedAccounts
 internal import Primitives
 
 /// The durations of the leases of all roles.
-struct LeaseSettings: Record {
+struct RabbitMQLeaseSettings: Record {
   var ttl: TimeSpan = .zero
   var maxTTL: TimeSpan = .zero
 
@@ -32,7 +32,7 @@ extension RabbitMQMount {
       .storing(one: \.leaseSettings, [.read, .update], writes: .whole),
   ]
 
-  private func check(_ connection: ConnectionRecord, _ call: Call) throws -> Reply {
+  private func check(_ connection: BrokerRecord, _ call: Call) throws -> Reply {
     // Errors in fields and arguments appear only when the template is rendered.
     let name = try connection.newUsername(displayName: "token", role: "role", now: call.now, random: context.random)
     if name.isEmpty { throw EngineError.invalid("invalid username_template: it generates empty names") }

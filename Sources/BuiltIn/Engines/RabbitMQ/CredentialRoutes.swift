@@ -25,7 +25,7 @@ extension RabbitMQMount {
       ? SecretBytes(copying: context.random.base62(36).utf8) : try context.password(connection.passwordPolicy)
     let username = try connection.newUsername(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
-    let settings = try leaseSettings.get() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? RabbitMQLeaseSettings()
     return try creations.create([Self.username: .string(username)], now: call.now, delete: deleteUser) {
       try api(connection).createUser(username, password, role)
       let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
@@ -44,7 +44,7 @@ extension RabbitMQMount {
   func revoke(_ lease: LeaseRequest) throws { try creations.revoke(lease, delete: deleteUser) }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let settings = try leaseSettings.get() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? RabbitMQLeaseSettings()
     var renewed = lease
     renewed.ttl = increment > .zero ? increment : settings.ttl
     renewed.maxTTL = settings.maxTTL

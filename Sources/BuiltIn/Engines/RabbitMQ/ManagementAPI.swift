@@ -13,13 +13,13 @@ struct ManagementAPI: Sendable {
   /// Prevents that the creation of a user changes an existing one.
   private static let onlyIfNew = (name: "If-None-Match", value: "*")
 
-  private let connection: ConnectionRecord
+  private let connection: BrokerRecord
   private let http: any HTTPClient
   private let end: Deadline
   /// RabbitMQ can check passwords in a directory that locks accounts.
   let brake: LoginBrake
 
-  init(_ connection: ConnectionRecord, http: any HTTPClient, refused: RefusedLogins) {
+  init(_ connection: BrokerRecord, http: any HTTPClient, refused: RefusedLogins) {
     brake = refused.brake(for: [connection.url, connection.username], passwords: [connection.password])
     self.connection = connection
     self.http = RetryingClient(http) { request in !request.headers.contains { $0.name == Self.onlyIfNew.name } }
@@ -32,7 +32,7 @@ struct ManagementAPI: Sendable {
     try send("GET", "users/" + Self.segment(connection.username), accepting: 404)
   }
 
-  func createUser(_ name: String, _ password: SecretBytes, _ role: RoleRecord) throws(AccountError) {
+  func createUser(_ name: String, _ password: SecretBytes, _ role: RabbitMQRoleRecord) throws(AccountError) {
     let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
     try send(
       "PUT", "users/" + Self.segment(name), ["password": .string(text), "tags": .string(role.tags)],
@@ -44,7 +44,7 @@ struct ManagementAPI: Sendable {
     }
   }
 
-  private func permit(_ name: String, _ role: RoleRecord) throws(AccountError) {
+  private func permit(_ name: String, _ role: RabbitMQRoleRecord) throws(AccountError) {
     for host in role.hosts.members {
       try send("PUT", "permissions/\(Self.segment(host.name))/\(Self.segment(name))", host.value.objectValue)
     }

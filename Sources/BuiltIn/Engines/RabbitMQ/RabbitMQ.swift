@@ -14,9 +14,9 @@ package enum RabbitMQ {
 
 /// A mount of the engine, for one RabbitMQ server or cluster. Its storage keys:
 ///
-/// - `config/connection`: a `ConnectionRecord`;
-/// - `config/lease`: the `LeaseSettings`;
-/// - `roles/NAME`: a `RoleRecord`;
+/// - `config/connection`: a `BrokerRecord`;
+/// - `config/lease`: the `RabbitMQLeaseSettings`;
+/// - `roles/NAME`: a `RabbitMQRoleRecord`;
 /// - `creations/ID`: the record of a user that has no lease yet.
 struct RabbitMQMount: Engine {
   static let names: NameForm = .exact
@@ -27,9 +27,9 @@ struct RabbitMQMount: Engine {
   let creations: AccountCreations
   let refused: RefusedLogins
   var storage: StorageView { context.storage }
-  var connection: StoredRecord<ConnectionRecord> { StoredRecord(storage, "config/connection") }
-  var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
-  var roles: StoredCollection<RoleRecord> { StoredCollection(storage, "roles/") }
+  var connection: StoredRecord<BrokerRecord> { StoredRecord(storage, "config/connection") }
+  var leaseSettings: StoredRecord<RabbitMQLeaseSettings> { StoredRecord(storage, "config/lease") }
+  var roles: StoredCollection<RabbitMQRoleRecord> { StoredCollection(storage, "roles/") }
 
   init(context: MountContext) {
     self.context = context
@@ -52,7 +52,7 @@ struct RabbitMQMount: Engine {
     return api(connection)
   }
 
-  func api(_ connection: ConnectionRecord) -> ManagementAPI {
+  func api(_ connection: BrokerRecord) -> ManagementAPI {
     ManagementAPI(connection, http: context.http, refused: refused)
   }
 }

@@ -10,7 +10,7 @@ struct KeyRequest: Record {
   static let maximumKeyBytes = 512
   static let maximumImage = 2048
 
-  private var settings: KeyRecord = KeyRecord()
+  private var settings: TOTPKeyRecord = TOTPKeyRecord()
   private var generates: Bool = false
   private var isExported: Bool = true
   private var keySize: Int64 = 20
@@ -91,8 +91,8 @@ struct KeyRequest: Record {
     }
     if key.issuer.isEmpty { key.issuer = settings.issuer }
     if key.accountName.isEmpty { key.accountName = settings.accountName }
-    guard key.key.secret.count <= Self.maximumKeyBytes, key.issuer.utf8.count <= KeyRecord.maximumTextBytes,
-      key.accountName.utf8.count <= KeyRecord.maximumTextBytes
+    guard key.key.secret.count <= Self.maximumKeyBytes, key.issuer.utf8.count <= TOTPKeyRecord.maximumTextBytes,
+      key.accountName.utf8.count <= TOTPKeyRecord.maximumTextBytes
     else { throw Self.engineError(.tooLong) }
     return key
   }
@@ -106,8 +106,8 @@ struct KeyRequest: Record {
     case .algorithm: .invalid("the algorithm value is not valid")
     case .digits: .invalid("the digits value can only be 6 or 8")
     case .digitsNotANumber: .invalid("an error occurred while parsing digits value in url")
-    case .period: .invalid(KeyRecord.noPeriod)
-    case .periodTooLong: .invalid(KeyRecord.periodTooLong)
+    case .period: .invalid(TOTPKeyRecord.noPeriod)
+    case .periodTooLong: .invalid(TOTPKeyRecord.periodTooLong)
     case .periodNotANumber: .invalid("an error occurred while parsing period value in url")
     }
   }

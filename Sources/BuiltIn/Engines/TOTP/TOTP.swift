@@ -16,7 +16,7 @@ struct TOTPEngine: Engine {
 
   let context: MountContext
   var storage: StorageView { context.storage }
-  var keys: StoredCollection<KeyRecord> { StoredCollection(storage, "key/") }
+  var keys: StoredCollection<TOTPKeyRecord> { StoredCollection(storage, "key/") }
 
   static let used = "used/"
   static let code: Field<String> = .string("code", "The password to check.", secret: true)
@@ -51,7 +51,7 @@ struct TOTPEngine: Engine {
     let (uri, reply) = try KeyRequest(from: call).outcome(random: context.random)
     let name = call.capture("name")
     try storage.transaction { transaction in
-      keys[name].put(KeyRecord(uri), in: &transaction)
+      keys[name].put(TOTPKeyRecord(uri), in: &transaction)
       // Used passwords of the previous key do not apply to the new one.
       transaction.delete(Self.used + name)
     }

@@ -29,7 +29,7 @@ package struct StaticSeal: Seal {
 
   private struct Key: Sendable {
     let id: String
-    let ciphers: KeySource.Ciphers
+    let ciphers: StaticKeySource.Ciphers
     var purpose: String { "seal/static/" + id }
   }
 
@@ -52,7 +52,7 @@ package struct StaticSeal: Seal {
       throw .refused("previous_key_id must differ from current_key_id")
     }
     self.random = random
-    let source = KeySource(environment: environment, fetch: fetch)
+    let source = StaticKeySource(environment: environment, fetch: fetch)
     current = Key(
       id: configuration.currentKeyID,
       ciphers: try source.ciphers(configuration.currentKey, parameter: "current_key"))

@@ -100,10 +100,10 @@ package struct Invocation {
     overlay(ClientFlags.disableRedirects)
     overlay(ClientFlags.namespace)
     var configuration: ClientConfiguration
-    do throws(ConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
+    do throws(ClientConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
       throw .remote("failed to read environment: \(error)")
     }
-    configuration.namespace = NamespaceHeader.prefix(Self.trimmed(configuration.namespace))
+    configuration.namespace = NamespaceSpelling.prefix(Self.trimmed(configuration.namespace))
     configuration.wrapTTL = wrapTTL
     configuration.multiFactor = self[ClientFlags.multiFactor]
     configuration.overridesPolicy = self[ClientFlags.policyOverride]

@@ -77,7 +77,7 @@ struct OperatorGenerateRootCommand: Command {
       }
       currentNonce = state["nonce"]?.stringValue ?? ""
     }
-    let share = try KeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
+    let share = try EnteredKeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
     let body: JSONObject = ["key": .string(share.key), "nonce": .string(share.nonce)]
     show(
       try call.attempt("Error posting unseal key") { () throws(APIError) in
@@ -121,7 +121,7 @@ struct OperatorGenerateRootCommand: Command {
 }
 
 /// An unseal key for an operation in progress.
-struct KeyShare {
+struct EnteredKeyShare {
   let key: String
   let nonce: String
 

@@ -99,7 +99,7 @@ struct OperatorRekeyCommand: Command {
         "No rekey is in progress. Start one with \"\(call.programName) operator \(name.rawValue) -init\".")
     }
     let currentNonce = state["nonce"]?.stringValue ?? ""
-    let share = try KeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
+    let share = try EnteredKeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
     let path = area == "verify" ? "\(base)/verify" : "\(base)/update"
     let body: JSONObject = ["key": .string(share.key), "nonce": .string(share.nonce)]
     let response = try attempt("Error posting unseal key", APIRequest("PUT", path, body: body))

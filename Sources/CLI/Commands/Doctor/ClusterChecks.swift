@@ -52,7 +52,7 @@ struct ClusterChecks {
   }
 
   private func failingAgents() throws(KubernetesError) -> [DoctorFinding] {
-    let pods = try ClusterStatus(cluster, namespace: nil, pause: nil).entries.filter {
+    let pods = try ClusterWorkloads(cluster, namespace: nil, pause: nil).entries.filter {
       $0.hasAgent && $0.state != .ready && !$0.cause.isEmpty
     }
     if pods.isEmpty { return [] }

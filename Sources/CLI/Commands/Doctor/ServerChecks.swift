@@ -40,7 +40,7 @@ struct ServerChecks {
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
     let namespaces = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
-    let values = MissingValues.findings(client)
+    let values = UnenteredValues.findings(client)
     if client.addressesTenant() {
       let server = DoctorFinding(
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",

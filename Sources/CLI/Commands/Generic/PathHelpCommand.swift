@@ -17,11 +17,11 @@ struct PathHelpCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    try PathHelp.show(call, path: call.path())
+    try PathHelpRequest.show(call, path: call.path())
   }
 }
 
-enum PathHelp {
+enum PathHelpRequest {
   static func show(_ call: Invocation, path: String) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()

@@ -6,7 +6,7 @@ internal import Primitives
 extension PolicyName {
   init(qualified text: String) {
     if let mark = text.firstRange(of: "/:") {
-      self.init(text[mark.upperBound...].lowercased(), in: NamespaceHeader.prefix(String(text[..<mark.lowerBound])))
+      self.init(text[mark.upperBound...].lowercased(), in: NamespaceSpelling.prefix(String(text[..<mark.lowerBound])))
     } else {
       self.init(text.lowercased())
     }

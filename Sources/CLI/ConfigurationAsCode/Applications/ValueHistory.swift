@@ -12,7 +12,7 @@ package struct ValueHistory: Sendable {
   private let secrets: [ApplicationSecret]
   /// The `secret` of each is its path.
   private let transitKeys: [(value: Value, exists: Bool)]
-  private let stored: StringMap<StoredSecret>
+  private let stored: StringMap<StoredSecretKeys>
   private let notes: ApplicationNotes
   /// Its own notes, or those of the applications whose place it seems to take.
   private let earlier: [Value]
@@ -70,7 +70,7 @@ package struct ValueHistory: Sendable {
 
   /// The text that the policy needs after these values were added. Nil if it has these notes.
   /// - Parameter made: the complete paths of the objects that were written.
-  package func policyText(after added: [SecretChange], made: StringSet) -> String? {
+  package func policyText(after added: [SecretAddition], made: StringSet) -> String? {
     var next = ApplicationNotes()
     next.generated = transitKeys.compactMap { value, exists in
       exists || made.contains(policy.namespace + value.secret) ? value : origin(of: value)

@@ -71,7 +71,7 @@ extension Change {
 /// Canonical values of a field before and after a change.
 package struct FieldChange: Sendable, Equatable {
   package let field: String
-  package let type: Field.FieldType
+  package let type: ObjectField.FieldType
   package let old: JSONValue
   package let new: JSONValue
 }

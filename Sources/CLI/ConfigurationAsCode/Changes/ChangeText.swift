@@ -34,7 +34,7 @@ package enum ChangeText {
   }
 
   /// A secret of an application, with the names of its new values.
-  package static func lines(_ change: SecretChange) -> [String] {
+  package static func lines(_ change: SecretAddition) -> [String] {
     var lines = ["\(change.version == 0 ? "+" : "~") secret \(change.secret.title)"]
     lines += change.generated.map { "    \($0.key): generated" }
     lines += change.placeholders.map { "    \($0.key): placeholder" }
@@ -102,7 +102,7 @@ package enum ChangeText {
     return [isNew ? "\(name): \(new)" : "\(name): \(text(change.old, change.type)) → \(new)"]
   }
 
-  private static func text(_ value: JSONValue, _ type: Field.FieldType) -> String {
+  private static func text(_ value: JSONValue, _ type: ObjectField.FieldType) -> String {
     if type == .duration, let seconds = value.int64Value { return HCLText.duration(seconds: seconds) }
     return JSONText(value).string
   }

@@ -103,7 +103,7 @@ package struct Comparison: Sendable {
 
   // MARK: What the server would refuse
 
-  private func unsupported(_ change: Change, _ catalog: PluginCatalog) -> String? {
+  private func unsupported(_ change: Change, _ catalog: OfferedTypes) -> String? {
     let isNew = change.action == .create || change.action == .replace
     let hasOtherPlugin = change.fields.contains { ["plugin_name", "plugin_version"].contains($0.field) }
     return isNew || hasOtherPlugin ? catalog.refusal(change.object) : nil
@@ -180,7 +180,7 @@ package struct Comparison: Sendable {
     return change
   }
 
-  private static func isSet(_ field: Field, _ object: ConfigurationObject, _ previous: ConfigurationObject) -> Bool {
+  private static func isSet(_ field: ObjectField, _ object: ConfigurationObject, _ previous: ConfigurationObject) -> Bool {
     guard case .secret(let mark) = field.type else { return false }
     return object.references.contains { $0.field == field.name } || previous.hasSecret(markedBy: mark)
   }

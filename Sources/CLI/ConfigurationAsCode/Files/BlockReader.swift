@@ -172,7 +172,7 @@ struct BlockReader {
   }
 
   /// What the value should be, if it has another type.
-  private static func mismatch(_ value: JSONValue, _ field: Field) -> String? {
+  private static func mismatch(_ value: JSONValue, _ field: ObjectField) -> String? {
     let canonical = field.canonical(value)
     switch field.type {
     case .text, .secret:

@@ -19,7 +19,7 @@ struct ExportedBlock {
   }
 
   /// - Parameter prefix: that of the names of variables.
-  private mutating func value(of field: Field, prefix: String) -> String {
+  private mutating func value(of field: ObjectField, prefix: String) -> String {
     func reference(_ name: String) -> String {
       let reference: SecretReference = .environment(prefix + variable(for: name))
       references.append(reference)
@@ -62,7 +62,7 @@ struct ExportedBlock {
     return isSame ? nil : "its block would declare something else"
   }
 
-  private func isWritten(_ field: Field) -> Bool {
+  private func isWritten(_ field: ObjectField) -> Bool {
     if case .secret(let mark) = field.type { return object.hasSecret(markedBy: mark) }
     return field.isComputed ? object.fields[field.name] != nil : object.canonical(field) != field.defaultValue
   }

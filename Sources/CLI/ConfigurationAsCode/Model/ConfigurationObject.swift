@@ -100,7 +100,7 @@ package struct ConfigurationObject: Sendable {
     }
   }
 
-  package func canonical(_ field: Field) -> JSONValue {
+  package func canonical(_ field: ObjectField) -> JSONValue {
     // A quota without a path always applies to all namespaces, so `inheritable` is not one of its settings.
     if field.name == "inheritable", canonical("path") == "" { return field.defaultValue }
     return StoredForm.of(field.canonical(fields[field.name]), field, kind)
@@ -109,17 +109,17 @@ package struct ConfigurationObject: Sendable {
   func canonical(_ field: String) -> JSONValue? { kind.field(field).map(canonical) }
 
   /// The members of a map whose values are somewhere else.
-  func referencedMembers(of field: Field) -> [String] {
+  func referencedMembers(of field: ObjectField) -> [String] {
     references.compactMap { kind.member($0.field) }.filter { $0.field.name == field.name }.map(\.name)
   }
 
   /// The fields of the kind, and others that this object has.
-  func allFields(with other: ConfigurationObject? = nil) -> [Field] {
+  func allFields(with other: ConfigurationObject? = nil) -> [ObjectField] {
     guard kind.hasOtherFields else { return kind.fields }
     var names = StringSet(fields.names)
     if let other { names.formUnion(other.fields.names) }
     var all = kind.fields
-    for name in names.sorted() where kind.field(name) == nil { all.append(Field(name, .text)) }
+    for name in names.sorted() where kind.field(name) == nil { all.append(ObjectField(name, .text)) }
     return all
   }
 }

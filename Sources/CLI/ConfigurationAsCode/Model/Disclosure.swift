@@ -67,7 +67,7 @@ extension ConfigurationObject {
     case everything
   }
 
-  func hiddenPart(of field: Field) -> HiddenPart {
+  func hiddenPart(of field: ObjectField) -> HiddenPart {
     let disclosure = kind.disclosures[field.name] ?? .private
     switch field.type {
     case .secret: return .everything

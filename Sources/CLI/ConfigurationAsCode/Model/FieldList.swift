@@ -18,9 +18,9 @@ internal import Primitives
 ///     public options.version
 enum FieldList {
   /// - Parameter path: a key of `declaredFields`, if the object has a schema.
-  static func read(_ text: String, declaredAt path: String) -> (fields: [Field], disclosures: StringMap<Disclosure>) {
+  static func read(_ text: String, declaredAt path: String) -> (fields: [ObjectField], disclosures: StringMap<Disclosure>) {
     let declared = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
-    var fields: [Field] = []
+    var fields: [ObjectField] = []
     var named: StringSet = []
     var disclosures: StringMap<Disclosure> = [:]
     for text in text.lines {
@@ -42,7 +42,7 @@ enum FieldList {
     return (fields, disclosures)
   }
 
-  private static func line(_ line: String, _ declared: [Field]) -> [Field] {
+  private static func line(_ line: String, _ declared: [ObjectField]) -> [ObjectField] {
     var words = line.utf8.split(separator: UInt8(ascii: " ")).map { String(Substring($0)) }[...]
     let isFixed = words.first == "fixed"
     if isFixed { words.removeFirst() }
@@ -69,15 +69,15 @@ enum FieldList {
     }
   }
 
-  private static func field(_ type: String, _ word: String) -> Field {
+  private static func field(_ type: String, _ word: String) -> ObjectField {
     let (name, value) = parts(word)
-    if type == "secret" { return Field(name, .secret(impliedBy: value)) }
+    if type == "secret" { return ObjectField(name, .secret(impliedBy: value)) }
     let fieldType = types[type]
     guard let fieldType else { preconditionFailure("the table of objects has an unknown type: \(type)") }
-    return Field(name, fieldType, default: value.map { .string($0) } ?? .null)
+    return ObjectField(name, fieldType, default: value.map { .string($0) } ?? .null)
   }
 
-  private static let types: StringMap<Field.FieldType> = [
+  private static let types: StringMap<ObjectField.FieldType> = [
     "text": .text, "number": .number, "flag": .flag, "duration": .duration, "list": .list,
     "statements": .statements, "map": .map,
   ]

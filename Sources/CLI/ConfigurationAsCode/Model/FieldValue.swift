@@ -3,7 +3,7 @@ internal import Primitives
 
 /// Converts values to one form for each type, so that equal settings are equal values.
 enum FieldValue {
-  static func canonical(_ value: JSONValue, _ type: Field.FieldType) -> JSONValue {
+  static func canonical(_ value: JSONValue, _ type: ObjectField.FieldType) -> JSONValue {
     switch type {
     case .text, .secret: .string(text(value).withLineFeeds.withoutTrailingWhitespace)
     case .number: number(value)

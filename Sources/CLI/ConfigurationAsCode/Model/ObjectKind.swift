@@ -20,7 +20,7 @@ package struct ObjectKind: Sendable {
   /// The path of an object, with `{mount}` and `{name}`.
   package let path: String
   package let owner: Owner
-  package let fields: [Field]
+  package let fields: [ObjectField]
   /// By the names of fields, and by `FIELD.MEMBER` for members of maps.
   let disclosures: StringMap<Disclosure>
 
@@ -85,10 +85,10 @@ package struct ObjectKind: Sendable {
   package var hasMount: Bool { owner != .server }
   package var hasName: Bool { path.contains("{name}") }
 
-  package func field(_ name: String) -> Field? { fields.first { $0.name == name } }
+  package func field(_ name: String) -> ObjectField? { fields.first { $0.name == name } }
 
   /// The map and the member for a name such as `options.headers`; nil for other names.
-  func member(_ name: String) -> (field: Field, name: String)? {
+  func member(_ name: String) -> (field: ObjectField, name: String)? {
     guard case (let map, let member?) = name.cut(at: "."), let field = field(String(map)), field.type == .map else {
       return nil
     }

@@ -4,7 +4,7 @@ internal import Primitives
 /// Fields that the server rewrites when it stores them. Without the same rewriting, a plan would never be empty.
 enum StoredForm {
   /// - Parameter value: the canonical value of the field's type.
-  static func of(_ value: JSONValue, _ field: Field, _ kind: ObjectKind) -> JSONValue {
+  static func of(_ value: JSONValue, _ field: ObjectField, _ kind: ObjectKind) -> JSONValue {
     switch (kind.name, field.name) {
     case ("mount", "options"): MountFields.withoutDefaultVersion(value)
     case ("plugin", "version"), (_, "plugin_version"): PluginFields.canonical(version: value)

@@ -129,13 +129,13 @@ struct OpenTofuAttributes {
 
   // MARK: Single fields
 
-  private mutating func omit(_ field: Field, _ object: ConfigurationObject) {
+  private mutating func omit(_ field: ObjectField, _ object: ConfigurationObject) {
     if Self.isSet(field, object) { omitted.append("\(field.name) of \(object.title)") }
   }
 
   /// Nil if the field needs no attribute.
   /// - Parameter block: the address of the block that has the attribute, with a dot. Empty for the resource itself.
-  private mutating func attribute(_ field: Field, _ object: ConfigurationObject, in block: String = "") -> String? {
+  private mutating func attribute(_ field: ObjectField, _ object: ConfigurationObject, in block: String = "") -> String? {
     guard isWritten(field, object) else { return nil }
     let name = resource.renamed[field.name] ?? field.name
     let value = Self.exactValue(field, object)
@@ -170,17 +170,17 @@ struct OpenTofuAttributes {
     return "var.\(name)"
   }
 
-  private func isWritten(_ field: Field, _ object: ConfigurationObject) -> Bool {
+  private func isWritten(_ field: ObjectField, _ object: ConfigurationObject) -> Bool {
     Self.isSet(field, object) || resource.explicit.contains(field.name)
   }
 
-  private static func isSet(_ field: Field, _ object: ConfigurationObject) -> Bool {
+  private static func isSet(_ field: ObjectField, _ object: ConfigurationObject) -> Bool {
     if case .secret(let mark) = field.type { return object.hasSecret(markedBy: mark) }
     return field.canonical(object.fields[field.name]) != field.defaultValue
   }
 
   /// The provider compares white space and the order of most lists, so they have to be as on the server.
-  private static func exactValue(_ field: Field, _ object: ConfigurationObject) -> JSONValue {
+  private static func exactValue(_ field: ObjectField, _ object: ConfigurationObject) -> JSONValue {
     let value = object.fields[field.name] ?? .null
     let isExact =
       switch field.type {

@@ -127,7 +127,7 @@ package struct ChangeWriter {
     return out
   }
 
-  private static func set(_ value: JSONValue?, at member: String, of map: Field, in fields: inout JSONObject) {
+  private static func set(_ value: JSONValue?, at member: String, of map: ObjectField, in fields: inout JSONObject) {
     var members = fields[map.name]?.objectValue ?? [:]
     members[member] = value
     fields[map.name] = .object(members)
@@ -135,7 +135,7 @@ package struct ChangeWriter {
 
   /// The server's value of a field that the files leave alone, or to which they only refer. An update of a PKI role or
   /// a JWT configuration would reset it otherwise.
-  private func kept(_ field: Field, in change: Change) -> JSONValue? {
+  private func kept(_ field: ObjectField, in change: Change) -> JSONValue? {
     // A database connection keeps what a write omits, and a read has masks in place of its passwords.
     let isReferenced =
       !change.object.kind.hasOtherFields && change.object.references.contains { $0.field == field.name }

@@ -45,7 +45,7 @@ struct OIDCReader {
   }
 
   private func address(_ issuer: String) -> String {
-    let own = "/v1/\(NamespaceHeader.prefix(client.configuration.namespace))identity/oidc"
+    let own = "/v1/\(NamespaceSpelling.prefix(client.configuration.namespace))identity/oidc"
     return (issuer.firstRange(of: own) ?? issuer.firstRange(of: "/v1/identity/oidc")).map {
       String(issuer[..<$0.lowerBound])
     } ?? issuer

@@ -27,7 +27,7 @@ struct PluginWriter {
   /// Keeps an entry that has got another program since it was read: a block without a version replaces the entry whose
   /// version its program reports.
   func deregister(_ plugin: ConfigurationObject) throws(APIError) {
-    let isSame = try PluginCatalog.read(client).registered.contains {
+    let isSame = try OfferedTypes.read(client).registered.contains {
       $0 == (plugin.name, plugin.entryVersion, plugin.text("sha256"))
     }
     guard isSame else { return }
@@ -37,7 +37,7 @@ struct PluginWriter {
 
   /// The version under which the plugin of a change that `awaitsVersion` has just been registered.
   func reportedVersion(for change: Change) throws(APIError) -> JSONValue? {
-    try PluginCatalog.read(client).registered.first {
+    try OfferedTypes.read(client).registered.first {
       $0.name == change.object.usedPlugin && $0.sha256 == change.program
     }.map { .string($0.version) }
   }

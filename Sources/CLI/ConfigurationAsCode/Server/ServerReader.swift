@@ -65,7 +65,7 @@ package struct ServerReader {
 
   /// The entries of the catalog that are not built in.
   private func plugins(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    let catalog = PluginCatalog(try client.stored("sys/plugins/catalog", unknownPath: unknownPath)?.data ?? [:])
+    let catalog = OfferedTypes(try client.stored("sys/plugins/catalog", unknownPath: unknownPath)?.data ?? [:])
     if catalog.registered.isEmpty { return [] }
     var mounts: [ConfigurationObject] = []
     for kind in ["mount", "auth_method"].compactMap(ObjectKinds.named) { mounts += try table(kind) }

@@ -8,9 +8,9 @@ package struct ServerState: Sendable {
   /// The version of the secrets that were sent last, by the object's path. Objects without an entry have version 1.
   package var secretVersions: StringMap<Int64> = [:]
   /// The secrets of applications by their titles.
-  package var secrets: StringMap<StoredSecret> = [:]
+  package var secrets: StringMap<StoredSecretKeys> = [:]
 
-  package var catalog = PluginCatalog()
+  package var catalog = OfferedTypes()
 
   package init(objects: [ConfigurationObject]) { self.objects = objects }
 }

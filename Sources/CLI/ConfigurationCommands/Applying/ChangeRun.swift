@@ -17,7 +17,7 @@ struct ChangeRun {
   }
 
   private(set) var made: [Change] = []
-  private(set) var madeSecrets: [SecretChange] = []
+  private(set) var madeSecrets: [SecretAddition] = []
   /// The titles of objects that differ from the files after the changes.
   private(set) var stillDifferent: StringSet = []
   private(set) var failures: [Failure] = []
@@ -130,7 +130,7 @@ struct ChangeRun {
         continue
       }
       do throws(APIError) {
-        try SecretStore(comparison.client.entering(change.secret.namespace)).add(change, random: random)
+        try ApplicationSecretStore(comparison.client.entering(change.secret.namespace)).add(change, random: random)
         madeSecrets.append(change)
       } catch {
         fail(title, "Error adding values to \(title): \(error)")

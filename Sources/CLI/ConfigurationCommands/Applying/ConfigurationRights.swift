@@ -16,7 +16,7 @@ struct ConfigurationRights {
         .requireObjects(&own)
       policy.include(own, in: part.namespace)
     }
-    if declaresBelow(PluginCatalog.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
+    if declaresBelow(OfferedTypes.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
     declared.require(forCopiesIn: declared.secretsWithCopies, makesChanges: makesChanges, &policy)
     if makesChanges { return requireReferences(&policy) }
     for rotation in declared.tree.flatMap(\.rotations) {
@@ -32,7 +32,7 @@ struct ConfigurationRights {
   private func requireObjects(_ policy: inout RequiredPolicy) {
     let kinds = comparison.kinds(for: declared)
     for kind in kinds { require(kind, &policy) }
-    if declared.namespace.isEmpty, kinds.contains(where: PluginCatalog.describes) {
+    if declared.namespace.isEmpty, kinds.contains(where: OfferedTypes.describes) {
       policy.allow(.read, path: "sys/plugins/catalog")
     }
     if declared.namespace.isEmpty, makesChanges, declared.objects.contains(where: \.mayNeedReload) {

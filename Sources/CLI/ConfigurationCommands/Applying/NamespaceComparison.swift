@@ -32,7 +32,7 @@ struct NamespaceComparison {
   }
 
   /// - Parameter ended: the policies of the applications that the files no longer declare.
-  func secretChanges(ended: [ConfigurationObject]) -> [SecretChange] {
+  func secretChanges(ended: [ConfigurationObject]) -> [SecretAddition] {
     options.secretChanges(declared, state, ended: ended)
   }
 
@@ -51,13 +51,13 @@ struct NamespaceComparison {
     {
       state.secretVersions = try reader.secretVersions(store)
     }
-    state.secrets = try SecretStore(client).read(declared.secrets)
+    state.secrets = try ApplicationSecretStore(client).read(declared.secrets)
   }
 
   private mutating func compare(_ warn: (String) -> Void) throws(APIError) {
     changes = options.changes(declared.objects, state)
-    if changes.contains(where: { $0.action != .delete && PluginCatalog.describes($0.object.kind) }) {
-      do throws(APIError) { state.catalog = try PluginCatalog.read(client.inRootNamespace) } catch {
+    if changes.contains(where: { $0.action != .delete && OfferedTypes.describes($0.object.kind) }) {
+      do throws(APIError) { state.catalog = try OfferedTypes.read(client.inRootNamespace) } catch {
         guard error.status == 403 else { throw error }
         warn("Types are not checked, because the token is not allowed to read sys/plugins/catalog.")
       }

@@ -15,7 +15,7 @@ package struct ServerComparison {
   private let skipped: SkippedNamespaces
   /// Of all namespaces, in the order in which they must be made.
   private(set) var changes: [Change]
-  private(set) var secretChanges: [SecretChange]
+  private(set) var secretChanges: [SecretAddition]
   /// The policies of the applications that the files no longer declare, and what else these have left.
   private(set) var endedPolicies: [ConfigurationObject] = []
   private(set) var remainingData: [RemainingData] = []

@@ -63,7 +63,7 @@ struct WatchRun {
     return WatchOutcome.Item(title: change.object.title, verb: verb)
   }
 
-  private static func item(_ change: SecretChange) -> WatchOutcome.Item {
+  private static func item(_ change: SecretAddition) -> WatchOutcome.Item {
     WatchOutcome.Item(title: "secret \(change.secret.title)", verb: "added values to")
   }
 }

@@ -35,7 +35,7 @@ struct ImportSecretsCommand: Command {
     if selection.secrets.isEmpty { return call.print("No Secret is held.") }
     // Use the server's root namespace, because the KV paths to import into already begin with their namespaces.
     let client = try call.client().moved(to: "").withUntrustedPaths
-    var plan = SecretImport(client)
+    var plan = FrozenSecretImport(client)
     var accepted: [(secret: FrozenSecret, paths: [String])] = []
     for secret in selection.secrets {
       do { accepted.append((secret, try plan.add(try secret.storedFields(), of: secret.resourceID))) } catch {

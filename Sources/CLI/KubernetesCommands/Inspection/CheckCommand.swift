@@ -115,7 +115,7 @@ struct CheckCommand: Command {
     _ client: APIClient, _ path: String, _ body: JSONObject, in namespace: String
   ) throws(APIError) -> JSONObject? {
     let asked =
-      namespace.isEmpty ? client : client.moved(to: NamespaceHeader.prefix(namespace))
+      namespace.isEmpty ? client : client.moved(to: NamespaceSpelling.prefix(namespace))
     let data: JSONObject?
     do throws(APIError) { data = try asked.post(path, body)?.data } catch {
       if namespace.isEmpty { throw error }

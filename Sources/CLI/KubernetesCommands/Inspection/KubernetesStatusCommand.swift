@@ -41,14 +41,14 @@ struct KubernetesStatusCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     if call.arguments.first?.isEmpty == true { throw .local("The path is empty.") }
-    let status: ClusterStatus
+    let status: ClusterWorkloads
     do throws(KubernetesError) {
       let variables = call.environment.variables
       let namespace = call[Self.namespace]
       let client = APIServerClient(
         try ClusterAccess.find(kubeconfig: call[Self.kubeconfig], context: call[Self.context], variables: variables),
         http: CurlHTTPClient(variables: variables), version: call.environment.version)
-      status = try ClusterStatus(client, namespace: namespace.isEmpty ? nil : namespace)
+      status = try ClusterWorkloads(client, namespace: namespace.isEmpty ? nil : namespace)
     } catch { throw .local("The cluster was not read: \(error)") }
     if !status.forbidden.isEmpty {
       call.warn("The answer is incomplete, because you may not list " + status.forbidden.joined(separator: ", "))

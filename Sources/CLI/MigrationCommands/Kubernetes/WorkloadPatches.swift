@@ -52,8 +52,8 @@ struct WorkloadPatches {
     for user in users {
       let workload = PodWorkload(user)
       let isOtherUse =
-        workload.map { !$0.canReplace($0.volumes(of: secret)) || SecretUse.isNamed(secret, in: $0.otherParts(secret)) }
-        ?? SecretUse.isNamed(secret, in: user.json)
+        workload.map { !$0.canReplace($0.volumes(of: secret)) || SecretReferences.isNamed(secret, in: $0.otherParts(secret)) }
+        ?? SecretReferences.isNamed(secret, in: user.json)
       if isOtherUse { return "the \(user.kind) \(user.name.name) needs more than a folder with files" }
     }
     return workloads.isEmpty ? "no workload mounts it" : nil
@@ -61,7 +61,7 @@ struct WorkloadPatches {
 }
 
 /// Finds out whether an object of any kind names a Secret.
-enum SecretUse {
+enum SecretReferences {
   static func isNamed(_ secret: String, in object: JSONObject) -> Bool {
     object.members.contains { $0.name != "metadata" && isNamed(secret, $0.value, isReference: isReference($0.name)) }
   }

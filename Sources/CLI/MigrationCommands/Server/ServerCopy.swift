@@ -26,7 +26,7 @@ package struct ServerCopy {
     variables["VAULT_ADDR"] = address
     variables["VAULT_TOKEN"] = token
     let configuration: ClientConfiguration
-    do throws(ConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
+    do throws(ClientConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
       throw .local("failed to read environment: \(error)")
     }
     let client = call.environment.client(configuration)
@@ -51,7 +51,7 @@ package struct ServerCopy {
   }
 
   private func copyAll() throws {
-    let namespaces = try NamespaceSurvey(source, log: log).namespaces
+    let namespaces = try CopySurvey(source, log: log).namespaces
     try copyContents()
     for namespace in namespaces {
       log.namespace = namespace.path
@@ -68,7 +68,7 @@ package struct ServerCopy {
     try copySystemSettings()
   }
 
-  private func copyNamespace(_ namespace: NamespaceSurvey.Found) throws {
+  private func copyNamespace(_ namespace: CopySurvey.Found) throws {
     try target.entering(namespace.parent).write(
       "sys/namespaces/" + namespace.name, ["custom_metadata": .object(namespace.metadata)])
     log.count("namespaces")

@@ -259,7 +259,7 @@ package struct APIClient {
   /// leave it out.
   private func redirect(_ request: inout OutboundRequest, to location: String) throws(APIError) {
     let (old, new): (ServerAddress, ServerAddress)
-    do throws(ConfigurationError) {
+    do throws(ClientConfigurationError) {
       old = try ServerAddress(request.url)
       new = location.hasPrefix("/") ? old : try ServerAddress(location)
     } catch {

@@ -25,7 +25,7 @@ package struct PendingApproval: Sendable, CustomStringConvertible {
     let isAskedFor =
       request.header("x-vault-wrap-ttl") != nil || Self.wrappingRoutes.contains { path.hasSuffix($0) }
     if isAskedFor, response[header: "x-coffer-approval"] == nil { return nil }
-    let complete = NamespaceHeader.prefix(request.header("x-vault-namespace") ?? "") + path
+    let complete = NamespaceSpelling.prefix(request.header("x-vault-namespace") ?? "") + path
     self.envelope = envelope
     self.wrapping = wrapping
     namespace = complete.split(separator: "/").dropLast(wrapping.creationPath.split(separator: "/").count)

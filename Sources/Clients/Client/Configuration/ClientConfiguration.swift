@@ -31,11 +31,11 @@ package struct ClientConfiguration: Sendable {
   package static let defaultAddress = "https://127.0.0.1:8200"
 
   /// Reads the `VAULT_*` variables. A variable that is empty counts as not set.
-  package init(variables: StringMap<String>) throws(ConfigurationError) {
+  package init(variables: StringMap<String>) throws(ClientConfigurationError) {
     func value(_ name: String) -> String? { variables[name].flatMap { $0.isEmpty ? nil : $0 } }
-    func boolean(_ name: String) throws(ConfigurationError) -> Bool? {
+    func boolean(_ name: String) throws(ClientConfigurationError) -> Bool? {
       guard let text = value(name) else { return nil }
-      guard let flag = Bool(go: text) else { throw ConfigurationError("could not parse \(name)") }
+      guard let flag = Bool(go: text) else { throw ClientConfigurationError("could not parse \(name)") }
       return flag
     }
     // An agent stands before the server and knows the way to it.
@@ -58,12 +58,12 @@ package struct ClientConfiguration: Sendable {
     followsRedirects = try !(boolean("VAULT_DISABLE_REDIRECTS") ?? false)
     if let text = value("VAULT_CLIENT_TIMEOUT") {
       guard let span = TimeSpan(api: text), span >= .zero else {
-        throw ConfigurationError("could not parse \"VAULT_CLIENT_TIMEOUT\"")
+        throw ClientConfigurationError("could not parse \"VAULT_CLIENT_TIMEOUT\"")
       }
       if span > .zero { timeout = span }
     }
     if let text = value("VAULT_MAX_RETRIES") {
-      guard let count = Int(text), count >= 0 else { throw ConfigurationError("could not parse VAULT_MAX_RETRIES") }
+      guard let count = Int(text), count >= 0 else { throw ClientConfigurationError("could not parse VAULT_MAX_RETRIES") }
       retries.limit = count
     }
     if let text = value("VAULT_HEADERS") { headers += try Self.headers(text) }
@@ -89,19 +89,19 @@ package struct ClientConfiguration: Sendable {
     return request
   }
 
-  private static func headers(_ text: String) throws(ConfigurationError) -> [(name: String, value: String)] {
+  private static func headers(_ text: String) throws(ClientConfigurationError) -> [(name: String, value: String)] {
     guard case .object(let object)? = try? JSONParser.parse(text) else {
-      throw ConfigurationError("could not parse VAULT_HEADERS: expected a JSON object")
+      throw ClientConfigurationError("could not parse VAULT_HEADERS: expected a JSON object")
     }
     var headers: [(name: String, value: String)] = []
     for member in object.members {
       let values = member.value.arrayValue ?? [member.value]
       for value in values {
         guard let value = value.stringValue else {
-          throw ConfigurationError("could not parse VAULT_HEADERS: values must be strings or lists of strings")
+          throw ClientConfigurationError("could not parse VAULT_HEADERS: values must be strings or lists of strings")
         }
         if member.name.lowercased().hasPrefix("x-vault-") {
-          throw ConfigurationError("Setting headers starting with 'X-Vault-' is not allowed")
+          throw ClientConfigurationError("Setting headers starting with 'X-Vault-' is not allowed")
         }
         headers.append((member.name, value))
       }

@@ -15,8 +15,8 @@ package struct ServerAddress: Sendable, Equatable {
   package let basePath: String
 
   /// Reads `http://`, `https://` and `unix://` addresses.
-  package init(_ text: String) throws(ConfigurationError) {
-    let invalid = ConfigurationError(
+  package init(_ text: String) throws(ClientConfigurationError) {
+    let invalid = ClientConfigurationError(
       "invalid address \"\(text)\": expected http://HOST:PORT, https://HOST:PORT or unix:///PATH")
     if text.hasPrefix("unix://") {
       let path = String(text.dropFirst(7))
@@ -45,7 +45,7 @@ package struct ServerAddress: Sendable, Equatable {
 }
 
 /// What is wrong with the settings of a client, in words for its user.
-package struct ConfigurationError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct ClientConfigurationError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
   package init(_ description: String) { self.description = description }
 }

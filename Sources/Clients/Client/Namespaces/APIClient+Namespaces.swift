@@ -5,7 +5,7 @@ extension APIClient {
   /// A client for a namespace below this one's. It must exist, also on a server that still ignores the header.
   package func entering(_ path: String) -> APIClient {
     var client = moved(
-      to: NamespaceHeader.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
+      to: NamespaceSpelling.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
     if !path.isEmpty { client.requiresNamespace = true }
     return client
   }
@@ -22,13 +22,13 @@ extension APIClient {
 
   /// Nil in the root.
   package var inParentNamespace: APIClient? {
-    let names = NamespaceHeader.prefix(configuration.namespace).split(separator: "/")
+    let names = NamespaceSpelling.prefix(configuration.namespace).split(separator: "/")
     return names.isEmpty ? nil : moved(to: names.dropLast().map { $0 + "/" }.joined())
   }
 
   /// False in the root, and on a server that ignores the header because it has no namespaces.
   package func addressesTenant() -> Bool {
-    if NamespaceHeader.prefix(configuration.namespace).isEmpty { return false }
+    if NamespaceSpelling.prefix(configuration.namespace).isEmpty { return false }
     // Only the root has this route. A tenant refuses it whatever the token's policies are.
     do throws(APIError) { _ = try read("sys/audit") } catch {
       if case .refused(let response) = error, response.status == 403 { return false }

@@ -79,7 +79,7 @@ final class WatchRunner: RunningWatch {
     let seconds = 110 + Int64(random.below(60))
     let call = try scope.watchCall(from: version, seconds: seconds)
     let credential = try client.access.credential.current()
-    var stream = WatchStream(scope)
+    var stream = WatchLines(scope)
     var problem: KubernetesError?
     let response: OutboundResponse
     do throws(HTTPClientError) {

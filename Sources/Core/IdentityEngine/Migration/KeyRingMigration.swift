@@ -8,12 +8,12 @@ internal import VaultRecords
 
 /// The public keys that verify identity tokens of a Vault, by ID.
 struct PublicKeys {
-  private var keys: StringMap<(algorithm: SignatureAlgorithm, key: AsymmetricKey)> = [:]
+  private var keys: StringMap<(algorithm: JWSAlgorithm, key: AsymmetricKey)> = [:]
 
   init(_ folder: VaultFolder) throws {
-    var found: StringMap<(algorithm: SignatureAlgorithm, key: AsymmetricKey)> = [:]
+    var found: StringMap<(algorithm: JWSAlgorithm, key: AsymmetricKey)> = [:]
     try folder.forEachObject { id, jwk in
-      guard let algorithm = jwk["alg"]?.stringValue.flatMap(SignatureAlgorithm.init(rawValue:)),
+      guard let algorithm = jwk["alg"]?.stringValue.flatMap(JWSAlgorithm.init(rawValue:)),
         let key = VerificationKey(jwk: jwk)
       else { return }
       found[id] = (algorithm, key.key)
@@ -29,7 +29,7 @@ struct PublicKeys {
 extension NamedKey {
   init(vault record: JSONObject) throws {
     self.init(allowedClientIDs: record["allowed_client_ids"]?.strings ?? [])
-    guard let algorithm = record["signing_algorithm"]?.stringValue.flatMap(SignatureAlgorithm.init(rawValue:)) else {
+    guard let algorithm = record["signing_algorithm"]?.stringValue.flatMap(JWSAlgorithm.init(rawValue:)) else {
       throw VaultDataError.damaged("a key for identity tokens has no algorithm")
     }
     self.algorithm = algorithm
@@ -42,8 +42,8 @@ extension NamedKey {
 extension KeyRing {
   /// Nil if the key has never signed anything.
   init?(vault record: JSONObject, _ keys: PublicKeys, now: Timestamp) throws {
-    guard let signing = try SigningKey(vault: record["signing_key"]) else { return nil }
-    let next = try SigningKey(vault: record["next_signing_key"]) ?? signing
+    guard let signing = try TokenSigningKey(vault: record["signing_key"]) else { return nil }
+    let next = try TokenSigningKey(vault: record["next_signing_key"]) ?? signing
     let ring = record["key_ring"]?.arrayValue ?? []
     // Vault looks for due keys once a minute. Until then it signs with them, and those tokens must stay valid for the
     // whole `verification_ttl`.
@@ -59,11 +59,11 @@ extension KeyRing {
   }
 }
 
-extension SigningKey {
+extension TokenSigningKey {
   /// Nil if there is no key. Vault stores private keys as JWKs (RFC 7517).
   fileprivate init?(vault jwk: JSONValue?) throws {
     guard let id = jwk?["kid"]?.stringValue, let jwk else { return nil }
-    guard let algorithm = jwk["alg"]?.stringValue.flatMap(SignatureAlgorithm.init(rawValue:)),
+    guard let algorithm = jwk["alg"]?.stringValue.flatMap(JWSAlgorithm.init(rawValue:)),
       let pair = try? Self.pair(jwk)
     else { throw VaultDataError.damaged("the private key \(id) for identity tokens cannot be read") }
     self.init(id: id, algorithm: algorithm, pair: pair)

@@ -10,7 +10,7 @@ struct NamedKey: OIDCRecord {
   static let defaultName = "default"
   static let builtin: StringMap<NamedKey> = [defaultName: NamedKey(allowedClientIDs: [OIDCAccess.wildcard])]
 
-  var algorithm = SignatureAlgorithm.rs256
+  var algorithm = JWSAlgorithm.rs256
   var rules = KeyRing.Rules(rotationPeriod: .hours(24), verificationTTL: .hours(24))
   var allowedClientIDs: [String] = []
 
@@ -25,7 +25,7 @@ struct NamedKey: OIDCRecord {
     replaces both key pairs.
     """
   )
-  .offering(SignatureAlgorithm.forSigning.map(\.rawValue))
+  .offering(JWSAlgorithm.forSigning.map(\.rawValue))
 
   static let schema: RecordSchema<NamedKey> = RecordSchema("a key for identity tokens") { key in
     key.field(
@@ -44,15 +44,15 @@ struct NamedKey: OIDCRecord {
     ).distinct().stored(as: "clients")
   }
 
-  private static func signingAlgorithm(_ name: String) throws -> SignatureAlgorithm {
-    guard let algorithm = SignatureAlgorithm.forSigning.first(where: { $0.rawValue == name }) else {
+  private static func signingAlgorithm(_ name: String) throws -> JWSAlgorithm {
+    guard let algorithm = JWSAlgorithm.forSigning.first(where: { $0.rawValue == name }) else {
       throw EngineError.invalid("unknown signing algorithm \"\(name)\"")
     }
     return algorithm
   }
 }
 
-extension SignatureAlgorithm: Choice {}
+extension JWSAlgorithm: Choice {}
 
 /// Lists of ids, in which `*` matches all.
 enum OIDCAccess {

@@ -36,7 +36,7 @@ extension IdentityEngine {
   ]
 
   private static let cacheSeconds: Int64 = 3600
-  private static let algorithms = JSONValue.strings(SignatureAlgorithm.forSigning.map(\.rawValue))
+  private static let algorithms = JSONValue.strings(JWSAlgorithm.forSigning.map(\.rawValue))
 
   private func discoverTokens(_ call: Call, child: String) throws -> Reply {
     let issuer = try OIDCIssuer.tokens(oidc.issuer, call) + child

@@ -89,7 +89,7 @@ extension IdentityEngine {
   }
 
   /// The left half of the hash that the signature uses (OpenID Connect Core 1.0, section 3.1.3.6).
-  private static func halfHash(_ text: String, _ key: SigningKey) -> String {
+  private static func halfHash(_ text: String, _ key: TokenSigningKey) -> String {
     let hash = key.algorithm.hash
     return Base64.encode(hash.digest(of: text.utf8).prefix(hash.outputBytes / 2), alphabet: .url, padded: false)
   }

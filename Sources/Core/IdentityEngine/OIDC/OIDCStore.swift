@@ -26,7 +26,7 @@ final class OIDCStore: Sendable {
   private let requestWork: @Sendable (_ at: Timestamp) -> Void
   private let changing = FiberMutex(())
   private let rings = Locked<StringMap<KeyRing>>([:])
-  private let accessTokens = Locked<AccessTokens?>(nil)
+  private let accessTokens = Locked<UserInfoTokens?>(nil)
   let codes = Locked(AuthorizationCodes())
   var replayedCodes: ReplayedCodes { ReplayedCodes(storage: storage) }
 
@@ -140,7 +140,7 @@ final class OIDCStore: Sendable {
     return ring
   }
 
-  func newKey(of key: NamedKey) throws -> SigningKey { try SigningKey.generate(key.algorithm, random: random) }
+  func newKey(of key: NamedKey) throws -> TokenSigningKey { try TokenSigningKey.generate(key.algorithm, random: random) }
 
   /// The current ring, created or rotated if necessary.
   func currentRing(_ name: String, _ key: NamedKey, now: Timestamp, _ changes: inout Changes) throws -> KeyRing {
@@ -164,7 +164,7 @@ final class OIDCStore: Sendable {
   }
 
   /// The current signing key.
-  func signingKey(_ name: String, now: Timestamp) throws -> SigningKey? {
+  func signingKey(_ name: String, now: Timestamp) throws -> TokenSigningKey? {
     if let cached = rings.withLock({ $0[name] }), !cached.isDue(now) { return cached.signing }
     return try change { changes in
       guard let key = try read(NamedKey.self, name) else { return nil }
@@ -203,15 +203,15 @@ final class OIDCStore: Sendable {
   // MARK: Access tokens
 
   /// The encryption of access tokens. Its key is generated at the first use.
-  func loadAccessTokens() throws -> AccessTokens {
+  func loadAccessTokens() throws -> UserInfoTokens {
     if let cached = accessTokens.withLock({ $0 }) { return cached }
-    let newKey = random.bytes(AccessTokens.keyBytes)
+    let newKey = random.bytes(UserInfoTokens.keyBytes)
     let bytes = try storage.transaction { transaction in
       if let stored = try transaction.get(Self.accessTokenKey) { return stored }
       transaction.put(Self.accessTokenKey, newKey)
       return newKey
     }
-    let seal = AccessTokens(key: bytes, random: random)
+    let seal = UserInfoTokens(key: bytes, random: random)
     accessTokens.withLock { $0 = seal }
     return seal
   }

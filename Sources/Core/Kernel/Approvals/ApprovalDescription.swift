@@ -6,7 +6,7 @@ internal import Primitives
 extension ApprovalTally {
   private var kind: String { request.access == nil ? "request" : "access" }
 
-  func description(for caller: Signer) -> JSONObject {
+  func description(for caller: ApprovalSigner) -> JSONObject {
     var data: JSONObject = [
       "approval_id": .string(request.id), "accessor": .string(request.accessor), "kind": .string(kind),
       "status": .string(status.rawValue), "approved": .bool(status == .approved),
@@ -63,7 +63,7 @@ extension ApprovalTally {
   }
 }
 
-extension Signer {
+extension ApprovalSigner {
   fileprivate var json: JSONObject {
     [
       "entity_id": .string(entityID), "entity_name": .string(name), "display_name": .string(signature.displayName),

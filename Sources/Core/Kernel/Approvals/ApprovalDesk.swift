@@ -15,7 +15,7 @@ package struct ApprovalDesk {
   private let isGranted: Bool
   /// The factors that rules add to those of an access role.
   let control: ControlGroup?
-  let caller: Signer
+  let caller: ApprovalSigner
 
   /// - Throws: if the caller has no token of this namespace or an ancestor, or if a rule forbids the request.
   package init(_ call: Call) throws {

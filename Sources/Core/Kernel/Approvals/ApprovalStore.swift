@@ -58,7 +58,7 @@ struct ApprovalStore {
   }
 
   /// Oldest first.
-  func open(concerning person: Signer, now: Timestamp) throws -> [ApprovalTally] {
+  func open(concerning person: ApprovalSigner, now: Timestamp) throws -> [ApprovalTally] {
     try namespace.store.list(Self.openFolder, after: nil, limit: .max).flatMap { folder in
       try open(in: folder, now: now).map { ApprovalTally($0, signer: namespace.signer) }.filter { $0.concerns(person) }
     }.sorted { $0.request.requester.time < $1.request.requester.time }

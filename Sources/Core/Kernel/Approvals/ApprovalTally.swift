@@ -2,7 +2,7 @@ internal import EngineAPI
 internal import Primitives
 
 /// Who the author of a signature is now, after merges of entities and changes of groups.
-struct Signer {
+struct ApprovalSigner {
   let signature: ApprovalRequest.Signature
   var entityID: String
   var name: String = ""
@@ -12,7 +12,7 @@ struct Signer {
   /// Empty if the entity is deleted or disabled, or has no alias left.
   var groupIDs: [NamespaceID: StringSet] = [:]
 
-  func isSamePerson(as other: Signer) -> Bool { entityID == other.entityID }
+  func isSamePerson(as other: ApprovalSigner) -> Bool { entityID == other.entityID }
 
   func belongs(to factor: ApprovalRequest.Factor) -> Bool {
     factor.groupIDs.contains { groupIDs[factor.namespace]?.contains($0) == true }
@@ -24,12 +24,12 @@ struct ApprovalTally {
   enum Status: String { case pending, approved, denied, withdrawn }
 
   private(set) var request: ApprovalRequest
-  let requester: Signer
+  let requester: ApprovalSigner
   /// Those whose approvals count: different members other than the requester.
-  private(set) var approvers: [Signer] = []
-  private(set) var denier: Signer?
+  private(set) var approvers: [ApprovalSigner] = []
+  private(set) var denier: ApprovalSigner?
 
-  init(_ request: ApprovalRequest, signer: (ApprovalRequest.Signature) -> Signer) {
+  init(_ request: ApprovalRequest, signer: (ApprovalRequest.Signature) -> ApprovalSigner) {
     self.request = request
     requester = signer(request.requester)
     denier = request.denial.map(signer)
@@ -44,18 +44,18 @@ struct ApprovalTally {
   }
 
   func approvals(for factor: ApprovalRequest.Factor) -> Int { approvers.count { $0.belongs(to: factor) } }
-  func isRequester(_ person: Signer) -> Bool { person.isSamePerson(as: requester) }
-  func hasApproved(_ person: Signer) -> Bool { approvers.contains(where: person.isSamePerson) }
-  func concerns(_ person: Signer) -> Bool { isRequester(person) || mayApprove(person) }
+  func isRequester(_ person: ApprovalSigner) -> Bool { person.isSamePerson(as: requester) }
+  func hasApproved(_ person: ApprovalSigner) -> Bool { approvers.contains(where: person.isSamePerson) }
+  func concerns(_ person: ApprovalSigner) -> Bool { isRequester(person) || mayApprove(person) }
 
-  func mayApprove(_ person: Signer) -> Bool {
+  func mayApprove(_ person: ApprovalSigner) -> Bool {
     !person.isSamePerson(as: requester) && request.factors.contains(where: person.belongs)
   }
 
   private func isMet(_ factor: ApprovalRequest.Factor) -> Bool { approvals(for: factor) >= factor.approvals }
 
   /// - Returns: false for a repetition.
-  mutating func approve(by person: Signer) throws(EngineError) -> Bool {
+  mutating func approve(by person: ApprovalSigner) throws(EngineError) -> Bool {
     if person.isSamePerson(as: requester) { throw .denied("permission denied: nobody can approve their own request") }
     guard mayApprove(person) else { throw Self.notMember }
     try requireOpen()
@@ -65,7 +65,7 @@ struct ApprovalTally {
     return true
   }
 
-  mutating func deny(by person: Signer) throws(EngineError) {
+  mutating func deny(by person: ApprovalSigner) throws(EngineError) {
     guard concerns(person) else { throw Self.notMember }
     try requireOpen()
     request.denial = person.signature

@@ -42,8 +42,8 @@ extension Namespace {
     lineage.first { namespace in request.factors.contains { $0.namespace == namespace.id } } ?? self
   }
 
-  func signer(_ signature: ApprovalRequest.Signature) -> Signer {
-    var signer = Signer(signature: signature, entityID: signature.entityID)
+  func signer(_ signature: ApprovalRequest.Signature) -> ApprovalSigner {
+    var signer = ApprovalSigner(signature: signature, entityID: signature.entityID)
     guard let home = lineage.first(where: { $0.id == signature.namespace }),
       let entity = home.identity.entity(ofTokens: signature.entityID)
     else { return signer }

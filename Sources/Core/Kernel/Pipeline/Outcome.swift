@@ -10,7 +10,7 @@ package struct Outcome {
     case failure(any Error)
     /// No body: 204, or 404 for reads and lists.
     case none
-    case envelope(Envelope)
+    case envelope(ResponseEnvelope)
     /// A response without an envelope: a document, bytes or a stream.
     indirect case bare(Reply)
   }
@@ -71,7 +71,7 @@ package struct Outcome {
 
 /// The JSON object around ordinary responses. It is a class, because it has many members and is passed on several
 /// times.
-package final class Envelope {
+package final class ResponseEnvelope {
   var requestID = ""
   var leaseID = ""
   var renewable = false

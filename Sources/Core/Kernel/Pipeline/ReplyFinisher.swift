@@ -137,7 +137,7 @@ extension Exchange {
       return Outcome(.none, status: 404)
     }
     let status = reply.status ?? 200
-    let envelope = Envelope()
+    let envelope = ResponseEnvelope()
     envelope.requestID = request.id
     envelope.leaseID = reply.leaseID
     envelope.renewable = reply.isRenewable
@@ -219,7 +219,7 @@ extension Exchange {
   }
 
   static func outcome(_ wrapped: WrapInfo, headers: [(name: String, value: String)]) -> Outcome {
-    let envelope = Envelope()
+    let envelope = ResponseEnvelope()
     envelope.wrapInfo = wrapped.json
     var outcome = Outcome(.envelope(envelope), status: 200, headers: headers)
     outcome.wrap = wrapped

@@ -2,15 +2,15 @@ internal import Primitives
 
 /// A parsed certificate with its signature.
 package struct SignedCertificate: Sendable, Equatable {
-  package let certificate: Certificate
+  package let certificate: SSHCertificate
   package let authority: PublicKey
-  package let signatureAlgorithm: SignatureAlgorithm
+  package let signatureAlgorithm: SSHSignatureAlgorithm
   private let signature: [UInt8]
   private let signedBytes: [UInt8]
 
   /// Parses a line such as `ssh-ed25519-cert-v01@openssh.com AAAA…`.
   package init(line: String) throws(SSHKeyError) {
-    guard line.utf8.count <= 2 * Certificate.maximumBytes else { throw .tooLarge }
+    guard line.utf8.count <= 2 * SSHCertificate.maximumBytes else { throw .tooLarge }
     let parts = line.split(whereSeparator: { $0 == " " || $0 == "\t" || $0.isNewline })
     guard parts.count >= 2, let blob = try? Base64.decode(String(parts[1])) else { throw .malformed }
     try self.init(blob: blob)
@@ -18,7 +18,7 @@ package struct SignedCertificate: Sendable, Equatable {
   }
 
   package init(blob: [UInt8]) throws(SSHKeyError) {
-    guard blob.count <= Certificate.maximumBytes else { throw .tooLarge }
+    guard blob.count <= SSHCertificate.maximumBytes else { throw .tooLarge }
     var reader = WireReader(blob)
     let name = try reader.text()
     guard let algorithm = KeyAlgorithm.allCases.first(where: { $0.certificateName == name }) else {
@@ -27,7 +27,7 @@ package struct SignedCertificate: Sendable, Equatable {
     _ = try reader.string()
     let key = try Self.key(algorithm, &reader)
     let serial = try reader.uint64()
-    guard let kind = Certificate.Kind(rawValue: try reader.uint32()) else { throw .malformed }
+    guard let kind = SSHCertificate.Kind(rawValue: try reader.uint32()) else { throw .malformed }
     let keyID = try reader.text()
     let principals = try Self.principals(try reader.string())
     let validAfter = try reader.uint64()
@@ -40,12 +40,12 @@ package struct SignedCertificate: Sendable, Equatable {
     try reader.finish()
 
     var parts = WireReader(signature)
-    guard let scheme = SignatureAlgorithm(rawValue: try parts.text()) else { throw .unsupportedType("") }
+    guard let scheme = SSHSignatureAlgorithm(rawValue: try parts.text()) else { throw .unsupportedType("") }
     self.signature = try parts.string()
     try parts.finish()
     signatureAlgorithm = scheme
     signedBytes = Array(blob.dropLast(signature.count + 4))
-    certificate = Certificate(
+    certificate = SSHCertificate(
       key: key, kind: kind, serial: serial, keyID: keyID, principals: principals, validAfter: validAfter,
       validBefore: validBefore, criticalOptions: criticalOptions, extensions: extensions)
   }
@@ -68,7 +68,7 @@ package struct SignedCertificate: Sendable, Equatable {
     var reader = WireReader(bytes)
     var names: [String] = []
     while !reader.isAtEnd {
-      guard names.count < Certificate.maximumPrincipals else { throw .tooLarge }
+      guard names.count < SSHCertificate.maximumPrincipals else { throw .tooLarge }
       names.append(try reader.text())
     }
     return names
@@ -79,7 +79,7 @@ package struct SignedCertificate: Sendable, Equatable {
     var options: StringMap<String> = [:]
     var last: String?
     while !reader.isAtEnd {
-      guard options.count < Certificate.maximumOptions else { throw .tooLarge }
+      guard options.count < SSHCertificate.maximumOptions else { throw .tooLarge }
       let name = try reader.text()
       if let last, !last.utf8.lexicographicallyPrecedes(name.utf8) { throw .malformed }
       last = name

@@ -3,7 +3,7 @@ internal import Primitives
 extension Evaluator {
   /// Calls a function: checks the number of arguments, evaluates them and checks their types, in Go's order.
   mutating func call(
-    _ name: String, _ command: Command, _ dot: Slot, _ operands: ArraySlice<Operand>, _ piped: TemplateValue?
+    _ name: String, _ command: PipelineCommand, _ dot: Slot, _ operands: ArraySlice<Operand>, _ piped: TemplateValue?
   ) throws(TemplateError) -> TemplateValue {
     guard let function = templates.functions[name] ?? GoFunctions.table[name] else {
       throw error("\(GoQuote.quote(name.utf8)) is not a defined function")

@@ -52,7 +52,7 @@ struct Evaluator {
 
   // MARK: Nodes
 
-  private mutating func walk(_ nodes: [Node], _ dot: Slot) throws(TemplateError) -> Flow {
+  private mutating func walk(_ nodes: [SyntaxNode], _ dot: Slot) throws(TemplateError) -> Flow {
     try locating { () throws(TemplateError) in try execution.enter() }
     defer { execution.leave() }
     for node in nodes {

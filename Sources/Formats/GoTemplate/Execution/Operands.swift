@@ -2,10 +2,10 @@ internal import Primitives
 
 extension Evaluator {
   mutating func evaluate(
-    _ command: Command, _ dot: Slot, piped: TemplateValue?
+    _ command: PipelineCommand, _ dot: Slot, piped: TemplateValue?
   ) throws(TemplateError) -> TemplateValue { try slot(command, dot, piped: piped).value }
 
-  private mutating func slot(_ command: Command, _ dot: Slot, piped: TemplateValue?) throws(TemplateError) -> Slot {
+  private mutating func slot(_ command: PipelineCommand, _ dot: Slot, piped: TemplateValue?) throws(TemplateError) -> Slot {
     guard let first = command.operands.first else { return Slot(value: .missing) }
     let arguments = command.operands.dropFirst()
     switch first.kind {
@@ -60,7 +60,7 @@ extension Evaluator {
     case .string(let text, _): Slot(value: .string(text))
     case .pipeline(let pipeline): Slot(value: try evaluate(pipeline, dot))
     case .field, .variable, .function, .chain:
-      try slot(Command(offset: operand.offset, operands: [operand]), dot, piped: nil)
+      try slot(PipelineCommand(offset: operand.offset, operands: [operand]), dot, piped: nil)
     }
   }
 

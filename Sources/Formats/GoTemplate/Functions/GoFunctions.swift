@@ -37,24 +37,24 @@ enum GoFunctions {
   private static func defineComparisons(_ table: inout FunctionTable) {
     table.define("eq", [.any], rest: .any) { call throws(TemplateError) in
       guard call.arguments.count > 1 else { throw TemplateError("missing argument for comparison") }
-      for other in call.arguments.dropFirst() where try Comparison.areEqual(call[0], other, call) {
+      for other in call.arguments.dropFirst() where try ValueComparison.areEqual(call[0], other, call) {
         return .bool(true)
       }
       return .bool(false)
     }
     table.define("ne", [.any, .any]) { call throws(TemplateError) in
-      .bool(try !Comparison.areEqual(call[0], call[1], call))
+      .bool(try !ValueComparison.areEqual(call[0], call[1], call))
     }
-    table.define("lt", [.any, .any]) { call throws(TemplateError) in .bool(try Comparison.isLess(call[0], call[1])) }
+    table.define("lt", [.any, .any]) { call throws(TemplateError) in .bool(try ValueComparison.isLess(call[0], call[1])) }
     table.define("gt", [.any, .any]) { call throws(TemplateError) in
-      if try Comparison.isLess(call[0], call[1]) { return .bool(false) }
-      return .bool(try !Comparison.areEqual(call[0], call[1], call))
+      if try ValueComparison.isLess(call[0], call[1]) { return .bool(false) }
+      return .bool(try !ValueComparison.areEqual(call[0], call[1], call))
     }
     table.define("le", [.any, .any]) { call throws(TemplateError) in
-      if try Comparison.isLess(call[0], call[1]) { return .bool(true) }
-      return .bool(try Comparison.areEqual(call[0], call[1], call))
+      if try ValueComparison.isLess(call[0], call[1]) { return .bool(true) }
+      return .bool(try ValueComparison.areEqual(call[0], call[1], call))
     }
-    table.define("ge", [.any, .any]) { call throws(TemplateError) in .bool(try !Comparison.isLess(call[0], call[1])) }
+    table.define("ge", [.any, .any]) { call throws(TemplateError) in .bool(try !ValueComparison.isLess(call[0], call[1])) }
   }
 
   private static func defineOutput(_ table: inout FunctionTable) {

@@ -63,7 +63,7 @@ private struct CallSearch {
     if seen.insert(Use(template: ByteKey(name), dot: dot.map { ByteKey($0) })).inserted { waiting.append((name, dot)) }
   }
 
-  private mutating func visit(_ nodes: [Node], dot: String?) {
+  private mutating func visit(_ nodes: [SyntaxNode], dot: String?) {
     let outer = variables
     defer { variables = outer }
     for node in nodes {

@@ -22,7 +22,7 @@ final class TemplateSource: Sendable {
 struct ParsedTemplate: Sendable {
   let name: String
   let source: TemplateSource
-  let nodes: [Node]
+  let nodes: [SyntaxNode]
 
   /// Whether it contains nothing but white space.
   var isEmpty: Bool {

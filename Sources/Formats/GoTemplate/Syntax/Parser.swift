@@ -90,8 +90,8 @@ struct Parser {
   /// What ended a list of nodes.
   private enum Ending { case end, `else` }
 
-  private mutating func topLevel() throws(TemplateError) -> [Node] {
-    var nodes: [Node] = []
+  private mutating func topLevel() throws(TemplateError) -> [SyntaxNode] {
+    var nodes: [SyntaxNode] = []
     while peek.kind != .end {
       if case .leftDelimiter = peek.kind {
         let start = next
@@ -135,15 +135,15 @@ struct Parser {
   }
 
   private enum Parsed {
-    case node(Node)
+    case node(SyntaxNode)
     case ending(Ending, Token)
   }
 
-  private mutating func list() throws(TemplateError) -> ([Node], Ending) {
+  private mutating func list() throws(TemplateError) -> ([SyntaxNode], Ending) {
     depth += 1
     defer { depth -= 1 }
     guard depth <= Self.maxDepth else { throw error("too deeply nested") }
-    var nodes: [Node] = []
+    var nodes: [SyntaxNode] = []
     while peek.kind != .end {
       switch try node() {
       case .node(let node): nodes.append(node)
@@ -228,7 +228,7 @@ struct Parser {
   }
 
   /// `{{block "name" pipeline}}` defines a template and calls it.
-  private mutating func block() throws(TemplateError) -> Node {
+  private mutating func block() throws(TemplateError) -> SyntaxNode {
     let context = "block clause"
     let token = takeNonSpace()
     let name = try templateName(token, context)
@@ -237,7 +237,7 @@ struct Parser {
     return .template(TemplateNode(offset: token.range.lowerBound, name: name, source: text(token), pipeline: pipeline))
   }
 
-  private mutating func templateCall() throws(TemplateError) -> Node {
+  private mutating func templateCall() throws(TemplateError) -> SyntaxNode {
     let context = "template clause"
     let token = takeNonSpace()
     let name = try templateName(token, context)
@@ -266,7 +266,7 @@ struct Parser {
     guard depth <= Self.maxDepth else { throw error("too deeply nested") }
     let offset = peekNonSpace.range.lowerBound
     let (declared, assigns) = try declarations(context)
-    var commands: [Command] = []
+    var commands: [PipelineCommand] = []
     var endsWithPipe = false
     while true {
       let token = peekNonSpace
@@ -325,7 +325,7 @@ struct Parser {
     return (names, false)
   }
 
-  private mutating func command() throws(TemplateError) -> Command {
+  private mutating func command() throws(TemplateError) -> PipelineCommand {
     let offset = peekNonSpace.range.lowerBound
     var operands: [Operand] = []
     while true {
@@ -338,7 +338,7 @@ struct Parser {
       default: throw unexpected(token, in: "operand")
       }
       guard !operands.isEmpty else { throw error("empty command", at: token) }
-      return Command(offset: offset, operands: operands)
+      return PipelineCommand(offset: offset, operands: operands)
     }
   }
 

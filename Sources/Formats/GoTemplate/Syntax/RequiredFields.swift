@@ -21,7 +21,7 @@ extension Pipeline {
   }
 }
 
-extension Command {
+extension PipelineCommand {
   fileprivate var function: String? { if case .function(let name)? = operands.first?.kind { name } else { nil } }
 
   fileprivate var requiredFields: [[String]] {

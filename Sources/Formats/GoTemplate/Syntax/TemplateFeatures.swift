@@ -24,7 +24,7 @@ struct FeatureSearch {
   private(set) var features: TemplateFeatures = []
   private var variables: [String] = []
 
-  mutating func visit(_ nodes: [Node]) {
+  mutating func visit(_ nodes: [SyntaxNode]) {
     let declared = variables.count
     defer { variables.removeLast(variables.count - declared) }
     for node in nodes {

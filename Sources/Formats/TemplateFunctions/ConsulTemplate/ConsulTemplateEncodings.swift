@@ -60,7 +60,7 @@ extension ConsulTemplate {
     }
     table.define("parseYAML", [.string]) { call throws(TemplateError) in
       if call.string(0).bytes.isEmpty { return .map([:]) }
-      return try YAMLDocument.parse(call, 0) ?? .null
+      return try YAMLParsing.parse(call, 0) ?? .null
     }
   }
 }

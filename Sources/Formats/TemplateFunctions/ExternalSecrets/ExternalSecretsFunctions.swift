@@ -20,7 +20,7 @@ enum ExternalSecretsFunctions {
     }
     table.define("fromYaml", [.string]) { call throws(TemplateError) in
       do throws(TemplateError) {
-        let value = try YAMLDocument.parseAsJSON(call, 0)
+        let value = try YAMLParsing.parseAsJSON(call, 0)
         if case .map(let map)? = value { return .map(map) }
         if value?.isNull ?? true { return .map([:]) }
         throw TemplateError("the YAML document is not a map")

@@ -13,9 +13,9 @@ extension Sprig {
     table.define("genPrivateKey", [.string]) { call throws(TemplateError) in
       try call.execution.spend(steps: 5 * expensive)
       switch call.text(0) {
-      case "", "rsa": return .string(try IssuedCertificate.newKey(.rsa(bits: 4096)))
-      case "ecdsa": return .string(try IssuedCertificate.newKey(.ecdsa(.p256)))
-      case "ed25519": return .string(try IssuedCertificate.newKey(.ed25519))
+      case "", "rsa": return .string(try CertificateWithKey.newKey(.rsa(bits: 4096)))
+      case "ecdsa": return .string(try CertificateWithKey.newKey(.ecdsa(.p256)))
+      case "ed25519": return .string(try CertificateWithKey.newKey(.ed25519))
       default: return .string("Unknown type \(call.text(0))")
       }
     }
@@ -59,28 +59,28 @@ extension Sprig {
       /// The functions with their own key have one more parameter.
       func define(
         _ name: String, _ parameters: [ParameterType],
-        _ body: @escaping @Sendable (FunctionCall, String?) throws(TemplateError) -> IssuedCertificate
+        _ body: @escaping @Sendable (FunctionCall, String?) throws(TemplateError) -> CertificateWithKey
       ) {
         table.define(withKey ? name + "WithKey" : name, parameters + (withKey ? [.string] : [])) {
           call throws(TemplateError) in
           try call.execution.spend(steps: 2 * expensive)
           if withKey { try KeyWork.pay(key: call.text(parameters.count), call.execution) }
-          if let issuer = call.object(4, as: IssuedCertificate.self) {
+          if let issuer = call.object(4, as: CertificateWithKey.self) {
             try KeyWork.pay(key: issuer.key, call.execution)
           }
           return .object(try body(call, withKey ? call.text(parameters.count) : nil))
         }
       }
       define("genCA", [.string, .int]) { call, key throws(TemplateError) in
-        let request = IssuedCertificate.Request(commonName: call.text(0), names: nil, days: call.integer(1))
-        return try IssuedCertificate(request, key: key, issuer: nil, random: random)
+        let request = CertificateWithKey.Request(commonName: call.text(0), names: nil, days: call.integer(1))
+        return try CertificateWithKey(request, key: key, issuer: nil, random: random)
       }
       define("genSelfSignedCert", [.string, .list, .list, .int]) { call, key throws(TemplateError) in
-        try IssuedCertificate(try serverRequest(call), key: key, issuer: nil, random: random)
+        try CertificateWithKey(try serverRequest(call), key: key, issuer: nil, random: random)
       }
       define("genSignedCert", [.string, .list, .list, .int, .object("sprig.certificate")]) {
         call, key throws(TemplateError) in
-        try IssuedCertificate(try serverRequest(call), key: key, issuer: call.object(4), random: random)
+        try CertificateWithKey(try serverRequest(call), key: key, issuer: call.object(4), random: random)
       }
     }
     table.define("buildCustomCert", [.string, .string]) { call throws(TemplateError) in
@@ -88,11 +88,11 @@ extension Sprig {
         throw TemplateError("unable to decode base64 certificate")
       }
       try KeyWork.pay(key: ByteString(key).text, call.execution)
-      return .object(try IssuedCertificate(certificate: ByteString(certificate).text, key: ByteString(key).text))
+      return .object(try CertificateWithKey(certificate: ByteString(certificate).text, key: ByteString(key).text))
     }
   }
 
-  private static func serverRequest(_ call: FunctionCall) throws(TemplateError) -> IssuedCertificate.Request {
+  private static func serverRequest(_ call: FunctionCall) throws(TemplateError) -> CertificateWithKey.Request {
     var names: [String] = []
     for address in call.list(1) {
       let text = try address.string(call).text
@@ -102,6 +102,6 @@ extension Sprig {
     for name in call.list(2) { names.append(try name.string(call).text) }
     // Clients ignore the common name, so a certificate without other names would be useless.
     if names.isEmpty { names = [call.text(0)] }
-    return IssuedCertificate.Request(commonName: call.text(0), names: names, days: call.integer(3))
+    return CertificateWithKey.Request(commonName: call.text(0), names: names, days: call.integer(3))
   }
 }

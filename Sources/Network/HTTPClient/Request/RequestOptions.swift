@@ -87,7 +87,7 @@ extension EasyHandle {
         try set(CURLOPT_CAPATH, nil)
       }
     } else {
-      try trust(Authorities.pem(tls), environment)
+      try trust(TrustedAuthorities.pem(tls), environment)
     }
     guard let identity = try ClientIdentity.pem(tls) else { return }
     try identity.withBytes { (bytes) throws(HTTPClientError) in try set(CURLOPT_SSLCERT_BLOB, copying: bytes) }

@@ -56,7 +56,7 @@ final class HTTP2Session: @unchecked Sendable {
   private static let windowBytes: Int32 = 1 << 20
 
   /// Nil if there is no memory.
-  init?(connection: Connection) {
+  init?(connection: HTTPConnection) {
     reactor = connection.reactor
     timeouts = connection.timeouts
     settings = connection.settings
@@ -144,7 +144,7 @@ final class HTTP2Session: @unchecked Sendable {
 
   func park(_ parking: inout Registry.Parking, now: UInt64) {
     if streams.isEmpty, running == 0 {
-      parking.deadline = Connection.deadline(now, timeouts.idle)
+      parking.deadline = HTTPConnection.deadline(now, timeouts.idle)
       parking.isIdle = true
       return
     }
@@ -167,14 +167,14 @@ final class HTTP2Session: @unchecked Sendable {
         stallStart = now
         sentSinceStall = 0
       }
-      parking.deadline = min(parking.deadline, Connection.deadline(stallStart, timeouts.write))
+      parking.deadline = min(parking.deadline, HTTPConnection.deadline(stallStart, timeouts.write))
     }
   }
 
   /// Ends the streams whose deadline has passed. False if the whole connection should end.
   func expire(now: UInt64) -> Bool {
     if streams.isEmpty { return false }
-    if stallStart != 0, Connection.deadline(stallStart, timeouts.write) <= now { return false }
+    if stallStart != 0, HTTPConnection.deadline(stallStart, timeouts.write) <= now { return false }
     for stream in streams.values where stream.isReceiving && stream.deadline(timeouts) <= now { fail(stream, .timeout) }
     resumeFeeds { $0.deadline <= now }
     return true

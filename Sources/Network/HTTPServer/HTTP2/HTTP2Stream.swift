@@ -50,7 +50,7 @@ final class HTTP2Stream {
   var hasUnsentBytes: Bool { sentBytes < responseBody.count || channel?.hasBytes == true }
 
   func deadline(_ timeouts: ClientTimeouts) -> UInt64 {
-    intake.timeout(Connection.deadline(intake.progress?.time ?? started, timeouts.request))
+    intake.timeout(HTTPConnection.deadline(intake.progress?.time ?? started, timeouts.request))
   }
 
   func add(name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>, limits: ServerLimits) {

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// A handler's response. The server sets `Date`, `Connection`, `Content-Length` and `Transfer-Encoding` itself,
+/// A handler's response. The server sets `Date`, `HTTPConnection`, `Content-Length` and `Transfer-Encoding` itself,
 /// and ignores those of the handler.
 package struct HTTPResponse: Sendable {
   package enum Body: Sendable {

@@ -8,7 +8,7 @@ final class HandlerCalls: Sendable {
   /// Where the response goes.
   enum Client: Sendable {
     /// `unsent` has the responses to earlier requests of a pipeline.
-    case http1(Connection, unsent: [UInt8])
+    case http1(HTTPConnection, unsent: [UInt8])
     case http2(HTTP2Job)
   }
 
@@ -42,7 +42,7 @@ extension Reactor {
   func respond(to request: HTTPRequest, for client: HandlerCalls.Client, _ worker: Worker) -> HTTPResponse? {
     var limit = listeners[request.listener].settings.handlerTimeout
     if let file = request.spooledBody, limit > .zero { limit = SpoolFolder.timeLimit(limit, forBytes: file.count) }
-    worker.call.begin(for: client, until: Connection.deadline(request.arrived, limit))
+    worker.call.begin(for: client, until: HTTPConnection.deadline(request.arrived, limit))
     let response = respond(to: request)
     return worker.call.end() ? response : nil
   }

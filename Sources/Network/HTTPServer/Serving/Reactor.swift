@@ -103,7 +103,7 @@ final class Reactor: @unchecked Sendable {
   }
 
   /// Reports writability only while there is output. Unix sockets would report it after every read of the peer.
-  func updateInterest(_ connection: Connection) {
+  func updateInterest(_ connection: HTTPConnection) {
     let needsWritable = connection.needsWritable
     guard needsWritable != connection.watchesWritable else { return }
     connection.watchesWritable = needsWritable
@@ -166,7 +166,7 @@ final class Reactor: @unchecked Sendable {
     }
     let transport = Transport(descriptor: descriptor, tls: tls)
     let connection = registry.add(descriptor: descriptor) { token in
-      Connection(
+      HTTPConnection(
         token: token, transport: transport, listener: index, settings: listener.settings, peer: PeerAddress(address),
         reactor: self)
     }
@@ -185,7 +185,7 @@ final class Reactor: @unchecked Sendable {
   }
 
   /// Only the thread that owns the connection may call it.
-  func close(_ connection: Connection) {
+  func close(_ connection: HTTPConnection) {
     let counts = connection.takeCounts()
     registry.remove(connection.token, served: counts.served, failed: counts.failed)
     connection.close()

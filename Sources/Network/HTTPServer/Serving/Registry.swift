@@ -30,7 +30,7 @@ final class Registry: @unchecked Sendable {
   }
 
   private struct Slot {
-    var connection: Connection?
+    var connection: HTTPConnection?
     var generation: UInt32 = 0
     var isOwned = false
     var pendingEvents: UInt32 = 0
@@ -68,7 +68,7 @@ final class Registry: @unchecked Sendable {
   // MARK: Connections
 
   /// Assigns a token to a new connection and adds it. The caller owns the connection.
-  func add(descriptor: Int32, _ make: (_ token: UInt64) -> Connection?) -> Connection? {
+  func add(descriptor: Int32, _ make: (_ token: UInt64) -> HTTPConnection?) -> HTTPConnection? {
     let index = Int(descriptor)
     let token = locked { () -> UInt64 in
       while slots.count <= index { slots.append(Slot()) }
@@ -89,7 +89,7 @@ final class Registry: @unchecked Sendable {
   }
 
   /// Returns the connection if it was parked. Otherwise, stores the events for its owner.
-  func claim(_ token: UInt64, events: UInt32) -> Connection? {
+  func claim(_ token: UInt64, events: UInt32) -> HTTPConnection? {
     locked {
       guard let index = index(of: token) else { return nil }
       if slots[index].isOwned {
@@ -151,16 +151,16 @@ final class Registry: @unchecked Sendable {
   }
 
   /// Claims the parked connections whose deadline has passed.
-  func claimExpired(now: UInt64) -> [Connection] {
+  func claimExpired(now: UInt64) -> [HTTPConnection] {
     claimParked { $0.deadline <= now }
   }
 
   /// Claims every parked connection.
-  func claimAll() -> [Connection] { claimParked { _ in true } }
+  func claimAll() -> [HTTPConnection] { claimParked { _ in true } }
 
-  private func claimParked(where condition: (Parking) -> Bool) -> [Connection] {
+  private func claimParked(where condition: (Parking) -> Bool) -> [HTTPConnection] {
     locked {
-      var claimed: [Connection] = []
+      var claimed: [HTTPConnection] = []
       for index in slots.indices where !slots[index].isOwned && condition(slots[index].parking) {
         guard let connection = slots[index].connection else { continue }
         slots[index].isOwned = true
@@ -173,7 +173,7 @@ final class Registry: @unchecked Sendable {
   enum Admission {
     case accepted
     /// Claimed. The caller must close it, so that the new connection can replace it.
-    case replacing(Connection)
+    case replacing(HTTPConnection)
     case full
   }
 

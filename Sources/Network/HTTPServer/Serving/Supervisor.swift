@@ -43,7 +43,7 @@ extension Reactor {
   }
 
   /// Parks or closes a connection that the supervisor or the stopping thread has claimed.
-  func finish(_ connection: Connection, _ outcome: Connection.Outcome, _ worker: Worker) {
+  func finish(_ connection: HTTPConnection, _ outcome: HTTPConnection.Outcome, _ worker: Worker) {
     if case .close = outcome {
       close(connection)
     } else if case .transferred = outcome {

@@ -111,7 +111,7 @@ extension Reactor {
   }
 
   /// Processes the connection until it is parked, closed, or owned by another thread.
-  func serve(_ first: Connection, events firstEvents: UInt32, _ worker: Worker) {
+  func serve(_ first: HTTPConnection, events firstEvents: UInt32, _ worker: Worker) {
     var connection = first
     var outcome = connection.process(events: firstEvents, worker)
     var rounds = 0
@@ -163,7 +163,7 @@ extension Reactor {
   }
 
   /// Calls the handler. Returns the connection, claimed, if this worker is to send the response.
-  private func run(_ job: HTTP2Job, _ worker: Worker) -> Connection? {
+  private func run(_ job: HTTP2Job, _ worker: Worker) -> HTTPConnection? {
     let response = respond(to: job.request, for: .http2(job), worker)
     // Responses that are ready together share one TLS record and one system call. No handler is waited for.
     switch job.session.deliver(.response(job.stream, response)) {

@@ -106,7 +106,7 @@ struct Transport {
 
   /// After the handshake: the client's certificate and the chain that it sent, in DER.
   var peerCertificates: [[UInt8]] {
-    tls.map(ClientChain.certificates) ?? []
+    tls.map(SessionCertificateChain.certificates) ?? []
   }
 
   /// Tells the client that no more data follows, without waiting.

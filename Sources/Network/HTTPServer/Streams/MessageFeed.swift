@@ -51,7 +51,7 @@ struct MessageFeed {
         lastSent = now
         outstandingPings += 1
       }
-      deadline = min(lastSent &+ Self.silence, Connection.deadline(now, max(time, .milliseconds(1))))
+      deadline = min(lastSent &+ Self.silence, HTTPConnection.deadline(now, max(time, .milliseconds(1))))
     case .end(let end): finish(end, &out)
     }
   }

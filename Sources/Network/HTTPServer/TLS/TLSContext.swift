@@ -27,7 +27,7 @@ final class TLSContext: @unchecked Sendable {
     offersHTTP2 = settings.http2
     coffer_tls_context_modes(context)
     SSL_CTX_set_num_tickets(context, 1)
-    ClientChain.keepInTickets(of: context)
+    SessionCertificateChain.keepInTickets(of: context)
     var name = Array("coffer".utf8)
     SSL_CTX_set_session_id_context(context, &name, UInt32(name.count))
     try setVersions(settings)

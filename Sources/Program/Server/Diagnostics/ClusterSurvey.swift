@@ -9,7 +9,7 @@ internal import WorkloadStatus
 /// too, so that they can neither overload the API server nor queue up behind one that is silent.
 struct ClusterSurvey: Sendable {
   private struct Reading {
-    let result: Result<ClusterStatus, KubernetesError>
+    let result: Result<ClusterWorkloads, KubernetesError>
     let time: Timestamp
     let expiry: Deadline
   }
@@ -37,7 +37,7 @@ struct ClusterSurvey: Sendable {
   }
 
   /// The list is null unless the cluster was read, so that nobody takes ignorance for an empty list.
-  func report(_ name: String, list: (ClusterStatus) throws -> [JSONValue]) rethrows -> JSONObject {
+  func report(_ name: String, list: (ClusterWorkloads) throws -> [JSONValue]) rethrows -> JSONObject {
     var report: JSONObject = ["state": "no_cluster", "error": "", "forbidden": [], "read_at": .null, name: .null]
     guard let reading = client.map(current) else { return report }
     report["read_at"] = .string(reading.time.rfc3339)
@@ -67,7 +67,7 @@ struct ClusterSurvey: Sendable {
       if let last, !last.expiry.hasPassed { return last }
       let end = Deadline(after: Self.timeLimit)
       let result = Result { () throws(KubernetesError) in
-        try ClusterStatus(client.limited { end.remaining }, namespace: nil, operatorNamespace: home, pause: nil)
+        try ClusterWorkloads(client.limited { end.remaining }, namespace: nil, operatorNamespace: home, pause: nil)
       }
       let reading = Reading(result: result, time: clock.now(), expiry: Deadline(after: Self.lifetime))
       last = reading

@@ -6,7 +6,7 @@ internal import WorkloadStatus
 
 extension KubernetesReferences {
   /// The gaps name no object, because the caller may have no right on the cluster.
-  init(_ status: ClusterStatus) {
+  init(_ status: ClusterWorkloads) {
     let paths = StringSet(status.entries.flatMap(\.secrets.paths).map { Self.withoutIssuer($0) })
     self.init { spellings in
       spellings.contains { paths.contains($0) } || status.users(ofExactly: spellings).contains { $0.path != nil }

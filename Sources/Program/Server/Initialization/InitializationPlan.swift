@@ -30,7 +30,7 @@ struct InitializationPlan: Sendable {
   ) throws {
     self.settings = settings
     let podName = environment["KUBERNETES_SERVICE_HOST"] == nil ? nil : environment["HOSTNAME"]
-    ownName = raft.nodeID ?? podName ?? HostName.current
+    ownName = raft.nodeID ?? podName ?? MachineName.current
     claimFile = ClaimFile(path: raft.path + "/initialization")
 
     let configured = raft.retryJoin.isEmpty ? [] : joinTargets

@@ -15,14 +15,14 @@ struct PluginEngine: Engine, ExternalEngine {
   private static let increment: Field<TimeSpan> = .duration("increment", "")
 
   private let mount: PluginMount
-  private let supervisor: Supervisor
+  private let supervisor: PluginSupervisor
   /// When the next periodic rollback is due, and whether one is running.
   private let rollbacks: Locked<(due: Timestamp?, isRunning: Bool)> = Locked((nil, false))
 
   init(_ mount: PluginMount) {
     self.mount = mount
-    supervisor = Supervisor(
-      Supervisor.Surroundings(
+    supervisor = PluginSupervisor(
+      PluginSupervisor.Surroundings(
         calls: mount.context.pluginCalls, withholdsWork: mount.context.withholdsWork, log: mount.log),
       check: { () throws(PluginFailure) in try mount.check() },
       start: { watcher throws(PluginFailure) in try mount.start(watcher) })

@@ -6,10 +6,10 @@ internal import SecretMemory
 
 /// The SDK's service `Database`, for one connection.
 final class PluginDatabase: ExternalDatabase {
-  private let supervisor: Supervisor
+  private let supervisor: PluginSupervisor
   private let settings: ExternalDatabaseSettings
 
-  init(_ supervisor: Supervisor, _ settings: ExternalDatabaseSettings) {
+  init(_ supervisor: PluginSupervisor, _ settings: ExternalDatabaseSettings) {
     self.supervisor = supervisor
     self.settings = settings
   }

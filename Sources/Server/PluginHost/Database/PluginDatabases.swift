@@ -8,12 +8,12 @@ internal import Protobuf
 /// Starts the database plugins of one mount, with a process for each connection.
 final class PluginDatabases: ExternalDatabases {
   private struct Open {
-    weak var supervisor: Supervisor?
+    weak var supervisor: PluginSupervisor?
   }
 
   private let host: ProgramHost
   private let entry: PluginLookup
-  private let surroundings: Supervisor.Surroundings
+  private let surroundings: PluginSupervisor.Surroundings
   private let journal: RequestJournal
   /// Nil once the mount is closed.
   private let opened: Locked<[Open]?> = Locked([])
@@ -22,7 +22,7 @@ final class PluginDatabases: ExternalDatabases {
     self.host = host
     self.entry = entry
     let log = host.log(of: context)
-    surroundings = Supervisor.Surroundings(calls: context.pluginCalls, withholdsWork: context.withholdsWork, log: log)
+    surroundings = PluginSupervisor.Surroundings(calls: context.pluginCalls, withholdsWork: context.withholdsWork, log: log)
     journal = RequestJournal(context, log: log)
   }
 
@@ -40,8 +40,8 @@ final class PluginDatabases: ExternalDatabases {
   }
 
   func open(_ settings: ExternalDatabaseSettings) -> any ExternalDatabase {
-    let check: Supervisor.Check = { [self] () throws(PluginFailure) in try host.check(catalogEntry(of: settings)) }
-    let supervisor = Supervisor(surroundings, check: check) { [self] watcher throws(PluginFailure) in
+    let check: PluginSupervisor.Check = { [self] () throws(PluginFailure) in try host.check(catalogEntry(of: settings)) }
+    let supervisor = PluginSupervisor(surroundings, check: check) { [self] watcher throws(PluginFailure) in
       let connection = try launch(settings, watcher)
       do throws(GRPCError) { _ = try initialize(connection, settings, verify: false) } catch {
         throw PluginFailure("its initialisation fails", detail: settings.redacted(error.description))

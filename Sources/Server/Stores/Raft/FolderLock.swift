@@ -13,12 +13,12 @@ final class FolderLock: Sendable {
     let openError = errno
     self.descriptor = descriptor
     // Throwing calls `deinit`, which changes errno, so errno was read before.
-    guard descriptor >= 0 else { throw FileError(operation: "opening \(path)", code: openError).storeError }
+    guard descriptor >= 0 else { throw StorageFileError(operation: "opening \(path)", code: openError).storeError }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       let code = errno
       // `deinit` closes it, which the optimiser would do before the read.
       let holder = withExtendedLifetime(self) { Self.read(descriptor) }
-      guard code == EWOULDBLOCK else { throw FileError(operation: "locking \(path)", code: code).storeError }
+      guard code == EWOULDBLOCK else { throw StorageFileError(operation: "locking \(path)", code: code).storeError }
       throw .unavailable(
         "the folder \(folder) is in use by process \(holder ?? "unknown"): stop that process, or use another folder"
       )

@@ -63,7 +63,7 @@ package final class RaftStore: PhysicalStore {
     log: @escaping @Sendable (_ level: String, _ message: String) -> Void
   ) throws(StoreError) -> RaftStore {
     let files = LocalFileSystem()
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try files.makeFolder(settings.folder)
     } catch { throw error.storeError }
     let lock = try FolderLock(folder: settings.folder)
@@ -81,7 +81,7 @@ package final class RaftStore: PhysicalStore {
     } else {
       state = try LMDBState(folder: stateFolder)
     }
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try files.syncFolder(stateFolder)
       try files.syncFolder(settings.folder)
     } catch {
@@ -350,7 +350,7 @@ package final class RaftStore: PhysicalStore {
         return []
       }
     }
-    let preparation = exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
+    let preparation = exclusively { () -> (@Sendable () throws(StorageFileError) -> SegmentLog.PreparedSegment)? in
       log.segments.preparation()
     }
     guard let prepare = preparation ?? nil else { return }

@@ -21,7 +21,7 @@ package struct SnapshotFile: EntrySource {
   ) throws {
     let file = try PositionedFile(path)
     let foreign = VaultDataError.damaged("\(path) is not a snapshot of a Vault with integrated storage")
-    var unpacker = SnapshotUnpacker(writer: try EntryWriter(copy))
+    var unpacker = SnapshotUnpacker(writer: try EntryFileWriter(copy))
     let archive = GzipReader()
     var tar = TarReader()
     var offset = 0
@@ -58,7 +58,7 @@ private struct SnapshotUnpacker {
   /// Larger than any value that Vault stores.
   private static let maximumEntry = 256 << 20
 
-  private let writer: EntryWriter
+  private let writer: EntryFileWriter
   private var name = ""
   /// The files other than the entries.
   private(set) var small: StringMap<[UInt8]> = [:]
@@ -67,7 +67,7 @@ private struct SnapshotUnpacker {
   private var pending: [UInt8] = []
   private var offsets: [UInt64] = []
 
-  init(writer: EntryWriter) { self.writer = writer }
+  init(writer: EntryFileWriter) { self.writer = writer }
 
   mutating func receive(_ part: TarReader.Part) throws {
     switch part {

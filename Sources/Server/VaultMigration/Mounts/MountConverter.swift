@@ -68,21 +68,21 @@ struct MountConverter {
     let calls = input.calls
     let converted = input.converted
     switch input.mount.entry.type {
-    case "userpass": try LoginSettings.userpass(folder, calls, converted)
+    case "userpass": try AuthMethodSettings.userpass(folder, calls, converted)
     case "approle":
-      try LoginSettings.appRole(folder, calls, converted)
+      try AuthMethodSettings.appRole(folder, calls, converted)
       try AppRole.migrateSecretIDs(folder, context: calls.context, into: converted)
     case "jwt", "oidc":
       try JWT.migrateConfiguration(folder, context: calls.context, into: converted)
       try input.flush()
-      try LoginSettings.jwtRoles(folder, calls, converted)
-    case "kubernetes": try LoginSettings.kubernetes(folder, calls, converted)
-    case "ldap": try LoginSettings.ldap(folder, calls, converted)
-    case "cert": try LoginSettings.cert(folder, calls, converted)
-    case "github": try LoginSettings.gitHub(folder, calls, converted)
+      try AuthMethodSettings.jwtRoles(folder, calls, converted)
+    case "kubernetes": try AuthMethodSettings.kubernetes(folder, calls, converted)
+    case "ldap": try AuthMethodSettings.ldap(folder, calls, converted)
+    case "cert": try AuthMethodSettings.cert(folder, calls, converted)
+    case "github": try AuthMethodSettings.gitHub(folder, calls, converted)
     case "aws": try AWSLogins.migrate(folder, context: calls.context, into: converted)
     case "gcp": try GCPLogins.migrate(folder, context: calls.context, into: converted)
-    case "azure": try LoginSettings.azure(folder, calls, converted)
+    case "azure": try AuthMethodSettings.azure(folder, calls, converted)
     default: throw MigrationError("there is no converter for the type \(input.mount.entry.type)")
     }
   }

@@ -65,7 +65,7 @@ extension StoredKind {
   private static let cert: [StoredKind] =
     [
       .fields(
-        "cert/", token, LoginSettings.certificateFields.map(\.0).joined(separator: " "),
+        "cert/", token, AuthMethodSettings.certificateFields.map(\.0).joined(separator: " "),
         "Name Policies TTL MaxTTL Period BoundCIDRs OcspThisUpdateMaxAge"), .forwarded("config"),
     ] + whole("crls/")
 

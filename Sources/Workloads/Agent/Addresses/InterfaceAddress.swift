@@ -111,7 +111,7 @@ struct InterfaceAddress: TemplateObject {
 
   /// The table's columns are the interface, the destination, five others and the mask.
   private static func defaultInterface() -> String? {
-    let table = String(decoding: (try? LocalFile.read("/proc/net/route")) ?? [], as: UTF8.self)
+    let table = String(decoding: (try? AgentFile.read("/proc/net/route")) ?? [], as: UTF8.self)
     for line in table.split(whereSeparator: \.isNewline) {
       let columns: [Substring] = line.split(whereSeparator: \.isWhitespace)
       guard columns.count > 7, columns[1] == "00000000" else { continue }

@@ -102,7 +102,7 @@ package final class ExecSession: Sendable {
   private func readSecrets(_ token: SecretBytes, _ leases: LeaseKeeper, _ monitor: SecretMonitor) throws(ExecError)
     -> (values: StringMap<String>, secrets: [String])
   {
-    let reader = SecretReader(environment.server.with { $0.retries.limit = 2 })
+    let reader = QueryReader(environment.server.with { $0.retries.limit = 2 })
     var responses: [SecretQuery: Secret] = [:]
     return try settings.variables.resolve { query throws(ExecError) in
       if responses[query] == nil {

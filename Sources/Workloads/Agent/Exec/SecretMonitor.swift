@@ -75,7 +75,7 @@ final class SecretMonitor: Sendable {
     guard old.secret.leaseID.isEmpty else {
       return (try? CredentialCheck(environment.server, token: token).hasEnded(old.credential)) == true
     }
-    guard let new = try? SecretReader(environment.server).fetch(query, token: token) else { return false }
+    guard let new = try? QueryReader(environment.server).fetch(query, token: token) else { return false }
     return new.data.map { SecretValue.of($0).sorted } != old.secret.data.map { SecretValue.of($0).sorted }
   }
 }

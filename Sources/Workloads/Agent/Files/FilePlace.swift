@@ -95,7 +95,7 @@ final class FilePlace {
   }
 
   /// The content, and the status of the same file.
-  func read(maxBytes: Int = LocalFile.maxBytes) throws(LocalFileError) -> (bytes: [UInt8], status: stat) {
+  func read(maxBytes: Int = AgentFile.maxBytes) throws(LocalFileError) -> (bytes: [UInt8], status: stat) {
     let descriptor = open(O_RDONLY | O_NONBLOCK)
     guard descriptor >= 0 else { throw LocalFileError("open", path) }
     defer { close(descriptor) }

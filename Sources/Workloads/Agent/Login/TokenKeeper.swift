@@ -52,7 +52,7 @@ package final class TokenKeeper: Sendable {
 
   /// What the thread knows.
   struct Progress {
-    fileprivate let reader: CredentialReader
+    fileprivate let reader: CredentialFileReader
     fileprivate var life: TokenLifecycle
     fileprivate var current: SecretBytes?
     fileprivate var logins: Int = 0
@@ -118,7 +118,7 @@ package final class TokenKeeper: Sendable {
     let method = configuration.method
     let backoff = Backoff(shortest: method.minBackoff, longest: method.maxBackoff)
     return Progress(
-      reader: CredentialReader(method.source, server: server, log: log),
+      reader: CredentialFileReader(method.source, server: server, log: log),
       life: TokenLifecycle(backoff: backoff, random: random, start: clock.now()))
   }
 
@@ -193,7 +193,7 @@ package final class TokenKeeper: Sendable {
     let description: String
   }
 
-  private func logIn(_ reader: CredentialReader) throws(LoginError) -> (AgentToken.Value, TokenValidity) {
+  private func logIn(_ reader: CredentialFileReader) throws(LoginError) -> (AgentToken.Value, TokenValidity) {
     let material: LoginMaterial
     do throws(CredentialError) { material = try reader.read() } catch {
       throw LoginError(description: error.description)

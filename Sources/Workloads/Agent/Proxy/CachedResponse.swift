@@ -6,7 +6,7 @@ internal import Primitives
 internal import WorkloadAccess
 
 /// A request that ends leases or tokens.
-enum Revocation {
+enum RevokingRequest {
   case lease(String)
   /// `isOfTenant` if the path or the token shows that the server cannot have ignored the namespace.
   case leases(prefix: String, namespace: String, isOfTenant: Bool)
@@ -23,7 +23,7 @@ enum Revocation {
       return nil
     }
     let path = "/v1/" + names[start...].joined(separator: "/")
-    let namespace = NamespaceHeader.prefix(namespace) + names[..<start].dropFirst(2).map { $0 + "/" }.joined()
+    let namespace = NamespaceSpelling.prefix(namespace) + names[..<start].dropFirst(2).map { $0 + "/" }.joined()
     switch path {
     case "/v1/sys/leases/revoke", "/v1/sys/revoke": self = .lease(value("lease_id"))
     case "/v1/auth/token/revoke-self": self = .token(token)
@@ -45,7 +45,7 @@ enum Revocation {
   private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String, isOfTenant: Bool) -> Bool {
     let names = entry.lease.split(separator: "/")
     guard let mount = names.first, names.last?.contains(".") == true else { return !isOfTenant }
-    let path = NamespaceHeader.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
+    let path = NamespaceSpelling.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
     return path.hasPrefix(namespace + mount + "/")
   }
 

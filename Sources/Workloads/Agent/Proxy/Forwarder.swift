@@ -66,7 +66,7 @@ struct Forwarder: Sendable {
     let configured = environment.server.configuration.namespace
     guard let own = request.headers["x-vault-namespace"], !own.isEmpty else { return configured }
     if !configuration.prependsNamespace || configured.isEmpty { return own }
-    return NamespaceHeader.prefix(configured) + own.drop { $0 == "/" }
+    return NamespaceSpelling.prefix(configured) + own.drop { $0 == "/" }
   }
 
   // MARK: Request and response

@@ -121,7 +121,7 @@ package final class LeaseCache: Sendable {
     environment.metrics.counter("vault.proxy.cache.miss").increment()
     var marked = response
     marked.headers.append(("X-Cache", "MISS"))
-    if let revocation = Revocation(request, token: token, namespace: namespace) {
+    if let revocation = RevokingRequest(request, token: token, namespace: namespace) {
       remove { revocation.covers($0) }
       return marked
     }
@@ -156,7 +156,7 @@ package final class LeaseCache: Sendable {
     case .requestPath(let path, let namespace):
       remove {
         $0.path == path
-          && (namespace.isEmpty || NamespaceHeader.prefix($0.namespace) == NamespaceHeader.prefix(namespace))
+          && (namespace.isEmpty || NamespaceSpelling.prefix($0.namespace) == NamespaceSpelling.prefix(namespace))
       }
     case .lease(let lease): remove { $0.lease == lease }
     case .token(let token): remove { $0.token == token || $0.parent == token }

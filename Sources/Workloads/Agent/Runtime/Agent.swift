@@ -6,7 +6,7 @@ package import ServerMetrics
 package final class Agent: Sendable {
   private let configuration: AgentConfiguration
   private let environment: AgentEnvironment
-  private let events = EventQueue()
+  private let events = AgentEventQueue()
   let keeper: TokenKeeper?
   private let currentToken: Locked<AgentToken?>
 

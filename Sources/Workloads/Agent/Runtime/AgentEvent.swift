@@ -27,7 +27,7 @@ enum AgentEvent: Sendable {
 }
 
 /// Events for the loop, from any thread.
-final class EventQueue: Sendable {
+final class AgentEventQueue: Sendable {
   private let events = ConditionLocked<[AgentEvent]>([])
 
   func post(_ event: AgentEvent) { events.update { $0.append(event) } }

@@ -68,7 +68,7 @@ extension AgentLoop {
       }
       let result: Result<FetchedSecret, SecretError>
       do throws(SecretError) {
-        result = .success(try SecretReader(server).fetchWithPath(query, token: token, findsCause: findsCause))
+        result = .success(try QueryReader(server).fetchWithPath(query, token: token, findsCause: findsCause))
       } catch {
         result = .failure(error)
       }
@@ -106,7 +106,7 @@ extension AgentLoop {
 
   func store(_ fetched: FetchedSecret, for query: SecretQuery, isFromFile: Bool) {
     guard runner.needs(query) else { return }
-    secrets[query] = StoredSecret(fetched.secret, isFromFile: isFromFile)
+    secrets[query] = QueryResponse(fetched.secret, isFromFile: isFromFile)
     let validity = SecretValidity(fetched.secret, isNew: query.kind != .read, at: environment.calendar.now())
     runner.fetched(query, validity, fetched.credential, at: now)
     subscription.follow(query, at: fetched.changingPath)
@@ -221,7 +221,7 @@ extension AgentLoop {
   func nextFileCheck() -> Timestamp? { watchedFiles.isEmpty ? nil : now + Self.fileCheckInterval }
 
   func checkFiles() {
-    for (index, files) in watchedFiles where files.contains(where: { LocalFile.version($0.key) != $0.value }) {
+    for (index, files) in watchedFiles where files.contains(where: { AgentFile.version($0.key) != $0.value }) {
       watchedFiles[index] = nil
       runner.invalidate(index, at: now)
     }

@@ -10,7 +10,7 @@ final class AgentLoop {
 
   let configuration: AgentConfiguration
   let environment: AgentEnvironment
-  let events: EventQueue
+  let events: AgentEventQueue
   let keeper: TokenKeeper?
   let log: Logger
   let requests: BackgroundWork
@@ -21,7 +21,7 @@ final class AgentLoop {
   private let sinks: SinkWriter
 
   var runner: TemplateRunner
-  var secrets: [SecretQuery: StoredSecret] = [:]
+  var secrets: [SecretQuery: QueryResponse] = [:]
   var subscription: ChangeSubscription = ChangeSubscription()
   /// The certificates that were looked for in their destinations. Only the first response can come from there.
   var searchedCertificates: Set<SecretQuery> = []
@@ -34,7 +34,7 @@ final class AgentLoop {
   var watchedFiles: [Int: StringMap<FileVersion?>] = [:]
   /// The values of the program's variables, by the index of their template.
   var values: [Int: String] = [:]
-  var supervisor: Supervisor?
+  var supervisor: ExecSupervisor?
   var child: ChildProcess?
 
   /// The threads of `watch` read it, too.
@@ -47,7 +47,7 @@ final class AgentLoop {
   private var status: Int32?
 
   init(
-    _ configuration: AgentConfiguration, _ environment: AgentEnvironment, events: EventQueue, sinks: SinkWriter,
+    _ configuration: AgentConfiguration, _ environment: AgentEnvironment, events: AgentEventQueue, sinks: SinkWriter,
     keeper: TokenKeeper?
   ) {
     self.configuration = configuration
@@ -58,7 +58,7 @@ final class AgentLoop {
     log = environment.log.logger("agent")
     requests = environment.background.limited(to: configuration.templateSettings.maxConnections)
     rendering = environment.background.limited(to: 2)
-    supervisor = configuration.exec.map { Supervisor($0) }
+    supervisor = configuration.exec.map { ExecSupervisor($0) }
     problems = ProblemFile(environment.variables)
     watch = WatchLoop(
       AgentWatch(environment, keeper: keeper, token: sharedToken), clock: environment.clock, random: environment.random,

@@ -45,7 +45,7 @@ struct EncryptedSink {
 
   private func readPublicKey() throws(LocalFileError) -> [UInt8] {
     let path = settings.publicKeyFile
-    let bytes = try LocalFile.read(path, maxBytes: 64 << 10)
+    let bytes = try AgentFile.read(path, maxBytes: 64 << 10)
     guard let text = (try? JSONParser.parse(bytes))?[Self.keyName]?.stringValue, let key = try? Base64.decode(text),
       key.count == KeyAgreement.keyBytes
     else { throw LocalFileError("\(path) contains no \(Self.keyName)") }

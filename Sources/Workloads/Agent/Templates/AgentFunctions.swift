@@ -103,11 +103,11 @@ enum AgentFunctions {
       }
       context.reads(path)
       try call.execution.spend(steps: 200)
-      try call.execution.reserve(bytes: min(Int(clamping: LocalFile.version(checked)?.size ?? 0), LocalFile.maxBytes))
+      try call.execution.reserve(bytes: min(Int(clamping: AgentFile.version(checked)?.size ?? 0), AgentFile.maxBytes))
       do throws(LocalFileError) {
         // The check of the sandbox has followed everybody's links.
         if context.sandbox != nil { _ = try FilePlace(path, followsLink: true) }
-        return .string(ByteString(try LocalFile.read(checked, followsLinks: context.sandbox == nil)))
+        return .string(ByteString(try AgentFile.read(checked, followsLinks: context.sandbox == nil)))
       } catch { throw TemplateError("file: \(error)") }
     }
     // path, user, group, mode, flags if there are any, content

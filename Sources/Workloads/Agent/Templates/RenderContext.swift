@@ -25,11 +25,11 @@ final class RenderContext: Sendable {
   let sandbox: String?
   /// The file that the template writes; empty for variables.
   let destination: String
-  private let secrets: [SecretQuery: StoredSecret]
+  private let secrets: [SecretQuery: QueryResponse]
   private let state = Locked(Requests())
 
   init(
-    secrets: [SecretQuery: StoredSecret], variables: StringMap<String>, sandbox: String?, destination: String
+    secrets: [SecretQuery: QueryResponse], variables: StringMap<String>, sandbox: String?, destination: String
   ) {
     self.secrets = secrets
     self.variables = variables
@@ -62,7 +62,7 @@ final class RenderContext: Sendable {
   func reads(_ path: String) {
     state.withLock { state in
       state.readsData = true
-      state.files[path] = .some(LocalFile.version(path))
+      state.files[path] = .some(AgentFile.version(path))
     }
   }
 

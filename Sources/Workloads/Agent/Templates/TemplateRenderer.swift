@@ -40,7 +40,7 @@ struct TemplateRenderer: Sendable {
     let secrets: [[UInt8]?]
     let withMetadata: Bool
 
-    init(_ source: String, _ queries: [SecretQuery], _ secrets: [SecretQuery: StoredSecret], withMetadata: Bool) {
+    init(_ source: String, _ queries: [SecretQuery], _ secrets: [SecretQuery: QueryResponse], withMetadata: Bool) {
       self.source = source
       self.secrets = queries.map { secrets[$0]?.digest(withMetadata: withMetadata) }
       self.withMetadata = withMetadata
@@ -68,12 +68,12 @@ struct TemplateRenderer: Sendable {
 
   /// - Parameter last: the last complete result. It is returned again if its inputs are unchanged, because a salt, the
   ///   time or a static role's `ttl` would change the file and run its command at each read.
-  func render(_ secrets: [SecretQuery: StoredSecret], after last: Result? = nil) -> Result {
+  func render(_ secrets: [SecretQuery: QueryResponse], after last: Result? = nil) -> Result {
     let source: String
     switch text.source {
     case .contents(let contents): source = contents
     case .file(let path):
-      do throws(LocalFileError) { source = String(decoding: try LocalFile.read(path), as: UTF8.self) } catch {
+      do throws(LocalFileError) { source = String(decoding: try AgentFile.read(path), as: UTF8.self) } catch {
         return Result(outcome: .failed(error.description), requests: RenderContext.Requests())
       }
     }
@@ -87,8 +87,8 @@ struct TemplateRenderer: Sendable {
   }
 
   /// Whether the text, the secrets and the files are still those that a rendering has read.
-  private func isCurrent(_ last: Result, _ source: String, _ secrets: [SecretQuery: StoredSecret]) -> Bool {
-    guard let inputs = last.inputs, last.requests.files.allSatisfy({ LocalFile.version($0.key) == $0.value })
+  private func isCurrent(_ last: Result, _ source: String, _ secrets: [SecretQuery: QueryResponse]) -> Bool {
+    guard let inputs = last.inputs, last.requests.files.allSatisfy({ AgentFile.version($0.key) == $0.value })
     else { return false }
     return inputs == Inputs(source, last.requests.queries, secrets, withMetadata: inputs.withMetadata)
   }
@@ -101,7 +101,7 @@ struct TemplateRenderer: Sendable {
     return texts.contains { text in text.contains("metadata") || text.contains("rotation") }
   }
 
-  private func render(_ source: String, _ secrets: [SecretQuery: StoredSecret]) -> Result {
+  private func render(_ source: String, _ secrets: [SecretQuery: QueryResponse]) -> Result {
     let context = RenderContext(
       secrets: secrets, variables: variables, sandbox: text.sandbox, destination: destination)
     var missing: [String] = []
@@ -117,7 +117,7 @@ struct TemplateRenderer: Sendable {
   }
 
   /// - Parameter actions: those that have printed `<no value>`.
-  private func cause(_ actions: [String], _ secrets: [StoredSecret]) -> String? {
+  private func cause(_ actions: [String], _ secrets: [QueryResponse]) -> String? {
     guard let first = actions.first else { return nil }
     let isVersioned = secrets.contains { $0.secret.data?["metadata"]?["version"] != nil }
     let skipsData = first.contains(".Data") && !first.contains(".Data.data") && !first.contains(".Data.metadata")

@@ -45,7 +45,7 @@ struct AutomaticLogin {
   }
 
   /// The `auto_auth` section of the agent's configuration.
-  func configuration(token: AccountToken?, folder: String) -> JSONValue {
+  func configuration(token: MountedAccountToken?, folder: String) -> JSONValue {
     var config = JSONObject(settings.map { ($0.name, JSONValue.string($0.value)) })
     if !role.isEmpty { config["role"] = .string(role) }
     if let token, config["token_path"] == nil { config["token_path"] = .string(token.path) }
@@ -53,7 +53,7 @@ struct AutomaticLogin {
     for (name, value) in [("namespace", namespace), ("min_backoff", minBackoff), ("max_backoff", maxBackoff)]
     where !value.isEmpty { method[name] = .string(value) }
     if exitsOnError { method["exit_on_err"] = true }
-    let sinks = [Self.tokenFile] + (writesToken ? [FilePath.joined(folder, "token")] : [])
+    let sinks = [Self.tokenFile] + (writesToken ? [ContainerPath.joined(folder, "token")] : [])
     return [
       "method": .object(method),
       "sink": .array(sinks.map { ["type": "file", "config": ["path": .string($0)]] }),

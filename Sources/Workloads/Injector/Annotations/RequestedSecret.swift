@@ -37,9 +37,9 @@ struct RequestedSecret {
     let strictness = "error-on-missing-key-\(name)"
     failsOnMissingKey = annotations.text(strictness).isEmpty ? nil : try annotations.flag(strictness, default: false)
     let ownFolder = annotations.text("secret-volume-path-\(name)")
-    folder = ownFolder.isEmpty ? defaultFolder : FilePath.joined(ownFolder, "")
+    folder = ownFolder.isEmpty ? defaultFolder : ContainerPath.joined(ownFolder, "")
     let file = annotations.text("agent-inject-file-\(name)")
-    destination = FilePath.joined(
+    destination = ContainerPath.joined(
       folder, !file.isEmpty ? file : Self.keepsCase(name, annotations) ? name : name.lowercased())
   }
 

@@ -55,7 +55,7 @@ package struct Injector: Sendable {
     try request.checkToken()
     try request.checkSettings()
     try pod.add(request)
-    let audiences = AccountToken.audiences(in: pod)
+    let audiences = MountedAccountToken.audiences(in: pod)
     if let refusal = AdministratorAccount.refusal(namespace: review.namespace, audiences: audiences) {
       throw InjectionError(refusal)
     }

@@ -32,7 +32,7 @@ package struct PodSecrets: Sendable, Equatable {
     let settings = InjectorSettings(image: "")
     let name = pod.spec["serviceAccountName"]?.stringValue ?? ""
     account = name.isEmpty ? "default" : name
-    audiences = try AccountToken.find(in: pod, annotations)?.audience.flatMap { $0.isEmpty ? nil : [$0] } ?? []
+    audiences = try MountedAccountToken.find(in: pod, annotations)?.audience.flatMap { $0.isEmpty ? nil : [$0] } ?? []
     authType = annotations.text("auth-type", default: settings.authType)
     let path = annotations.text("auth-path", default: settings.authPath).split(separator: "/").map(String.init)
     // A namespace can come before it.

@@ -37,7 +37,7 @@ extension InjectorSettings {
     case .exitOnRetryFailure: exitsOnRetryFailure = try Parsed.flag(text, name: title)
     case .renderInterval: renderInterval = text
     case .maxConnectionsPerHost: maxConnectionsPerHost = try Parsed.integer(text, name: title)
-    case .leaseRenewalThreshold: leaseRenewalThreshold = try TemplateSettings.threshold(text, name: title)
+    case .leaseRenewalThreshold: leaseRenewalThreshold = try SidecarTemplateSettings.threshold(text, name: title)
     case .disableIdleConnections: disabledIdleConnections = text
     case .disableKeepAlives: disabledKeepAlives = text
     case .nativeSidecar: usesNativeSidecars = try Parsed.flag(text, name: title)

@@ -4,7 +4,7 @@ internal import Primitives
 /// What the annotations of a pod ask for, completed by the settings of the installation.
 struct AgentRequest {
   let placement: AgentPlacement
-  let configuration: AgentConfiguration
+  let configuration: SidecarConfiguration
   let secretVolumes: SecretVolumes
   /// The containers that mount the secrets. Nil for all.
   let selectedContainers: [String]?
@@ -12,11 +12,11 @@ struct AgentRequest {
   private let annotations: Annotations
   private let image: String
   private let hasOwnConfiguration: Bool
-  private let token: AccountToken?
+  private let token: MountedAccountToken?
   private let volumesOfAgent: AgentVolumes
   private let resources: ContainerResources
   private let securityContext: SecurityContext
-  private let environment: AgentEnvironment
+  private let environment: SidecarEnvironment
   private let revokesOnShutdown: Bool
   private let revocationDelay: Int64
   private let copiedMounts: [JSONObject]
@@ -30,11 +30,11 @@ struct AgentRequest {
       annotations, usesNativeSidecars: settings.usesNativeSidecars, supportsNativeSidecars: supportsNativeSidecars,
       hasOwnConfiguration: hasOwnConfiguration)
     let folder = SecretVolumes.folder(annotations)
-    configuration = try AgentConfiguration(annotations, settings, folder: folder)
+    configuration = try SidecarConfiguration(annotations, settings, folder: folder)
     secretVolumes = SecretVolumes(folder: folder, secrets: configuration.secrets)
     resources = try ContainerResources(annotations, settings)
     securityContext = try SecurityContext(annotations, settings, pod: pod)
-    environment = AgentEnvironment(annotations, settings, connection: configuration.connection, pod: pod)
+    environment = SidecarEnvironment(annotations, settings, connection: configuration.connection, pod: pod)
     revokesOnShutdown = try annotations.flag("agent-revoke-on-shutdown", default: settings.revokesOnShutdown)
     revocationDelay = try annotations.integer("agent-revoke-grace", default: 5)
     if revocationDelay < 0 {
@@ -45,7 +45,7 @@ struct AgentRequest {
     let sharing = "agent-share-process-namespace"
     sharesProcessNamespace = annotations[sharing] == nil ? nil : try annotations.flag(sharing, default: false)
     image = annotations.text("agent-image", default: settings.image)
-    token = try AccountToken.find(in: pod, annotations)
+    token = try MountedAccountToken.find(in: pod, annotations)
     volumesOfAgent = AgentVolumes(
       annotations, placement, hasPersistentCache: configuration.cache.isPersistent(placement))
     copiedMounts = volumesOfAgent.copiedMounts(from: pod)
@@ -77,7 +77,7 @@ struct AgentRequest {
   func sidecar() throws(InjectionError) -> JSONObject {
     var sidecar = container("vault-agent", isInit: false)
     if revokesOnShutdown {
-      let command = AgentCommand.revoke(after: revocationDelay, configuration.connection)
+      let command = SidecarCommand.revoke(after: revocationDelay, configuration.connection)
       sidecar["lifecycle"] = ["preStop": ["exec": ["command": .strings(command)]]]
     }
     if case .native(let writesFirst) = placement.sidecar {
@@ -89,13 +89,13 @@ struct AgentRequest {
   }
 
   private func container(_ name: String, isInit: Bool) -> JSONObject {
-    let command = AgentCommand.start(hasOwnConfiguration: hasOwnConfiguration, isInit: isInit)
+    let command = SidecarCommand.start(hasOwnConfiguration: hasOwnConfiguration, isInit: isInit)
     var variables = environment.common
     if hasOwnConfiguration {
-      variables += configuration.connection.variables.map { AgentEnvironment.variable($0.name, $0.value) }
+      variables += configuration.connection.variables.map { SidecarEnvironment.variable($0.name, $0.value) }
     } else {
       let text = configuration.json(placement, token: token, folder: secretVolumes.folder, exits: isInit)
-      variables.append(AgentEnvironment.variable("VAULT_CONFIG", Base64.encode(text.bytes)))
+      variables.append(SidecarEnvironment.variable("VAULT_CONFIG", Base64.encode(text.bytes)))
     }
     var container: JSONObject = [
       "name": .string(name), "image": .string(image), "command": .strings(command.prefix(2)),
@@ -123,7 +123,7 @@ struct AgentRequest {
   private var startupProbe: JSONValue {
     let files = [AutomaticLogin.tokenFile] + configuration.secrets.map(\.destination)
     return [
-      "exec": ["command": .strings(AgentCommand.areFilesWritten(files))],
+      "exec": ["command": .strings(SidecarCommand.areFilesWritten(files))],
       "periodSeconds": 1, "timeoutSeconds": 5, "failureThreshold": 600,
     ]
   }
@@ -131,7 +131,7 @@ struct AgentRequest {
   /// Turns the agent's problems into Events, which it has no right to write. It never restarts the agent.
   private var problemProbe: JSONValue {
     [
-      "exec": ["command": .strings(AgentCommand.hasNoProblem)], "periodSeconds": 60, "timeoutSeconds": 10,
+      "exec": ["command": .strings(SidecarCommand.hasNoProblem)], "periodSeconds": 60, "timeoutSeconds": 10,
       "failureThreshold": .int(Int64(Int32.max)),
     ]
   }

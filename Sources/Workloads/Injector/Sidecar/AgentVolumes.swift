@@ -55,7 +55,7 @@ struct AgentVolumes {
     var mounts: [JSONObject] = []
     let source = annotations.text("agent-copy-volume-mounts")
     if !source.isEmpty, let container = pod.containers.first(where: { $0["name"]?.stringValue == source }) {
-      mounts += Pod.list(container, "volumeMounts").filter { !AccountToken.isAccountToken($0) }
+      mounts += Pod.list(container, "volumeMounts").filter { !MountedAccountToken.isAccountToken($0) }
     }
     if annotations["auth-type"] == "aws" {
       let all = pod.containers.flatMap { Pod.list($0, "volumeMounts") }

@@ -9,7 +9,7 @@ struct SecretVolumes {
 
   static func folder(_ annotations: Annotations) -> String {
     let path = annotations.text("secret-volume-path")
-    return path.isEmpty ? "/vault/secrets" : FilePath.joined(path, "")
+    return path.isEmpty ? "/vault/secrets" : ContainerPath.joined(path, "")
   }
 
   init(folder: String, secrets: [RequestedSecret]) {

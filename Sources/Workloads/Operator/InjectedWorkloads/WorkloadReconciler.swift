@@ -27,12 +27,12 @@ package struct WorkloadReconciler: Reconciler {
     self.defaultNamespace = defaultNamespace
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     // Where the annotations are wrong, the injector refuses the pods and says why.
     guard !object.isBeingDeleted, let pod = try? PodSecrets(.object(object.json), defaultNamespace: defaultNamespace),
       pod.authType == "kubernetes",
       let login = try login(pod, object.name.namespace, attempt)
-    else { return Outcome(.never) }
+    else { return AttemptOutcome(.never) }
     do throws(Interruption) {
       if pod.restartsOnChange, type != .job {
         return try WorkloadRestart(
@@ -42,17 +42,17 @@ package struct WorkloadReconciler: Reconciler {
       }
       if attempt.memory.checkedGeneration != object.generation { _ = try attempt.logIn(login, isFollowed: false) }
       attempt.memory.checkedGeneration = object.generation
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     } catch {
       switch error {
       case .server(.login(let status, let text)) where (400..<500).contains(status):
         try report(text, object, attempt)
-      case .server(let error): return Outcome(error)
+      case .server(let error): return AttemptOutcome(error)
       // The object changed since it was read. Its new version is already on its way.
-      case .kubernetes(let failure) where failure.isConflict: return Outcome(.after(.seconds(1)))
+      case .kubernetes(let failure) where failure.isConflict: return AttemptOutcome(.after(.seconds(1)))
       default: break
       }
-      return Outcome(.retry(error.description))
+      return AttemptOutcome(.retry(error.description))
     }
   }
 

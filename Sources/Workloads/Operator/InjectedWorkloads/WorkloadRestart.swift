@@ -25,7 +25,7 @@ struct WorkloadRestart {
   let attempt: Attempt
   let key: ContentDigestKey
 
-  func run(_ calls: [TemplateCall]) throws(Interruption) -> Outcome {
+  func run(_ calls: [TemplateCall]) throws(Interruption) -> AttemptOutcome {
     let mark = object.annotations[Self.keyMark]
     let text = (mark ?? key.mark) == key.mark ? object.annotations[Self.digests] : nil
     let stored = text.flatMap { try? JSONParser.parse($0) }?.objectValue ?? [:]
@@ -37,15 +37,15 @@ struct WorkloadRestart {
       // A secret that is gone is not a reason to restart: the files keep the last data.
       current[path] = try digest(path).map { .string($0) } ?? stored[path]
     }
-    if current.members.isEmpty { return Outcome(.never) }
+    if current.members.isEmpty { return AttemptOutcome(.never) }
     let isChanged = current.members.contains { member in stored[member.name].map { $0 != member.value } ?? false }
     if isChanged, !attempt.memory.hasDelayedRestart {
       attempt.memory.hasDelayedRestart = true
-      return Outcome(.after(Self.delay))
+      return AttemptOutcome(.after(Self.delay))
     }
     attempt.memory.hasDelayedRestart = false
     if current.sorted != stored.sorted || mark != key.mark { try store(current.sorted, restarts: isChanged) }
-    return Outcome(.refresh(attempt.within(Attempt.defaultInterval)))
+    return AttemptOutcome(.refresh(attempt.within(Attempt.defaultInterval)))
   }
 
   private func store(_ digests: JSONObject, restarts: Bool) throws(Interruption) {

@@ -3,7 +3,7 @@ internal import Primitives
 internal import WorkloadAccess
 
 /// One entry of `requests` in a question to the server.
-struct AccessQuestion: Equatable {
+struct RequestQuestion: Equatable {
   let operation: String
   let path: String
   let fields: [String]
@@ -13,16 +13,16 @@ struct AccessQuestion: Equatable {
 
 extension AccessNeed {
   /// One for each place where the secret can be.
-  var questions: [AccessQuestion] {
+  var questions: [RequestQuestion] {
     paths.map {
-      AccessQuestion(
+      RequestQuestion(
         operation: operation.rawValue, path: $0, fields: fields, isInTemplate: isInTemplate, version: version)
     }
   }
 }
 
 extension AccountLogin {
-  func body(_ questions: [AccessQuestion]) -> JSONObject {
+  func body(_ questions: [RequestQuestion]) -> JSONObject {
     [
       "mount": .string(mount), "role": .string(role), "service_account_name": .string(account.name),
       "service_account_namespace": .string(account.namespace), "audiences": .strings(audiences),
@@ -43,11 +43,11 @@ struct LoginResponses {
   private var objection: String?
   private var needsAudience = false
   private var isForbidden: Bool = false
-  private var responses: [(question: AccessQuestion, response: JSONObject)] = []
+  private var responses: [(question: RequestQuestion, response: JSONObject)] = []
 
   init(_ login: AccountLogin) { self.login = login }
 
-  mutating func add(_ data: JSONObject?, to questions: [AccessQuestion]) {
+  mutating func add(_ data: JSONObject?, to questions: [RequestQuestion]) {
     guard let data else {
       isForbidden = true
       return

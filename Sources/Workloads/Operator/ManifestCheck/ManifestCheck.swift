@@ -65,7 +65,7 @@ package struct ManifestCheck {
     for need in needs where !logins.contains(need.login) { logins.append(need.login) }
     var responses: [LoginResponses] = []
     for login in logins {
-      var questions: [AccessQuestion] = []
+      var questions: [RequestQuestion] = []
       for need in needs where need.login == login {
         for question in need.questions where !questions.contains(question) { questions.append(question) }
       }

@@ -170,7 +170,7 @@ package struct Controller: Sendable {
   }
 
   package mutating func end(
-    _ key: ObjectKey, _ attempt: Attempt, _ outcome: Outcome, now: Timestamp, random: UInt64
+    _ key: ObjectKey, _ attempt: Attempt, _ outcome: AttemptOutcome, now: Timestamp, random: UInt64
   ) {
     let reports = missed.removeValue(forKey: key) ?? []
     guard cache[key] != nil else {

@@ -46,7 +46,7 @@ package struct DeliveryObserver: Sendable {
   package mutating func observe(
     _ api: any KubernetesAPI, ownNamespace: String, now: Timestamp
   ) throws(KubernetesError) -> DeliveryReport {
-    var status = try ClusterStatus(resourcesOf: api)
+    var status = try ClusterWorkloads(resourcesOf: api)
     if podsListed.map({ $0 <= now && now - $0 < Self.podInterval }) != true {
       try status.addUnattended(pods: nil)
       podsListed = status.entries.isEmpty || status.entries.contains(where: \.awaitsOperator) ? nil : now

@@ -13,7 +13,7 @@ package struct OwnIdentityUse: Sendable {
 
   /// A resource that fails does not count: a role that nobody has bound to the operator gives it nothing.
   package static func all(_ api: any KubernetesAPI) throws(KubernetesError) -> [OwnIdentityUse] {
-    let status = try ClusterStatus(resourcesOf: api)
+    let status = try ClusterWorkloads(resourcesOf: api)
     guard status.forbidden.isEmpty else {
       throw KubernetesError(status: 403, "you may not list \(status.forbidden.joined(separator: ", "))")
     }

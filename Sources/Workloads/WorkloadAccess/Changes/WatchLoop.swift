@@ -151,7 +151,7 @@ package final class WatchLoop: Sendable {
   /// Returns when the stream has ended.
   private func stream(_ paths: [String], _ login: WatchLogin, _ generation: Int) -> WatchRetry.End {
     let watch = OpenWatch(
-      paths: paths, namespace: NamespaceHeader.prefix(server.namespace), every: server.reportInterval, clock: clock)
+      paths: paths, namespace: NamespaceSpelling.prefix(server.namespace), every: server.reportInterval, clock: clock)
     let mayWatch = update(generation) { state in
       if state.lastToken != login.id { state.retry.tokenChanged() }
       state.lastToken = login.id

@@ -9,8 +9,8 @@ import Testing
 @testable import ACME
 
 @Suite struct SignedRequestTests {
-  @Test(arguments: [SignatureAlgorithm.es256, .es384, .rs256, .edDSA])
-  func verifiesRequests(_ algorithm: SignatureAlgorithm) throws {
+  @Test(arguments: [JWSAlgorithm.es256, .es384, .rs256, .edDSA])
+  func verifiesRequests(_ algorithm: JWSAlgorithm) throws {
     let client = try TestClient(algorithm)
     let body = try client.request(["jwk": .object(client.jwk), "nonce": "n", "url": "https://ca/x"], "{\"a\":1}")
     let request = try SignedRequest(JSONText(body).bytes)

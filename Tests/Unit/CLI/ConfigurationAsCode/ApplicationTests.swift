@@ -255,14 +255,14 @@ import Testing
     #expect(new.keys == ["session_key"])
     #expect(new.refusal == nil)
     #expect(new.values(.seeded(1))["session_key"]?.stringValue?.utf8.count == 64)
-    state.secrets["kvv2/billing/config"] = StoredSecret(keys: ["session_key"], version: 3)
+    state.secrets["kvv2/billing/config"] = StoredSecretKeys(keys: ["session_key"], version: 3)
     #expect(comparison.secretChanges(declared, state).isEmpty)
     comparison.fillsPlaceholders = true
     let filled = try #require(comparison.secretChanges(declared, state).first)
     #expect(filled.values(.seeded(1)) == ["smtp_password": "placeholder", "smtp_port": "65535"])
     #expect(filled.version == 3)
     // A deleted secret can be restored, but not if new values take its place.
-    state.secrets["kvv2/billing/config"] = StoredSecret(version: 3, isDeleted: true)
+    state.secrets["kvv2/billing/config"] = StoredSecretKeys(version: 3, isDeleted: true)
     #expect(comparison.secretChanges(declared, state).first?.refusal?.contains("kv undelete") == true)
   }
 

@@ -170,7 +170,7 @@ import Testing
       group "f" { member_groups = ["g"] }
       """)
     var server = state()
-    server.catalog = PluginCatalog(["secret": ["kv", "database"], "auth": ["jwt"], "database": ["mysql"]])
+    server.catalog = OfferedTypes(["secret": ["kv", "database"], "auth": ["jwt"], "database": ["mysql"]])
     let refusals = Comparison().changes(objects, server).compactMap(\.refusal)
     #expect(
       refusals == [

@@ -26,7 +26,7 @@ import Testing
       fields: ["command": "echo", "sha256": .string(Self.old), "version": .string(version)])
     entry.pluginMounts = [mount]
     var state = ServerState(objects: [entry, mount])
-    state.catalog = PluginCatalog([
+    state.catalog = OfferedTypes([
       "secret": ["kv"], "database": ["mysql"],
       "detailed": [
         ["type": "secret", "name": "echo", "version": .string(version), "builtin": false],

@@ -15,7 +15,7 @@ import Testing
     #expect(try ServerAddress("http://[::1]:82").endpoint == .tcp(host: "::1", port: 82))
     #expect(try ServerAddress("unix:///run/coffer.sock").endpoint == .unix(path: "/run/coffer.sock"))
     for text in ["", "127.0.0.1:8200", "http://", "http://a:b", "http://a:99999", "ftp://a", "unix://", "http://[::1"] {
-      #expect(throws: ConfigurationError.self) { try ServerAddress(text) }
+      #expect(throws: ClientConfigurationError.self) { try ServerAddress(text) }
     }
   }
 
@@ -34,7 +34,7 @@ import Testing
       ("VAULT_SKIP_VERIFY", "maybe"), ("VAULT_MAX_RETRIES", "-1"), ("VAULT_CLIENT_TIMEOUT", "never"),
       ("VAULT_HEADERS", "[]"), ("VAULT_HEADERS", #"{"X-Vault-Token":"t"}"#),
     ] {
-      #expect(throws: ConfigurationError.self) { try ClientConfiguration(variables: [name: value]) }
+      #expect(throws: ClientConfigurationError.self) { try ClientConfiguration(variables: [name: value]) }
     }
   }
 

@@ -86,7 +86,7 @@ struct WatchTests {
   @Test func readsLinesThatComeInPieces() {
     let text = Array((event("ADDED", "ä", 1) + "\n" + event("DELETED", "b", 2)).utf8)
     for size in 1...text.count {
-      var stream = WatchStream(WatchScope(.secret))
+      var stream = WatchLines(WatchScope(.secret))
       let report = Report()
       var at = 0
       while at < text.count {
@@ -107,7 +107,7 @@ struct WatchTests {
     for _ in 0..<2000 {
       var changed = text
       for _ in 0..<3 { changed[Int(random.below(UInt64(text.count)))] = UInt8(random.below(256)) }
-      var stream = WatchStream(WatchScope(.secret))
+      var stream = WatchLines(WatchScope(.secret))
       _ = stream.read(changed[...]) { _ in
         items += 1
         return true

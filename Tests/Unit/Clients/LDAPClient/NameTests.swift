@@ -15,19 +15,19 @@ struct NameTests {
 
   /// RFC 4514, section 4.
   @Test func namesAreParsed() {
-    let name = DistinguishedName("OU=Sales+CN=J.  Smith,DC=example,DC=net")
+    let name = EntryName("OU=Sales+CN=J.  Smith,DC=example,DC=net")
     #expect(name?.attributes.map(\.type) == ["OU", "CN", "DC", "DC"])
     #expect(name?.attributes.map(\.value) == ["Sales", "J.  Smith", "example", "net"])
-    let quoted = DistinguishedName("CN=James \\\"Jim\\\" Smith\\, III,DC=example")
+    let quoted = EntryName("CN=James \\\"Jim\\\" Smith\\, III,DC=example")
     #expect(quoted?.attributes[0].value == "James \"Jim\" Smith, III")
-    #expect(DistinguishedName("CN=Before\\0dAfter,DC=example")?.attributes[0].value == "Before\rAfter")
-    #expect(DistinguishedName("CN=Lu\\C4\\8Di\\C4\\87")?.attributes[0].value == "Lučić")
-    #expect(DistinguishedName("cn = a b , dc=x")?.attributes.map(\.value) == ["a b", "x"])
+    #expect(EntryName("CN=Before\\0dAfter,DC=example")?.attributes[0].value == "Before\rAfter")
+    #expect(EntryName("CN=Lu\\C4\\8Di\\C4\\87")?.attributes[0].value == "Lučić")
+    #expect(EntryName("cn = a b , dc=x")?.attributes.map(\.value) == ["a b", "x"])
   }
 
   @Test func textsThatAreNoNamesAreRefused() {
     for text in ["", "ops", "cn", "cn=a,", "cn=a,b", "=a", "cn=\\", "cn=\\2", "cn=\\ff", "c n=a", "cn=a\0"] {
-      #expect(DistinguishedName(text) == nil, "\(text)")
+      #expect(EntryName(text) == nil, "\(text)")
     }
   }
 
@@ -35,7 +35,7 @@ struct NameTests {
     for value in [
       "a", " a ", "#a", "x, y+\"z<#=\\;>", "dee, jr", "ann,ou=people", "a\0b", "\u{1}\u{7F}", "jörg", "a\r\nb",
     ] {
-      let name = DistinguishedName("uid=" + DistinguishedName.escape(value) + ",dc=example")
+      let name = EntryName("uid=" + EntryName.escape(value) + ",dc=example")
       #expect(name?.attributes.map(\.value) == [value, "example"], "\(value)")
     }
   }

@@ -43,11 +43,11 @@ import TimeFixture
 
   @Test func capabilitiesOfAGreeting() throws {
     let greeting = Array(Self.greeting(capabilities: [0x00, 0x08]).dropFirst(4))
-    #expect(try CertificateCheck.capabilities(in: greeting) == 1 << 11)
-    #expect(try CertificateCheck.capabilities(in: Array(greeting.dropLast())) == nil)
-    #expect(throws: SocketError.self) { try CertificateCheck.capabilities(in: [9, 0]) }
-    #expect(throws: SocketError.self) { try CertificateCheck.capabilities(in: []) }
-    do throws(SocketError) { _ = try CertificateCheck.capabilities(in: [0xFF, 16, 4] + "Too many".utf8) } catch {
+    #expect(try ServerCertificateCheck.capabilities(in: greeting) == 1 << 11)
+    #expect(try ServerCertificateCheck.capabilities(in: Array(greeting.dropLast())) == nil)
+    #expect(throws: SocketError.self) { try ServerCertificateCheck.capabilities(in: [9, 0]) }
+    #expect(throws: SocketError.self) { try ServerCertificateCheck.capabilities(in: []) }
+    do throws(SocketError) { _ = try ServerCertificateCheck.capabilities(in: [0xFF, 16, 4] + "Too many".utf8) } catch {
       #expect(error.description == "Too many")
     }
   }

@@ -9,8 +9,8 @@ import Testing
 struct SignedTokenTests {
   private static let claims: JSONObject = ["sub": "ada", "note": "\"},{\"admin\":true"]
 
-  @Test(arguments: SignatureAlgorithm.allCases)
-  func onlyItsOwnKeyAndAlgorithmVerify(algorithm: SignatureAlgorithm) throws {
+  @Test(arguments: JWSAlgorithm.allCases)
+  func onlyItsOwnKeyAndAlgorithmVerify(algorithm: JWSAlgorithm) throws {
     let key = try algorithm.generateKey()
     let text = try SignedToken.sign(Self.claims, header: ["kid": "k"], algorithm: algorithm, key: key)
     let token = try #require(SignedToken(text))
@@ -18,7 +18,7 @@ struct SignedTokenTests {
     #expect(token.header == ["alg": .string(algorithm.rawValue), "kid": "k"])
     #expect(token.isSigned(by: key, algorithm: algorithm))
     #expect(try !token.isSigned(by: algorithm.generateKey(), algorithm: algorithm))
-    for other in SignatureAlgorithm.allCases where other != algorithm {
+    for other in JWSAlgorithm.allCases where other != algorithm {
       #expect(!token.isSigned(by: key, algorithm: other))
     }
     let parts = text.split(separator: ".")
@@ -28,7 +28,7 @@ struct SignedTokenTests {
   }
 
   @Test func unsignedAndKeyedTokensAreNotSigned() throws {
-    let key = try SignatureAlgorithm.rs256.generateKey()
+    let key = try JWSAlgorithm.rs256.generateKey()
     let body = Base64.encode(JSONText(Self.claims).bytes, alphabet: .url, padded: false)
     let publicPEM = PEM.encode("PUBLIC KEY", try key.subjectPublicKeyInfo())
     for name in ["none", "None", "HS256"] {
@@ -36,13 +36,13 @@ struct SignedTokenTests {
       let code = HMACKey(SecretBytes(copying: Array(publicPEM.utf8))).authenticate(header + "." + body)
       for signature in ["", Base64.encode(code, alphabet: .url, padded: false)] {
         let token = try #require(SignedToken("\(header).\(body).\(signature)"))
-        for algorithm in SignatureAlgorithm.allCases { #expect(!token.isSigned(by: key, algorithm: algorithm)) }
+        for algorithm in JWSAlgorithm.allCases { #expect(!token.isSigned(by: key, algorithm: algorithm)) }
       }
     }
   }
 
   @Test func extensionsThatMustBeUnderstoodAreRefused() throws {
-    let key = try SignatureAlgorithm.edDSA.generateKey()
+    let key = try JWSAlgorithm.edDSA.generateKey()
     let text = try SignedToken.sign(Self.claims, header: ["crit": ["b64"]], algorithm: .edDSA, key: key)
     #expect(try !#require(SignedToken(text)).isSigned(by: key, algorithm: .edDSA))
   }
@@ -60,7 +60,7 @@ struct SignedTokenTests {
     #expect(jwk["x"] == "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo")
     #expect(jwk["kty"] == "OKP" && jwk["crv"] == "Ed25519")
     let message = "eyJhbGciOiJFZERTQSJ9.RXhhbXBsZSBvZiBFZDI1NTE5IHNpZ25pbmc"
-    let signature = try SignatureAlgorithm.edDSA.sign(Array(message.utf8), with: key)
+    let signature = try JWSAlgorithm.edDSA.sign(Array(message.utf8), with: key)
     #expect(
       Base64.encode(signature, alphabet: .url, padded: false)
         == "hgyY0il_MGCjP0JzlnLWG1PPOt7-09PGcvMg3AIbQR6dWbhijcNR4ki4iylGjg5BhVsPt9g7sVvpAr_MuM0KAg")
@@ -68,7 +68,7 @@ struct SignedTokenTests {
 
   /// Coordinates keep the zeros before them (RFC 7518, section 6.2.1.2), however rare those are.
   @Test func coordinatesAreAsWideAsTheField() throws {
-    for (algorithm, width) in [(SignatureAlgorithm.es256, 32), (.es384, 48), (.es512, 66)] {
+    for (algorithm, width) in [(JWSAlgorithm.es256, 32), (.es384, 48), (.es512, 66)] {
       for _ in 0..<20 {
         let jwk = try JSONWebKey.publicKey(algorithm.generateKey(), id: "k", algorithm: algorithm)
         for name in ["x", "y"] {
@@ -81,7 +81,7 @@ struct SignedTokenTests {
   }
 
   @Test func rsaKeysShowTheirPublicNumbersOnly() throws {
-    let key = try SignatureAlgorithm.rs384.generateKey()
+    let key = try JWSAlgorithm.rs384.generateKey()
     let jwk = try JSONWebKey.publicKey(key, id: "k", algorithm: .rs384)
     #expect(StringSet(jwk.names) == ["alg", "kid", "use", "kty", "n", "e"])
     #expect(jwk["e"] == "AQAB")

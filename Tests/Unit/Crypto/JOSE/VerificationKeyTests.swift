@@ -6,8 +6,8 @@ import Testing
 @testable import JOSE
 
 struct VerificationKeyTests {
-  @Test(arguments: SignatureAlgorithm.forSigning)
-  func readsThePublishedKey(algorithm: SignatureAlgorithm) throws {
+  @Test(arguments: JWSAlgorithm.forSigning)
+  func readsThePublishedKey(algorithm: JWSAlgorithm) throws {
     let signer = try algorithm.generateKey()
     let jwk = try JSONWebKey.publicKey(signer, id: "k1", algorithm: algorithm)
     let key = try #require(VerificationKey(jwk: jwk))
@@ -15,12 +15,12 @@ struct VerificationKeyTests {
     #expect(key.algorithm == algorithm)
     let text = try SignedToken.sign(["sub": "ada"], header: ["kid": "k1"], algorithm: algorithm, key: signer)
     let token = try #require(SignedToken(text))
-    #expect(token.isSigned(byOneOf: [key], algorithms: SignatureAlgorithm.allCases))
-    #expect(!token.isSigned(byOneOf: [key], algorithms: SignatureAlgorithm.allCases.filter { $0 != algorithm }))
+    #expect(token.isSigned(byOneOf: [key], algorithms: JWSAlgorithm.allCases))
+    #expect(!token.isSigned(byOneOf: [key], algorithms: JWSAlgorithm.allCases.filter { $0 != algorithm }))
   }
 
   @Test func aTokenNamesItsKey() throws {
-    let signer = try SignatureAlgorithm.es256.generateKey()
+    let signer = try JWSAlgorithm.es256.generateKey()
     let text = try SignedToken.sign(["sub": "ada"], header: ["kid": "k1"], algorithm: .es256, key: signer)
     let token = try #require(SignedToken(text))
     #expect(token.isSigned(byOneOf: [VerificationKey(signer)], algorithms: [.es256]))
@@ -31,16 +31,16 @@ struct VerificationKeyTests {
 
   /// An RSA key published for PS256 must not verify RS256.
   @Test func aKeyKeepsToItsAlgorithm() throws {
-    let signer = try SignatureAlgorithm.rs256.generateKey()
+    let signer = try JWSAlgorithm.rs256.generateKey()
     let text = try SignedToken.sign(["sub": "ada"], header: [:], algorithm: .rs256, key: signer)
     let token = try #require(SignedToken(text))
-    let both: [SignatureAlgorithm] = [.rs256, .ps256]
+    let both: [JWSAlgorithm] = [.rs256, .ps256]
     #expect(token.isSigned(byOneOf: [VerificationKey(signer)], algorithms: both))
     #expect(!token.isSigned(byOneOf: [VerificationKey(signer, algorithm: .ps256)], algorithms: both))
   }
 
   @Test func skipsKeysThatVerifyNothing() throws {
-    let signer = try SignatureAlgorithm.edDSA.generateKey()
+    let signer = try JWSAlgorithm.edDSA.generateKey()
     let good = JSONText(try JSONWebKey.publicKey(signer, id: "good", algorithm: .edDSA))
     let set = """
       {"keys": [{"kty": "oct", "k": "c2VjcmV0"}, {"kty": "RSA", "n": "!", "e": "AQAB"}, {"kty": "RSA", "use": "enc"},

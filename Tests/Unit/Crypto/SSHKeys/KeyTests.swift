@@ -124,7 +124,7 @@ import Testing
     #expect(key.algorithm == .securityKeyEd25519)
     #expect(throws: SSHKeyError.self) { try key.verificationKey() }
     let signer = try CertificateSigner(PrivateKeyText.read(Samples.edPrivate))
-    let certificate = Certificate(
+    let certificate = SSHCertificate(
       key: key, kind: .user, serial: 1, keyID: "k", principals: ["a"], validAfter: 0, validBefore: .max,
       criticalOptions: [:], extensions: [:])
     let line = try certificate.signed(by: signer, nonce: [1])

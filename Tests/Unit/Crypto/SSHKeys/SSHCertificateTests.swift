@@ -30,7 +30,7 @@ import Testing
     #expect(try signed.hasValidSignature())
   }
 
-  private static let authorities: [(String, SignatureAlgorithm?)] = [
+  private static let authorities: [(String, SSHSignatureAlgorithm?)] = [
     (Samples.rsaPrivate, nil), (Samples.rsaPrivate, .rsaSHA256), (Samples.rsaPrivate, .rsaSHA512),
     (Samples.ec256Private, nil), (Samples.ec384Private, nil), (Samples.ec521Private, nil), (Samples.edPrivate, nil),
   ]
@@ -41,7 +41,7 @@ import Testing
     let signer = try CertificateSigner(PrivateKeyText.read(text), algorithm: algorithm)
     var key = try PublicKey(line: KeyTests.pairs[subject].line)
     key.comment = ""
-    let certificate = Certificate(
+    let certificate = SSHCertificate(
       key: key, kind: .host, serial: .max, keyID: "é \u{7F}", principals: ["", "a,b", "*"], validAfter: 1,
       validBefore: .max - 1, criticalOptions: ["source-address": "10.0.0.0/8", "a": ""],
       extensions: ["permit-pty": "", "login@example.com": "mona", "Z": "x"])
@@ -57,7 +57,7 @@ import Testing
   @Test func aSignerRejectsAlgorithmsOfOtherKeys() throws {
     for (text, algorithm) in [
       (Samples.edPrivate, .rsaSHA256), (Samples.ec256Private, .ecdsa384), (Samples.rsaPrivate, .ed25519),
-    ] as [(String, SignatureAlgorithm)] {
+    ] as [(String, SSHSignatureAlgorithm)] {
       #expect(throws: (any Error).self) { try CertificateSigner(PrivateKeyText.read(text), algorithm: algorithm) }
     }
   }

@@ -82,7 +82,7 @@ final class GRPCTestServer: Sendable {
 
 /// A call on a thread of its own.
 struct BackgroundCall {
-  private let outcome: Call.Outcome = Call.Outcome(nil)
+  private let outcome: GRPCCallState.Outcome = GRPCCallState.Outcome(nil)
 
   init(_ client: GRPCClient, _ method: String, _ request: [UInt8] = []) {
     BackgroundThread { [outcome] in

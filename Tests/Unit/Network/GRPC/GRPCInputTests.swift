@@ -10,7 +10,7 @@ import Testing
 
   /// The outcome of a call that gets these frames.
   private func outcome(after frames: [UInt8]) throws -> Result<[UInt8], GRPCError>? {
-    let session = try HTTP2Session(isServer: false, limits: GRPCLimits(), budget: ByteBudget(Self.budgetBytes))
+    let session = try GRPCSession(isServer: false, limits: GRPCLimits(), budget: ByteBudget(Self.budgetBytes))
     try start(session)
     try (RawFrames.settings + frames).withUnsafeBytes(session.receive)
     _ = try session.output(upTo: .max)
@@ -18,7 +18,7 @@ import Testing
     return result
   }
 
-  private func start(_ session: HTTP2Session, _ kind: Call.Kind = .unary(Call.Outcome(nil))) throws {
+  private func start(_ session: GRPCSession, _ kind: GRPCCallState.Kind = .unary(GRPCCallState.Outcome(nil))) throws {
     let headers = [(":method", "POST"), (":scheme", "https"), (":path", "/a"), (":authority", "localhost")]
     _ = try session.start(kind, headers: headers, request: [1])
     _ = try session.output(upTo: .max)
@@ -78,7 +78,7 @@ import Testing
     for seed in sampled(UInt64(0)..<4000) {
       let random = RandomSource.seeded(seed)
       let budget = ByteBudget(Self.budgetBytes)
-      let session = try HTTP2Session(isServer: isServer, limits: GRPCLimits(), budget: budget)
+      let session = try GRPCSession(isServer: isServer, limits: GRPCLimits(), budget: budget)
       if !isServer {
         try start(session)
         try start(session, .stream { _ in })

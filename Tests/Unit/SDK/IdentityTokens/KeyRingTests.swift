@@ -10,8 +10,8 @@ struct KeyRingTests {
   private static let start = Timestamp(seconds: 1_800_000_000)
   private static let rules = KeyRing.Rules(rotationPeriod: .hours(24), verificationTTL: .hours(6))
 
-  private static func key(_ id: String) throws -> SigningKey {
-    SigningKey(id: id, algorithm: .edDSA, pair: try SignatureAlgorithm.edDSA.generateKey())
+  private static func key(_ id: String) throws -> TokenSigningKey {
+    TokenSigningKey(id: id, algorithm: .edDSA, pair: try JWSAlgorithm.edDSA.generateKey())
   }
   private static func ring() throws -> KeyRing {
     KeyRing(signing: try key("a"), next: try key("b"), now: start, rules: rules)

@@ -6,20 +6,20 @@ import Testing
 
 @Suite struct TemplateBoundsTests {
   @Test func lengthIsLimited() throws {
-    #expect(throws: TemplateError.self) { try NameTemplate(String(repeating: "a", count: 8193)) }
-    #expect(throws: TemplateError.self) { try Published.render(String(repeating: "a", count: 5000)) }
+    #expect(throws: NameTemplateError.self) { try NameTemplate(String(repeating: "a", count: 8193)) }
+    #expect(throws: NameTemplateError.self) { try Published.render(String(repeating: "a", count: 5000)) }
     // Each step multiplies the length by four.
     let growth = "{{`aaaa`" + String(repeating: " | replace `a` `aaaa`", count: 50) + "}}"
-    #expect(throws: TemplateError.self) { try Published.render(growth) }
+    #expect(throws: NameTemplateError.self) { try Published.render(growth) }
   }
 
   @Test func depthIsLimited() throws {
     let parentheses = String(repeating: "(", count: 2000) + "1" + String(repeating: ")", count: 2000)
-    #expect(throws: TemplateError("too deeply nested")) { try NameTemplate("{{\(parentheses)}}") }
+    #expect(throws: NameTemplateError("too deeply nested")) { try NameTemplate("{{\(parentheses)}}") }
     let conditions = String(repeating: "{{if 1}}", count: 400) + String(repeating: "{{end}}", count: 400)
-    #expect(throws: TemplateError("too deeply nested")) { try NameTemplate(conditions) }
+    #expect(throws: NameTemplateError("too deeply nested")) { try NameTemplate(conditions) }
     let chain = "{{if 1}}" + String(repeating: "{{else if 1}}", count: 400) + "{{end}}"
-    #expect(throws: TemplateError("too deeply nested")) { try NameTemplate(chain) }
+    #expect(throws: NameTemplateError("too deeply nested")) { try NameTemplate(chain) }
   }
 
   /// Random combinations of template parts must render or throw, and end.

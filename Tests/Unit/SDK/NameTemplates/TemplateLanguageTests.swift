@@ -51,7 +51,7 @@ import Testing
     "{{.A.B}}", "{{(.A).B}}", "{{.}}", "{{$}}", "{{1.5}}", "{{99999999999999999999}}", "{{\"\\q\"}}", "{{\"\\xff\"}}",
     "{{/* open}}", "{{/* x */ .A}}", "{{.A :=}}", "{{.A|}}", "{{|.A}}", "{{if}}{{end}}", "{{#}}", "{{replace - _ .A}}",
   ])
-  func isNoTemplate(_ text: String) { #expect(throws: TemplateError.self) { try NameTemplate(text) } }
+  func isNoTemplate(_ text: String) { #expect(throws: NameTemplateError.self) { try NameTemplate(text) } }
 
   @Test(arguments: [
     "{{.NoSuchField}}", "{{truncate 0 .A}}", "{{truncate -1 .A}}", "{{truncate \"8\" .A}}", "{{truncate 8}}",
@@ -64,13 +64,13 @@ import Testing
   ])
   func cannotBeRendered(_ text: String) throws {
     let template = try NameTemplate(text)
-    #expect(throws: TemplateError.self) {
+    #expect(throws: NameTemplateError.self) {
       try template.render(["A": "value"], now: Published.now, random: Published.alphabet)
     }
   }
 
   @Test func errorsNameTheProblem() throws {
-    #expect(throws: TemplateError("can't evaluate field NoSuchField")) { try Published.render("{{.NoSuchField}}") }
-    #expect(throws: TemplateError("function \"nosuch\" not defined")) { try Published.render("{{nosuch}}") }
+    #expect(throws: NameTemplateError("can't evaluate field NoSuchField")) { try Published.render("{{.NoSuchField}}") }
+    #expect(throws: NameTemplateError("function \"nosuch\" not defined")) { try Published.render("{{nosuch}}") }
   }
 }

@@ -13,9 +13,9 @@ import Testing
   private let log = LogSink.silent.logger("test")
 
   private func reader(_ source: CredentialSource, _ server: ScriptedServer = ScriptedServer([:])) throws
-    -> CredentialReader
+    -> CredentialFileReader
   {
-    CredentialReader(source, server: try server.access, log: log)
+    CredentialFileReader(source, server: try server.access, log: log)
   }
 
   private func appRole(removes: Bool = true, wrappingPath: String? = nil) -> CredentialSource {
@@ -23,7 +23,7 @@ import Testing
       roleIDFile: folder["role"], secretIDFile: folder["secret"], removesSecretID: removes, wrappingPath: wrappingPath)
   }
 
-  private func message(_ reader: CredentialReader) -> String {
+  private func message(_ reader: CredentialFileReader) -> String {
     do throws(CredentialError) {
       _ = try reader.read()
       return ""

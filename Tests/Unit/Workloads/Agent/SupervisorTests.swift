@@ -7,8 +7,8 @@ import Testing
 @Suite struct SupervisorTests {
   private let start = Timestamp(seconds: 1000)
 
-  private func supervisor(restarts: Bool = true) -> Supervisor {
-    Supervisor(ExecConfiguration(command: ["app"], restartsOnChange: restarts, stopSignal: SIGUSR1))
+  private func supervisor(restarts: Bool = true) -> ExecSupervisor {
+    ExecSupervisor(ExecConfiguration(command: ["app"], restartsOnChange: restarts, stopSignal: SIGUSR1))
   }
 
   @Test func startsTheProgramWhenAllVariablesAreThere() {

@@ -88,8 +88,8 @@ import Testing
       lchown(folder[name], 1234, 1234)
     }
     #expect(throws: LocalFileError.self) { try append("a") }
-    #expect(throws: LocalFileError.self) { try LocalFile.read(folder["log"]) }
-    #expect(throws: LocalFileError.self) { try LocalFile.remove(folder["log"], followsLinks: true) }
+    #expect(throws: LocalFileError.self) { try AgentFile.read(folder["log"]) }
+    #expect(throws: LocalFileError.self) { try AgentFile.remove(folder["log"], followsLinks: true) }
     #expect(AgentOutput.open(folder["log"], O_WRONLY | O_TRUNC, 0o644) < 0)
     #expect(throws: LocalFileError.self) { try AtomicFile(folder["folder/private"]).write([1], random: .system) }
     try AtomicFile(folder["main"]).write([65], random: .system)

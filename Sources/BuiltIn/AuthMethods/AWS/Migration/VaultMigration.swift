@@ -12,7 +12,7 @@ extension AWSLogins {
   /// Machines that have logged in can do so again with the nonce that they have.
   package static func migrate(_ folder: VaultFolder, context: MountContext, into converted: ConvertedData) throws {
     if let record = try folder.json("config/client") {
-      try converted.put(ClientConfiguration.key, ClientConfiguration(vault: record).encoded)
+      try converted.put(AWSClientConfiguration.key, AWSClientConfiguration(vault: record).encoded)
       converted.count("configurations")
       if record["use_sts_region_from_client"] == true {
         converted.note("set sts_region in config/client: the region of the client does not count here")
@@ -85,7 +85,7 @@ extension AWSLogins {
   }
 }
 
-extension ClientConfiguration {
+extension AWSClientConfiguration {
   fileprivate init(vault record: JSONObject) {
     self.init()
     func text(_ name: String) -> String { record[name]?.stringValue ?? "" }

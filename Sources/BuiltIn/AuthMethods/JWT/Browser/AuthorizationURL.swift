@@ -60,7 +60,7 @@ extension JWTMethod {
     let isForm = configuration.settings.responseMode == .formPost
     let chosen = direct ?? redirectURI
     let target = isForm ? RedirectRules.forForm(chosen, in: namespace) : chosen
-    var login = BrowserLogin(
+    var login = PendingBrowserLogin(
       role: role.name, redirectURI: target, nonce: context.random.base62(32), codeVerifier: context.random.base62(64),
       clientNonce: clientNonce, mode: .client(nil))
     let state = (direct == nil ? "" : Self.directStatePrefix) + context.random.base62(32)
@@ -112,7 +112,7 @@ extension JWTMethod {
 
   /// OpenID Connect Core 1.0, section 3.1.2.1, with PKCE.
   private static func url(
-    _ endpoint: String, _ login: BrowserLogin, _ role: JWTRole, _ settings: Configuration, state: String
+    _ endpoint: String, _ login: PendingBrowserLogin, _ role: JWTRole, _ settings: JWTConfiguration, state: String
   ) -> String {
     let types = settings.responseTypes.isEmpty ? ["code"] : settings.responseTypes
     var fields: [(name: String, value: String)] = [

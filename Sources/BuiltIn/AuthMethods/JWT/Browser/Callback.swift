@@ -54,7 +54,7 @@ extension JWTMethod {
     switch login.mode {
     case .client: return try completeLogin(state, configuration, call)
     case .direct:
-      let response = BrowserLogin.FormResponse(code: try call[CallbackFields.code] ?? "")
+      let response = PendingBrowserLogin.FormResponse(code: try call[CallbackFields.code] ?? "")
       return try identifyUser(state, response, configuration, call)
     case .device: throw Self.unknownState
     }
@@ -73,7 +73,7 @@ extension JWTMethod {
     if let form, !constantTimeEqual(form.receipt, code) {
       throw Self.failed("Only the browser that has received the provider's response can complete this login.")
     }
-    let response = form ?? BrowserLogin.FormResponse(code: code == "no_code" ? "" : code)
+    let response = form ?? PendingBrowserLogin.FormResponse(code: code == "no_code" ? "" : code)
     if response.code.isEmpty, response.idToken.isEmpty {
       let reason = try providerError(call)
       throw Self.failed("No code or id_token received." + (reason.map { " " + $0 } ?? ""))
@@ -101,7 +101,7 @@ extension JWTMethod {
   }
 
   /// The role of a login that has begun earlier. It may have changed since then.
-  func role(of login: BrowserLogin, _ call: Call) throws -> JWTRole {
+  func role(of login: PendingBrowserLogin, _ call: Call) throws -> JWTRole {
     guard let role = try roles[login.role].get() else {
       throw EngineError.unknownRole("role \"\(login.role)\" could not be found")
     }
@@ -125,7 +125,7 @@ extension JWTMethod {
     guard let configuration = try configuration(), configuration.settings.responseMode == .formPost else {
       throw EngineError.unsupportedOperation
     }
-    let response = BrowserLogin.FormResponse(
+    let response = PendingBrowserLogin.FormResponse(
       code: try call[CallbackFields.code] ?? "", idToken: try call[CallbackFields.idToken] ?? "",
       receipt: "no_code_" + context.random.base62(32))
     guard response.idToken.utf8.count <= Self.maxTokenBytes, response.code.utf8.count <= Self.maxTokenBytes else {

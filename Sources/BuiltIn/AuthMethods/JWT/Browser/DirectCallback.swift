@@ -5,7 +5,7 @@ internal import Primitives
 extension JWTMethod {
   /// The provider has returned the user to this server. The page asks for the terminal's code.
   func identifyUser(
-    _ state: String, _ response: BrowserLogin.FormResponse, _ configuration: ActiveConfiguration, _ call: Call
+    _ state: String, _ response: PendingBrowserLogin.FormResponse, _ configuration: ActiveConfiguration, _ call: Call
   ) throws -> Reply {
     // The first request uses the provider's code up. Others, such as a reload of the page, start nothing.
     guard var (login, confirmation) = beginIdentification(state, now: call.now) else {
@@ -38,7 +38,7 @@ extension JWTMethod {
   }
 
   /// Marks a login, so that no second request exchanges a code for it.
-  private func beginIdentification(_ state: String, now: Timestamp) -> (BrowserLogin, DirectConfirmation)? {
+  private func beginIdentification(_ state: String, now: Timestamp) -> (PendingBrowserLogin, DirectConfirmation)? {
     logins.withLock { logins in
       guard var login = logins.login(state, now: now), case .direct(var confirmation) = login.mode,
         confirmation.beginIdentification()
@@ -53,7 +53,7 @@ extension JWTMethod {
   func confirm(_ state: String, _ call: Call) throws -> Reply {
     let typed = try call[CallbackFields.userCode] ?? ""
     let secret = try call[CallbackFields.formSecret] ?? ""
-    let outcome = logins.withLock { logins -> (DirectConfirmation.Verdict, BrowserLogin, DirectConfirmation)? in
+    let outcome = logins.withLock { logins -> (DirectConfirmation.Verdict, PendingBrowserLogin, DirectConfirmation)? in
       guard var login = logins.login(state, now: call.now), case .direct(var confirmation) = login.mode else {
         return nil
       }

@@ -45,7 +45,7 @@ struct IDTokenCheck {
   /// An ID token can name the access token and the code that belong to it (sections 3.1.3.8 and 3.3.2.10).
   static func verifyHashes(in token: SignedToken, of tokens: TokenEndpoint.Tokens) throws(EngineError) {
     // The standard names no hash for EdDSA, and providers differ.
-    guard let algorithm = token.header["alg"]?.stringValue.flatMap(SignatureAlgorithm.init), algorithm != .edDSA else {
+    guard let algorithm = token.header["alg"]?.stringValue.flatMap(JWSAlgorithm.init), algorithm != .edDSA else {
       return
     }
     for (claim, value, name) in [("at_hash", tokens.accessToken, "access token"), ("c_hash", tokens.code, "code")] {

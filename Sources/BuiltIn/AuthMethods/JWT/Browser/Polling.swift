@@ -30,7 +30,7 @@ extension JWTMethod {
   private func poll(_ call: Call) throws -> Reply {
     let state = try call[Fields.state] ?? ""
     let clientNonce = try call[Fields.clientNonce] ?? ""
-    let found = logins.withLock { logins -> (login: BrowserLogin, isEarly: Bool)? in
+    let found = logins.withLock { logins -> (login: PendingBrowserLogin, isEarly: Bool)? in
       guard var login = logins.login(state, now: call.now), !login.clientNonce.isEmpty,
         login.isClient(nonce: clientNonce), var polling = login.polling
       else { return nil }
@@ -68,7 +68,7 @@ extension JWTMethod {
 
   /// RFC 8628, section 3.1.
   func beginDeviceLogin(
-    _ role: JWTRole, _ provider: OpenIDProvider, _ settings: Configuration, clientNonce: String, _ call: Call
+    _ role: JWTRole, _ provider: OpenIDProvider, _ settings: JWTConfiguration, clientNonce: String, _ call: Call
   ) throws -> Reply {
     try Self.requireNonce(clientNonce)
     let endpoint = try TokenEndpoint(provider, settings, now: call.now)
@@ -86,7 +86,7 @@ extension JWTMethod {
     else { throw EngineError.invalid("cannot begin a login with a device code: the provider's response has none") }
     let interval = max(role.pollInterval, .seconds(min(60, response["interval"]?.int64Value ?? 0)))
     let lifetime = TimeSpan.seconds(min(response["expires_in"]?.int64Value ?? 600, BrowserLogins.lifetime.seconds))
-    let login = BrowserLogin(
+    let login = PendingBrowserLogin(
       role: role.name, redirectURI: "", nonce: "", codeVerifier: "", clientNonce: clientNonce,
       mode: .device(code: code), polling: PollingSchedule(interval: interval, now: call.now))
     let state = context.random.base62(32)

@@ -7,7 +7,7 @@ internal import Primitives
 extension JWTMethod {
   /// The claims of the user, from the provider's ID token and its other information about the user.
   func claims(
-    _ response: BrowserLogin.FormResponse, _ login: BrowserLogin, _ role: JWTRole,
+    _ response: PendingBrowserLogin.FormResponse, _ login: PendingBrowserLogin, _ role: JWTRole,
     _ configuration: ActiveConfiguration, now: Timestamp
   ) throws -> Claims {
     guard let provider = configuration.provider, configuration.settings.hasClient else {

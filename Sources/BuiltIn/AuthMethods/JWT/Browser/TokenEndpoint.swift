@@ -43,14 +43,14 @@ struct TokenEndpoint {
   let clientID: String
   var clientSecret: SecretBytes
 
-  init(_ provider: OpenIDProvider, _ settings: Configuration, now: Timestamp) throws {
+  init(_ provider: OpenIDProvider, _ settings: JWTConfiguration, now: Timestamp) throws {
     self.provider = provider
     discovery = try provider.discovery(now: now)
     clientID = settings.clientID
     clientSecret = settings.clientSecret
   }
 
-  func exchange(code: String, _ login: BrowserLogin) throws(Failure) -> Tokens {
+  func exchange(code: String, _ login: PendingBrowserLogin) throws(Failure) -> Tokens {
     var tokens = try tokens([
       ("code", code), ("code_verifier", login.codeVerifier), ("grant_type", "authorization_code"),
       ("redirect_uri", login.redirectURI),

@@ -43,14 +43,14 @@ extension JWTMethod {
     if let role {
       findings.append(.address("client address", try CheckRoute.address(call), in: role.token.boundCIDRs))
       if !text.isEmpty {
-        let check = TokenCheck(role: role, configuration: current, now: call.now)
-        findings += text.utf8.count > Self.maxTokenBytes ? [TokenCheck.unreadable(text)] : check.findings(text)
+        let check = JWTCheck(role: role, configuration: current, now: call.now)
+        findings += text.utf8.count > Self.maxTokenBytes ? [JWTCheck.unreadable(text)] : check.findings(text)
       }
     }
     return CheckRoute.reply(findings)
   }
 
-  private func client(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> Finding {
+  private func client(_ settings: JWTConfiguration, _ provider: OpenIDProvider, now: Timestamp) -> Finding {
     let name = "client"
     let expected = "the provider accepts oidc_client_id and oidc_client_secret"
     let brake = brake(settings)

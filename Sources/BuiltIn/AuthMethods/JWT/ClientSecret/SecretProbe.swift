@@ -11,13 +11,13 @@ enum SecretTestCause { case person, rejectedLogin, outage }
 /// secret. So it only asks for a test. A refusal is stored, and probes report it without sending the secret again.
 extension JWTMethod {
   /// Remembers that the provider refuses the client's secret.
-  func brake(_ settings: Configuration) -> LoginBrake {
+  func brake(_ settings: JWTConfiguration) -> LoginBrake {
     // Version 0.5.0 stored refusals without the URL. They must not match, because its test refused right secrets.
     refused.brake(for: [settings.provider.url, settings.clientID], passwords: [settings.clientSecret])
   }
 
   /// Call it when the provider has rejected a request of a login, or has not judged it.
-  func noteRejection(_ failure: TokenEndpoint.Failure, _ settings: Configuration) {
+  func noteRejection(_ failure: TokenEndpoint.Failure, _ settings: JWTConfiguration) {
     // Any other rejection casts doubt on a stored refusal: the secret may have been repaired at the provider.
     guard failure.isOutage || failure.mayRefuseClient || brake(settings).objectionToCheck != nil else { return }
     dueSecretTest.withLock { $0 = failure.isOutage ? .outage : .rejectedLogin }
@@ -25,13 +25,13 @@ extension JWTMethod {
   }
 
   /// Call it when the provider has accepted the secret, or when the secret has been written.
-  func forgetRefusal(_ settings: Configuration) {
+  func forgetRefusal(_ settings: JWTConfiguration) {
     dueSecretTest.withLock { $0 = nil }
     brake(settings).clear()
   }
 
   /// The part of a probe that follows when the provider's documents are in order.
-  func probeSecret(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) throws -> ProbeResult {
+  func probeSecret(_ settings: JWTConfiguration, _ provider: OpenIDProvider, now: Timestamp) throws -> ProbeResult {
     let brake = brake(settings)
     let cause = dueSecretTest.withLock { exchange(&$0, with: nil) }
     if cause == nil {

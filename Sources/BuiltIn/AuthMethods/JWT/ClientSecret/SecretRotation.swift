@@ -18,7 +18,7 @@ extension JWTMethod {
     }
     try storage.transaction { transaction in
       guard let stored = try transaction.get(Self.configurationKey) else { return }
-      var latest = try Configuration(encoded: stored)
+      var latest = try JWTConfiguration(encoded: stored)
       guard latest.clientID == settings.clientID else {
         throw EngineError.invalid("the client has changed at the same time; try again")
       }

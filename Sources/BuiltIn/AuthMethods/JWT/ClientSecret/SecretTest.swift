@@ -99,7 +99,7 @@ struct SecretTest {
 
 extension SecretVerdict {
   /// Tests the secret of a configuration.
-  init(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) {
+  init(_ settings: JWTConfiguration, _ provider: OpenIDProvider, now: Timestamp) {
     do { self = SecretTest(endpoint: try TokenEndpoint(provider, settings, now: now)).verdict() } catch {
       self = .unknown("\(error)")
     }

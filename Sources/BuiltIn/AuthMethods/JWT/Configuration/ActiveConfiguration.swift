@@ -8,20 +8,20 @@ internal import TokenIssuers
 
 /// A configuration with what was fetched for it. A write of the configuration replaces it.
 final class ActiveConfiguration: Sendable {
-  let settings: Configuration
+  let settings: JWTConfiguration
   let index: CommitIndex
   /// The OpenID provider; nil if the keys come from elsewhere.
   let provider: OpenIDProvider?
   let publicKeys: [VerificationKey]
   let keySets: [RemoteKeySet]
   /// The algorithms of tokens that programs log in with.
-  let algorithms: [SignatureAlgorithm]
+  let algorithms: [JWSAlgorithm]
 
-  init(_ settings: Configuration, index: CommitIndex, http: any HTTPClient, now: Timestamp) {
+  init(_ settings: JWTConfiguration, index: CommitIndex, http: any HTTPClient, now: Timestamp) {
     self.settings = settings
     self.index = index
     publicKeys = settings.publicKeys.flatMap { (try? PublicKeyText.keys(in: $0)) ?? [] }
-    algorithms = settings.algorithms.isEmpty ? SignatureAlgorithm.allCases : settings.algorithms
+    algorithms = settings.algorithms.isEmpty ? JWSAlgorithm.allCases : settings.algorithms
     keySets = settings.keySetLocations.map { .keySet(at: $0, http: http, now: now) }
     provider = settings.provider.url.isEmpty ? nil : OpenIDProvider(settings.provider, http: http, now: now)
   }
@@ -52,7 +52,7 @@ final class ActiveConfiguration: Sendable {
     if ["HS256", "HS384", "HS512"].contains(name) {
       return ": it is signed with \(name), which has no public key; give the issuer a signing key"
     }
-    guard let algorithm = SignatureAlgorithm(rawValue: name), !algorithms.contains(algorithm) else { return "" }
+    guard let algorithm = JWSAlgorithm(rawValue: name), !algorithms.contains(algorithm) else { return "" }
     return ": it is signed with \(name), which is not in jwt_supported_algs"
   }
 

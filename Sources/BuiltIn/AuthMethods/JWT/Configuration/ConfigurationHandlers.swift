@@ -19,19 +19,19 @@ extension JWTMethod {
         .read: { engine, _ in try engine.configuration().map { .data($0.settings.responseFields) } ?? .none },
         .update: { engine, call in try engine.writeConfiguration(call) },
       ]
-    ).storing(one: { StoredRecord<Configuration>($0.storage, configurationKey) }, [.read, .update], writes: .whole)
+    ).storing(one: { StoredRecord<JWTConfiguration>($0.storage, configurationKey) }, [.read, .update], writes: .whole)
   ]
 
   private func writeConfiguration(_ call: Call) throws -> Reply {
-    if call.fields.names == [Configuration.secretField.name],
-      let secret = try call[Configuration.secretField], !secret.isEmpty
+    if call.fields.names == [JWTConfiguration.secretField.name],
+      let secret = try call[JWTConfiguration.secretField], !secret.isEmpty
     {
       return try replaceClientSecret(SecretBytes(copying: Array(secret.utf8)), call)
     }
-    let stored = try StoredRecord<Configuration>(storage, Self.configurationKey).replaced()
-    let settings = try Configuration(from: call, replacing: stored) { settings in
+    let stored = try StoredRecord<JWTConfiguration>(storage, Self.configurationKey).replaced()
+    let settings = try JWTConfiguration(from: call, replacing: stored) { settings in
       guard let stored else { return }
-      if !call.has(Configuration.namespaceField) { settings.hasNamespaceInState = stored.hasNamespaceInState }
+      if !call.has(JWTConfiguration.namespaceField) { settings.hasNamespaceInState = stored.hasNamespaceInState }
       if stored.hasClient, call.fields["oidc_client_id"] == nil {
         throw EngineError.invalid(
           "this write would remove the OIDC client, and nobody could log in with a browser: repeat oidc_client_id and "

@@ -5,7 +5,7 @@ internal import Primitives
 internal import SecretMemory
 internal import TokenIssuers
 
-extension Configuration {
+extension JWTConfiguration {
   static let secretField: Field<String> = .string(
     "oidc_client_secret",
     """
@@ -17,13 +17,13 @@ extension Configuration {
     "namespace_in_state", "Move the parameter namespace of a redirect_uri into the state, so the URL needs no query.")
   private static let noEffect: String = "Accepted for compatibility. It has no effect."
 
-  static let schema: RecordSchema<Configuration> = RecordSchema("the configuration") { config in
+  static let schema: RecordSchema<JWTConfiguration> = RecordSchema("the configuration") { config in
     declareKeySource(config)
     declareClient(config)
     config.field(
       \.algorithmNames, "jwt_supported_algs", "The signature algorithms to accept. By default all that fit the keys."
     ).withoutEmptyItems().essential().adjusted { names in
-      guard let name = names.first(where: { SignatureAlgorithm(rawValue: $0) == nil }) else { return names }
+      guard let name = names.first(where: { JWSAlgorithm(rawValue: $0) == nil }) else { return names }
       throw EngineError.invalid("invalid jwt_supported_algs: unsupported signing algorithm \"\(name)\"")
     }
     declareResponse(config)
@@ -36,7 +36,7 @@ extension Configuration {
     config.field(\.ignoredCertificateExtensions, "unsupported_critical_cert_extensions", noEffect)
   }
 
-  private static func declareKeySource(_ config: SchemaBuilder<Configuration>) {
+  private static func declareKeySource(_ config: SchemaBuilder<JWTConfiguration>) {
     config.field(\.publicKeys, "jwt_validation_pubkeys", "Public keys or certificates in PEM that verify tokens.")
       .withoutEmptyItems()
     config.field(\.keySet.url, "jwks_url", "URL of the JSON Web Key Set that verifies tokens.").freeText()
@@ -65,7 +65,7 @@ extension Configuration {
     }
   }
 
-  private static func declareClient(_ config: SchemaBuilder<Configuration>) {
+  private static func declareClient(_ config: SchemaBuilder<JWTConfiguration>) {
     config.field(
       \.clientID, "oidc_client_id",
       "Client ID at the provider, for logins in the browser. An empty one removes the client.")
@@ -85,7 +85,7 @@ extension Configuration {
     config.rule { config, _ in try config.checkClient() }
   }
 
-  private static func declareResponse(_ config: SchemaBuilder<Configuration>) {
+  private static func declareResponse(_ config: SchemaBuilder<JWTConfiguration>) {
     config.field(
       \.responseTypes, "oidc_response_types", "What the provider returns: code or id_token. code by default."
     )

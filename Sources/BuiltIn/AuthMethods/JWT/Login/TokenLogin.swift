@@ -108,7 +108,7 @@ extension JWTMethod {
 
   /// Nil if the issuer is right. Some providers sign the tokens of all their tenants with the same keys, so the issuer
   /// of the discovery document is required even if `bound_issuer` is not set.
-  static func issuerProblem(_ issuer: String?, _ settings: Configuration) -> String? {
+  static func issuerProblem(_ issuer: String?, _ settings: JWTConfiguration) -> String? {
     if !settings.boundIssuer.isEmpty { return issuer == settings.boundIssuer ? nil : "invalid issuer (iss) claim" }
     if settings.provider.url.isEmpty || issuer == settings.provider.url { return nil }
     return "invalid issuer (iss) claim: it is not \(settings.provider.url). If the provider's tokens name another "

@@ -13,9 +13,9 @@ extension JWT {
   ) throws {
     guard var record = try folder.json("config") else { return }
     // Vault writes empty lists as null.
-    let defaults = Configuration().storedFields
+    let defaults = JWTConfiguration().storedFields
     for member in defaults.members where record[member.name]?.isNull ?? true { record[member.name] = member.value }
-    let configuration = try Configuration(storedFields: record)
+    let configuration = try JWTConfiguration(storedFields: record)
     if configuration.dialect == nil, let provider = record["provider_config"]?["provider"]?.stringValue {
       converted.note(
         "provider_config was left out: \(provider) is not supported. Roles that need its groups or claims admit nobody")

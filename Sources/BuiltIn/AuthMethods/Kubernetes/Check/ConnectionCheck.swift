@@ -7,7 +7,7 @@ internal import Primitives
 /// Checks the way to the API server, and what Coffer may do there.
 struct ConnectionCheck {
   let server: APIServer
-  let configuration: Configuration
+  let configuration: KubernetesLoginConfiguration
   /// Whose token Coffer uses, for people.
   let credentialName: String
   let now: Timestamp

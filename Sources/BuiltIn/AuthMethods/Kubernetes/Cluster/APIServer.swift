@@ -81,14 +81,14 @@ extension OutboundResponse {
 
 extension KubernetesMethod {
   /// Coffer's own credential for the API server, with its name for people. Nil if there is none.
-  func ownCredential(_ configuration: Configuration) -> (token: SecretBytes, name: String)? {
+  func ownCredential(_ configuration: KubernetesLoginConfiguration) -> (token: SecretBytes, name: String)? {
     if let token = configuration.reviewerToken { return (token, "token_reviewer_jwt") }
     if let token = pod.folder(for: configuration)?.token() { return (token, "the pod's token") }
     return nil
   }
 
   /// - Parameter caller: the token that logs in. It is used if there is no other credential.
-  func apiServer(_ configuration: Configuration, caller: SecretBytes?) -> APIServer {
+  func apiServer(_ configuration: KubernetesLoginConfiguration, caller: SecretBytes?) -> APIServer {
     let own = ownCredential(configuration)?.token
     let isBorrowed = context.access.isTenant && own != nil && configuration.reviewerToken == nil
     // With a tenant's authority, another server could pose as the cluster and get the pod's token.

@@ -21,7 +21,7 @@ struct OwnPod: Sendable {
   }
 
   /// A tenant chooses the host, so it gets the folder only for the pod's own cluster.
-  func folder(for configuration: Configuration) -> PodFolder? {
+  func folder(for configuration: KubernetesLoginConfiguration) -> PodFolder? {
     if configuration.ignoresPod { return nil }
     guard access.isTenant else { return folder }
     let isOwnCluster = Self.clusterURLs.contains(ClusterAccess.serverURL(configuration.host) ?? "")

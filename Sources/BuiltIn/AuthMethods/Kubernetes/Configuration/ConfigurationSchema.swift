@@ -5,8 +5,8 @@ internal import KubernetesClient
 internal import Primitives
 internal import SecretMemory
 
-extension Configuration {
-  static let schema: RecordSchema<Configuration> = RecordSchema("the Kubernetes configuration") { config in
+extension KubernetesLoginConfiguration {
+  static let schema: RecordSchema<KubernetesLoginConfiguration> = RecordSchema("the Kubernetes configuration") { config in
     config.field(\.host, "kubernetes_host", "The URL of the API server, for example https://kubernetes.default.svc.")
       .required("no host provided").checked("no host provided") { !$0.trimmingWhitespace().isEmpty }
       .checked("kubernetes_host must be a URL such as https://10.0.0.1:6443") { ClusterAccess.serverURL($0) != nil }

@@ -124,7 +124,7 @@ extension KubernetesMethod {
     }
     // Local validation verifies the signature itself.
     let keys = try settings.validatesLocally ? [] : configuredKeys(configuration)
-    guard keys.isEmpty || token.signed.isSigned(byOneOf: keys, algorithms: SignatureAlgorithm.allCases) else {
+    guard keys.isEmpty || token.signed.isSigned(byOneOf: keys, algorithms: JWSAlgorithm.allCases) else {
       throw EngineError.denied.privatelyBecause("none of the pem_keys has signed the token")
     }
   }

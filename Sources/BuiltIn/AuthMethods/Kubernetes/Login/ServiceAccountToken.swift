@@ -28,7 +28,7 @@ struct ServiceAccountToken: Sendable {
   /// - Throws: 403 if the text is not a ServiceAccount's token.
   init(_ text: String) throws(EngineError) {
     // An unknown algorithm, such as `none`, means that the token is not signed.
-    guard let signed = SignedToken(text), signed.header["alg"]?.stringValue.flatMap(SignatureAlgorithm.init) != nil
+    guard let signed = SignedToken(text), signed.header["alg"]?.stringValue.flatMap(JWSAlgorithm.init) != nil
     else { throw .denied.privatelyBecause("the field jwt is not a signed token") }
     self.text = text
     self.signed = signed
@@ -98,7 +98,7 @@ extension ServiceAccountToken {
     let requestedEnd = time(signed.claims["kubernetes.io"]?["warnafter"]) ?? end
     if now - Self.clockSkew > min(end, requestedEnd) { throw Self.expired }
     guard signed.claims["sub"]?.stringValue == account.username,
-      signed.isSigned(byOneOf: cluster.keys, algorithms: SignatureAlgorithm.allCases)
+      signed.isSigned(byOneOf: cluster.keys, algorithms: JWSAlgorithm.allCases)
     else { throw .denied.privatelyBecause("no key of the cluster has signed the token for this ServiceAccount") }
   }
 

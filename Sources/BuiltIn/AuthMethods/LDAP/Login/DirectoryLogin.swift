@@ -67,7 +67,7 @@ struct DirectoryLogin {
       try bind(principal(username), password)
       entry = try find(principalFilter(username))
     } else {
-      let name = configuration.userAttribute + "=" + DistinguishedName.escape(username)
+      let name = configuration.userAttribute + "=" + EntryName.escape(username)
       entry = configuration.userBase.isEmpty ? name : name + "," + configuration.userBase
       try bind(entry, password)
     }

@@ -13,7 +13,7 @@ struct GroupNames {
 
   /// The common name if the text is the name of an entry, as in `memberOf`. Otherwise the text.
   private func name(_ text: String) -> String {
-    let attributes = DistinguishedName(text)?.attributes ?? []
+    let attributes = EntryName(text)?.attributes ?? []
     let commonName = attributes.first { isOld ? $0.type == "CN" : $0.type.lowercased() == "cn" }
     return commonName?.value ?? text
   }

@@ -76,7 +76,7 @@ struct RootConfiguration: Record {
   }
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       return try NameTemplate(usernameTemplate.isEmpty ? Self.defaultTemplate : usernameTemplate).render(
         ["DisplayName": Self.sanitized(displayName), "PolicyName": Self.sanitized(role), "Type": "IAM"], now: now,
         random: random)
@@ -98,7 +98,7 @@ struct RootConfiguration: Record {
 }
 
 /// The durations of the leases of IAM users. Zero for the mount's.
-struct LeaseSettings: Record {
+struct AWSLeaseSettings: Record {
   var ttl = TimeSpan.zero
   var maxTTL = TimeSpan.zero
 

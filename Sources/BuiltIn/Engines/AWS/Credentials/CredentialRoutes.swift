@@ -52,7 +52,7 @@ extension AWSMount {
     } catch let error as AccountError { throw error.response }
   }
 
-  private func secondFactor(_ role: RoleRecord, _ call: Call) throws(EngineError) -> QueryService.Parameters {
+  private func secondFactor(_ role: AWSRoleRecord, _ call: Call) throws(EngineError) -> QueryService.Parameters {
     if role.mfaDevice.isEmpty { return [] }
     guard let code = try call[Fields.code], !code.isEmpty else {
       throw .invalid("mfa_code is required, because the role has an mfa_serial_number")
@@ -65,7 +65,7 @@ extension AWSMount {
   /// STS refuses shorter times.
   private static let minTTL: TimeSpan = .minutes(15)
 
-  private func temporaryCredentials(_ name: String, _ role: RoleRecord, _ call: Call) throws -> Reply {
+  private func temporaryCredentials(_ name: String, _ role: AWSRoleRecord, _ call: Call) throws -> Reply {
     var ttl = try call[Fields.ttl] ?? .zero
     if ttl == .zero { ttl = role.defaultTTL > .zero ? role.defaultTTL : Self.defaultTTL }
     // Nothing can revoke these credentials, so the end of a shorter lease would not end them.
@@ -100,7 +100,7 @@ extension AWSMount {
     return try reply(response, role, ttl, now: call.now)
   }
 
-  private func reply(_ response: XMLDocument, _ role: RoleRecord, _ ttl: TimeSpan, now: Timestamp) throws -> Reply {
+  private func reply(_ response: XMLDocument, _ role: AWSRoleRecord, _ ttl: TimeSpan, now: Timestamp) throws -> Reply {
     guard let id = response.text("AccessKeyId"), let secret = response.text("SecretAccessKey"),
       let token = response.text("SessionToken")
     else { throw AccountError("STS returned no credentials", isUnavailable: true) }

@@ -25,7 +25,7 @@ extension QueryService {
   }
 
   /// Creates a user with the rights of a role.
-  func createUser(_ name: String, _ role: RoleRecord) throws(AccountError) -> AccessKey {
+  func createUser(_ name: String, _ role: AWSRoleRecord) throws(AccountError) -> AccessKey {
     let user: Parameters = [("UserName", name)]
     var properties = user + Self.tags(role.userTags)
     if !role.userPath.isEmpty { properties.append(("Path", role.userPath)) }
@@ -73,13 +73,13 @@ extension AWSMount {
   static func account(_ name: String) -> JSONObject { [username: .string(name)] }
 
   /// - Parameter requested: shortens the lease. Zero for the usual one.
-  func createUser(_ name: String, _ role: RoleRecord, _ call: Call, ttl requested: TimeSpan) throws -> Reply {
+  func createUser(_ name: String, _ role: AWSRoleRecord, _ call: Call, ttl requested: TimeSpan) throws -> Reply {
     guard let configuration = try rootConfiguration.get() else {
       throw EngineError.invalid(Self.unconfigured)
     }
     let username = try configuration.username(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
-    let settings = try leaseSettings.get() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? AWSLeaseSettings()
     let usual = settings.ttl > .zero ? settings.ttl : context.settings().defaultTTL
     let ttl = requested > .zero && requested < usual ? requested : settings.ttl
     return try creations.create(Self.account(username), now: call.now, delete: deleteUser) {

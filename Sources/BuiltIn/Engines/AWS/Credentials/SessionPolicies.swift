@@ -6,7 +6,7 @@ internal import XMLText
 
 extension AWSMount {
   /// The parameters that limit temporary credentials to the policies of a role and of its groups.
-  func sessionPolicies(_ role: RoleRecord) throws -> QueryService.Parameters {
+  func sessionPolicies(_ role: AWSRoleRecord) throws -> QueryService.Parameters {
     var arns = role.policies
     var document = role.policyDocument
     if !role.groups.isEmpty {

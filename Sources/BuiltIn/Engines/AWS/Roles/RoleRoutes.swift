@@ -22,12 +22,12 @@ extension AWSMount {
   ]
 
   private func writeRole(_ call: Call) throws -> Reply {
-    let older: RoleRecord? = try RoleRecord(olderFieldsOf: call)
-    try roles[call.capture("name")].change { (role: inout RoleRecord, isNew: Bool) in
+    let older: AWSRoleRecord? = try AWSRoleRecord(olderFieldsOf: call)
+    try roles[call.capture("name")].change { (role: inout AWSRoleRecord, isNew: Bool) in
       if let older {
         role = older
-      } else if isNew, try (call[RoleRecord.typeField] ?? "").isEmpty {
-        throw RoleRecord.invalid("did not supply credential_type")
+      } else if isNew, try (call[AWSRoleRecord.typeField] ?? "").isEmpty {
+        throw AWSRoleRecord.invalid("did not supply credential_type")
       }
       try role.update(from: call, isNew: isNew)
       if let older, role != older {
@@ -39,7 +39,7 @@ extension AWSMount {
   }
 }
 
-extension RoleRecord {
+extension AWSRoleRecord {
   /// The role that `arn` or `policy` describes. It replaces an existing one. Nil if the request has neither.
   fileprivate init?(olderFieldsOf call: Call) throws(EngineError) {
     let arn = try call[Fields.olderARN] ?? ""

@@ -10,7 +10,7 @@ extension ConnectionRecord {
     connection.otherValues { record, name in
       name == "tls" || secretNames.contains(name) ? .bool(record.sets(name)) : .string(record.text(name))
     }
-    for field in PluginCatalog.types.flatMap(\.protections).withoutDuplicates() {
+    for field in BuiltInDrivers.types.flatMap(\.protections).withoutDuplicates() {
       connection.contradiction(
         field, beside: ["plugin_name"], "with a plugin_name that lacks it",
         cure: "remove it. Redis and Valkey encrypt with tls and ca_cert, the others with tls_ca or by connection_url"
@@ -35,7 +35,7 @@ extension ConnectionRecord {
     }
   }
 
-  var builtInType: DatabasePluginType? { PluginCatalog.types.first { $0.name == pluginName } }
+  var builtInType: DatabasePluginType? { BuiltInDrivers.types.first { $0.name == pluginName } }
 
   private func text(_ field: String) -> String { (try? details.text(field)) ?? "" }
 

@@ -9,7 +9,7 @@ extension DatabaseMount {
   static let connectionRoutes: [Route<DatabaseMount>] = [
     Route("config/", summary: "The names of all connections").listing(\.connections),
     Route(
-      "config/{name}", traits: .pluginFields, outbound: [.update], fields: [Fields.name.description] + PluginFields.all,
+      "config/{name}", traits: .pluginFields, outbound: [.update], fields: [Fields.name.description] + DriverFields.all,
       summary: "A connection to a database",
       help: """
         A write changes only the fields that it names. All other fields belong to the plugin: connection_url, \
@@ -71,7 +71,7 @@ extension DatabaseMount {
       // A connection stores unknown fields, too, and tools repeat them.
       let new = call.fields.members.filter { existing?.record.details[$0.name] == nil }
       let repeated = call.fields.names.filter { existing?.record.details[$0] != nil }
-      let known = (ConnectionRecord.fields + PluginFields.all).map(\.name).filter { !repeated.contains($0) }
+      let known = (ConnectionRecord.fields + DriverFields.all).map(\.name).filter { !repeated.contains($0) }
       try call.refuseMisspelt(JSONObject(members: new), among: known)
     }
     if record.pluginName != existing?.record.pluginName, call.fields["plugin_version"] == nil {
@@ -101,7 +101,7 @@ extension DatabaseMount {
       try record.check(replacing: existing?.record, in: call)
       account = database.ownAccount
       if call.fields["username_template"] != nil {
-        try (database as? any BuiltInDatabasePlugin)?.checkUsernameTemplate()
+        try (database as? any BuiltInDatabaseDriver)?.checkUsernameTemplate()
       }
       if let plugin = database as? ExternalPlugin {
         record.setPluginFields(try plugin.initialize(verify: record.isVerified))

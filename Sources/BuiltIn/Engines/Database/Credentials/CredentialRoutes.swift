@@ -41,7 +41,7 @@ extension DatabaseMount {
       if let plugin = opened as? ExternalPlugin {
         return try issue(call, role: role, in: connection, by: plugin, until: end)
       }
-      guard let database = opened as? any BuiltInDatabasePlugin else { throw DatabaseError("it cannot create users") }
+      guard let database = opened as? any BuiltInDatabaseDriver else { throw DatabaseError("it cannot create users") }
       func newName(at time: Timestamp) throws(DatabaseError) -> String {
         try database.username(
           for: UsernameSubject(displayName: call.principal?.displayName ?? "", roleName: name, now: time),
@@ -66,14 +66,14 @@ extension DatabaseMount {
   }
 
   private func create(
-    _ user: NewUser, as leased: LeasedUser, role: RoleRecord, in database: any BuiltInDatabasePlugin,
-    credential: IssuedCredential, now: Timestamp
+    _ user: NewUser, as leased: LeasedUser, role: DatabaseRoleRecord, in database: any BuiltInDatabaseDriver,
+    credential: DatabaseCredential, now: Timestamp
   ) throws -> Reply {
     let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, now: now, delete: deleteNewUser) {
       var created = leased
       let actual = try outlastingRootRotation(of: role.connection, opening: self.database) {
-        try ($0 as? any BuiltInDatabasePlugin ?? database).createUser(user)
+        try ($0 as? any BuiltInDatabaseDriver ?? database).createUser(user)
       }
       if let actual, leased.isOwn == true {
         created.username = actual.name
@@ -87,7 +87,7 @@ extension DatabaseMount {
     }
   }
 
-  func reply(_ credential: IssuedCredential, for user: LeasedUser, role: RoleRecord) -> Reply {
+  func reply(_ credential: DatabaseCredential, for user: LeasedUser, role: DatabaseRoleRecord) -> Reply {
     var reply: Reply = .data(credential.responseData)
     reply.lease = LeaseRequest(
       kind: Self.leaseKind, internalData: user.storedFields, ttl: role.defaultTTL, maxTTL: role.maxTTL,

@@ -19,7 +19,7 @@ extension DatabaseMount {
 
   /// Nothing can clean up after an interrupted creation, because the user's name is known only afterwards.
   func issue(
-    _ call: Call, role: RoleRecord, in connection: ConnectionRecord, by plugin: ExternalPlugin, until end: Timestamp
+    _ call: Call, role: DatabaseRoleRecord, in connection: ConnectionRecord, by plugin: ExternalPlugin, until end: Timestamp
   ) throws -> Reply {
     guard case .password(let policy) = role.credential else { throw CredentialType.unsupported(role.credential.type) }
     let password = try newPassword(policy: policy, connection: connection)
@@ -44,7 +44,7 @@ extension DatabaseMount {
     let user = LeasedUser(
       username: username, role: subject.roleName, connection: role.connection,
       revocationStatements: role.revocationStatements, isOwn: true)
-    var reply = reply(IssuedCredential(username: username, password: password), for: user, role: role)
+    var reply = reply(DatabaseCredential(username: username, password: password), for: user, role: role)
     reply.lease?.needsWaitingClient = true
     reply.pluginOperation = operation
     return reply

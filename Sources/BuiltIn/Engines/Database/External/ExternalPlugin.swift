@@ -61,7 +61,7 @@ struct ExternalPlugin: DatabasePlugin {
 
   /// - Returns: the user's name.
   func createUser(
-    for subject: UsernameSubject, password: SecretBytes, expiration: Timestamp, role: RoleRecord
+    for subject: UsernameSubject, password: SecretBytes, expiration: Timestamp, role: DatabaseRoleRecord
   ) throws(DatabaseError) -> String {
     do throws(ExternalDatabaseError) {
       return try database.createUser(

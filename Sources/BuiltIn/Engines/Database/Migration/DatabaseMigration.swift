@@ -17,7 +17,7 @@ extension Database {
     try folder.folder("config/").forEachObject { name, record in
       var connection = ConnectionRecord(vault: record)
       connection.pluginVersion = pluginVersion(connection.pluginName, connection.pluginVersion)
-      if !PluginCatalog.types.contains(where: { $0.name == connection.pluginName }) {
+      if !BuiltInDrivers.types.contains(where: { $0.name == connection.pluginName }) {
         converted.note("the connection \(name) needs the program of the plugin \(connection.pluginName)")
       }
       try converted.put(DatabaseMount.Folder.connections + name, connection.encoded)
@@ -27,7 +27,7 @@ extension Database {
       converted.note("the root rotation of the connection \(name) is unfinished, and the server will finish it")
     }
     try folder.folder("role/").forEachObject { name, record in
-      try converted.put(DatabaseMount.Folder.roles + name, try RoleRecord(vault: record).encoded)
+      try converted.put(DatabaseMount.Folder.roles + name, try DatabaseRoleRecord(vault: record).encoded)
       converted.count("database roles")
     }
     try folder.folder("static-role/").forEachObject { name, record in
@@ -68,7 +68,7 @@ extension ConnectionRecord {
   }
 }
 
-extension CredentialSettings {
+extension GenerationSettings {
   /// Vault stores the type as a number.
   fileprivate init(vault record: JSONObject) throws {
     let types: [CredentialType] = [.password, .rsaPrivateKey, .clientCertificate]
@@ -78,7 +78,7 @@ extension CredentialSettings {
   }
 }
 
-extension RoleRecord {
+extension DatabaseRoleRecord {
   fileprivate init(vault record: JSONObject) throws {
     self.init(connection: record["db_name"]?.stringValue ?? "")
     let statements = record["statements"]
@@ -89,7 +89,7 @@ extension RoleRecord {
     renewStatements = list("renewal")
     defaultTTL = record["default_ttl"]?.vaultSpan ?? .zero
     maxTTL = record["max_ttl"]?.vaultSpan ?? .zero
-    credential = try CredentialSettings(vault: record)
+    credential = try GenerationSettings(vault: record)
   }
 }
 
@@ -112,7 +112,7 @@ extension StaticRoleRecord {
       timing: timing,
       due: account?["next_vault_rotation"]?.vaultTime ?? timing.next(after: last ?? Timestamp(seconds: 0)))
     rotationStatements = record["statements"]?["rotation"]?.strings ?? []
-    credential = try CredentialSettings(vault: record)
+    credential = try GenerationSettings(vault: record)
     skipsImportRotation = record["skip_import_rotation"]?.boolValue ?? false
     lastRotation = last
     if let text = account?["password"]?.stringValue, !text.isEmpty { password = SecretBytes(copying: text.utf8) }

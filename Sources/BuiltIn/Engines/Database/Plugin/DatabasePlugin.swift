@@ -6,7 +6,7 @@ internal import Rotations
 internal import SecretMemory
 
 /// A type of database, selected by `plugin_name`. To add one, create a folder with a type that conforms to
-/// `BuiltInDatabasePlugin`, and add a line to `PluginCatalog`.
+/// `BuiltInDatabaseDriver`, and add a line to `BuiltInDrivers`.
 struct DatabasePluginType: Sendable {
   /// The `plugin_name` of a connection, such as `postgresql-database-plugin`.
   let name: String
@@ -120,7 +120,7 @@ protocol DatabasePlugin: Sendable {
 }
 
 /// A plugin that lets the engine name new users, and so record them before they exist. All built-in ones do.
-protocol BuiltInDatabasePlugin: DatabasePlugin {
+protocol BuiltInDatabaseDriver: DatabasePlugin {
   /// Refuses a username template that gives several users the same name. Called only when a connection is written, so
   /// that a stored one keeps working and its users can be deleted.
   func checkUsernameTemplate() throws(DatabaseError)
@@ -148,7 +148,7 @@ protocol VolatileDatabasePlugin: DatabasePlugin {
   func saveUsers(without revoked: [String]) throws(DatabaseError)
 }
 
-extension BuiltInDatabasePlugin {
+extension BuiltInDatabaseDriver {
   func database(ofUserCreatedBy statements: [String]) -> String? { nil }
 }
 

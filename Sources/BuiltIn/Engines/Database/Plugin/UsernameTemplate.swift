@@ -16,7 +16,7 @@ struct UsernameTemplate: Sendable {
   ) throws(DatabaseError) {
     self.random = random
     self.sanitize = sanitize
-    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? fallback : text) } catch {
+    do throws(NameTemplateError) { template = try NameTemplate(text.isEmpty ? fallback : text) } catch {
       throw DatabaseError("unable to initialize username template: \(error.reason)")
     }
     // Errors in fields and arguments appear only when the template is rendered.
@@ -27,7 +27,7 @@ struct UsernameTemplate: Sendable {
   }
 
   func username(for subject: UsernameSubject) throws(DatabaseError) -> String {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       return sanitize(
         try template.render(
           ["DisplayName": subject.displayName, "RoleName": subject.roleName], now: subject.now, random: random))

@@ -2,7 +2,7 @@ internal import LoginBrakes
 internal import PostgreSQL
 internal import Primitives
 
-extension Connection: PooledConnection {
+extension PostgreSQLConnection: PooledConnection {
   var isIdle: Bool { !isInTransaction }
 
   static func timeout(_ message: String) -> PostgreSQLError { PostgreSQLError(.timeout, message) }
@@ -22,10 +22,10 @@ extension ConnectionSettings {
   }
 }
 
-extension ConnectionPool<Connection> {
+extension ConnectionPool<PostgreSQLConnection> {
   convenience init(_ settings: ConnectionSettings, _ limits: PoolLimits, brake: LoginBrake? = nil) {
     self.init(limits, brake: brake) { () throws(PostgreSQLError) in
-      try Connection(settings, timeout: settings.connectTimeout)
+      try PostgreSQLConnection(settings, timeout: settings.connectTimeout)
     }
   }
 }

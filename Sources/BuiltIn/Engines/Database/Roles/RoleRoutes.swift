@@ -3,7 +3,7 @@ internal import Primitives
 internal import StorageAPI
 
 extension DatabaseMount {
-  var roles: StoredCollection<RoleRecord> { StoredCollection(storage, Folder.roles) }
+  var roles: StoredCollection<DatabaseRoleRecord> { StoredCollection(storage, Folder.roles) }
 
   static let roleRoutes: [Route<DatabaseMount>] = [
     Route("roles/", summary: "The names of all roles").listing(\.roles),
@@ -29,7 +29,7 @@ extension DatabaseMount {
   ]
 
   /// A further statement may be meant to take rights away.
-  func contradictions(of role: RoleRecord?, on connection: ConnectionRecord?) -> [Contradiction] {
+  func contradictions(of role: DatabaseRoleRecord?, on connection: ConnectionRecord?) -> [Contradiction] {
     guard let role, role.creationStatements.count > 1, let plugin = connection?.builtInType, plugin.usesOneStatement
     else { return [] }
     return [
@@ -39,18 +39,18 @@ extension DatabaseMount {
     ]
   }
 
-  private func contradictions(of role: RoleRecord?) throws -> [Contradiction] {
+  private func contradictions(of role: DatabaseRoleRecord?) throws -> [Contradiction] {
     contradictions(of: role, on: try role.flatMap { try connections[$0.connection].get() })
   }
 
   private func writeRole(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let written = try storage.transaction { (transaction: inout Transaction) -> RoleRecord in
-      let existing: RoleRecord? = try roles[name].get(in: &transaction)
+    let written = try storage.transaction { (transaction: inout Transaction) -> DatabaseRoleRecord in
+      let existing: DatabaseRoleRecord? = try roles[name].get(in: &transaction)
       if try existing == nil && transaction.get(Folder.staticRoles + name) != nil {
         throw EngineError.invalid("Role and Static Role names must be unique")
       }
-      var role: RoleRecord = existing ?? RoleRecord()
+      var role: DatabaseRoleRecord = existing ?? DatabaseRoleRecord()
       try role.update(from: call)
       try call.refuse(contradictions(of: role), unlessAmong: contradictions(of: existing))
       roles[name].put(role, in: &transaction)

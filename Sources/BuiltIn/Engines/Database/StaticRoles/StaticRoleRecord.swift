@@ -11,7 +11,7 @@ struct StaticRoleRecord: Sendable, Equatable {
   /// Empty for the database's default statements.
   var rotationStatements: [String] = []
   var timing: RotationTiming = RotationTiming()
-  var credential = CredentialSettings.password(policy: "")
+  var credential = GenerationSettings.password(policy: "")
   /// The user kept its password when the role was created.
   var skipsImportRotation = false
   /// The user changes its own password: rotations log in as this user.
@@ -63,7 +63,7 @@ extension StaticRoleRecord: Record {
     role.rule { role, call in
       // No supported database can rotate other types of credentials.
       let type = role.credential.type
-      if CredentialSettings.areSet(by: call), type != .password { throw CredentialType.unsupported(type) }
+      if GenerationSettings.areSet(by: call), type != .password { throw CredentialType.unsupported(type) }
     }
     // The creation of the role sets these two. Later writes ignore their fields.
     role.state(\.skipsImportRotation, "skip_import_rotation").shown()

@@ -19,7 +19,7 @@ extension KV {
     }
     if let settings = try folder.value("config") {
       try converted.put(
-        VersionedSecrets.configurationKey, try MountConfiguration(vault: ProtobufMessage(settings)).encoded)
+        VersionedSecrets.configurationKey, try VersionedConfiguration(vault: ProtobufMessage(settings)).encoded)
     }
     let salt = try folder.text("salt") ?? ""
     var unclaimed = try folder.folder("versions/").count()
@@ -50,7 +50,7 @@ extension KV {
   }
 }
 
-extension MountConfiguration {
+extension VersionedConfiguration {
   fileprivate init(vault record: ProtobufMessage) throws {
     maxVersions = record.int(1)
     casRequired = record.bool(2)

@@ -57,7 +57,7 @@ extension VersionedSecrets {
 
   private func readStatus(_ call: Call) throws -> Reply {
     let key = try Self.key(call)
-    let state = try rotationState(key).get() ?? RotationState()
+    let state = try rotationState(key).get() ?? StoredRotation()
     let metadata = try storage.get(Self.metadataKey(key)).map { try Self.metadata($0.bytes) }
     let schedule = try metadata.flatMap { try self.schedule(of: key, $0, now: call.now, state: state) }
     var status = schedule?.json ?? [:]
@@ -91,7 +91,7 @@ extension VersionedSecrets {
     let state = try storage.transaction { transaction in
       let metadata = try self.metadata(key, &transaction)
       version = metadata?.current ?? 0
-      var state = try rotationState(key).get(in: &transaction) ?? RotationState()
+      var state = try rotationState(key).get(in: &transaction) ?? StoredRotation()
       news = []
       // A lock that expires much later than a new one would was written while the clock was ahead, and is ignored.
       let isLocked = state.lockedUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false

@@ -34,7 +34,7 @@ struct KnownFields: Record {
 extension VersionedSecrets {
   /// Nil if the secret has no mark.
   /// - Parameter next: the data of a version that is about to be written. By default, the current version counts.
-  func knownFields(of key: String, _ metadata: KeyMetadata, _ state: RotationState, next: [UInt8]? = nil) throws
+  func knownFields(of key: String, _ metadata: KeyMetadata, _ state: StoredRotation, next: [UInt8]? = nil) throws
     -> KnownFields?
   {
     guard metadata.customMetadata.containsText(KnownFields.markName) else { return nil }

@@ -68,7 +68,7 @@ extension VersionedSecrets {
 
   /// Returns the rotation schedule of a secret, or nil if the secret has no readable current version.
   func schedule(
-    of key: String, _ metadata: KeyMetadata, now: Timestamp, state known: RotationState? = nil
+    of key: String, _ metadata: KeyMetadata, now: Timestamp, state known: StoredRotation? = nil
   ) throws -> RotationSchedule? {
     guard let current = metadata.versions.last, current.isReadable(at: now) else { return nil }
     guard known != nil || metadata.hasRotationState || metadata.customMetadata.containsText(RotationSchedule.commonName)
@@ -76,7 +76,7 @@ extension VersionedSecrets {
       return try RotationSchedule(
         metadata, interval: "", ValueOrigin(firstVersion: metadata.current, created: current.created))
     }
-    let state = try known ?? rotationState(key).get() ?? RotationState()
+    let state = try known ?? rotationState(key).get() ?? StoredRotation()
     return try RotationSchedule(
       metadata, interval: state.interval, origin(of: key, metadata, state),
       knownFields: knownFields(of: key, metadata, state)?.remaining ?? [])

@@ -28,7 +28,7 @@ extension VersionedSecrets {
   private static let comparedVersions: Int = 16
 
   /// Returns the origin of the secret's current value: the version and the time at which it first appeared.
-  func origin(of key: String, _ metadata: KeyMetadata, _ state: RotationState) throws -> ValueOrigin {
+  func origin(of key: String, _ metadata: KeyMetadata, _ state: StoredRotation) throws -> ValueOrigin {
     let fields = state.countedFields(metadata)
     if let known = state.origins.last, known.version == metadata.current, known.fields == fields { return known }
     let own = ValueOrigin(
@@ -42,7 +42,7 @@ extension VersionedSecrets {
   func noteOrigin(
     ofNext json: [UInt8], key: String, _ metadata: inout KeyMetadata, now: Timestamp, _ transaction: inout Transaction
   ) throws {
-    var state = try rotationState(key).get(in: &transaction) ?? RotationState()
+    var state = try rotationState(key).get(in: &transaction) ?? StoredRotation()
     let next = metadata.current + 1
     let own = ValueOrigin(fields: state.countedFields(metadata), version: next, firstVersion: next, created: now)
     let origin = try earliest(own, json, key, metadata, state.origins)

@@ -146,7 +146,7 @@ extension VersionedSecrets {
   }
 
   private func addVersion(
-    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration,
+    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: VersionedConfiguration,
     _ call: Call, _ transaction: inout Transaction
   ) throws -> Reply {
     if metadata.hasRotationState || metadata.customMetadata.containsText(RotationSchedule.commonName) {
@@ -185,7 +185,7 @@ extension VersionedSecrets {
     }
   }
 
-  private static func check(_ cas: Int64?, against metadata: KeyMetadata, mount: MountConfiguration) throws {
+  private static func check(_ cas: Int64?, against metadata: KeyMetadata, mount: VersionedConfiguration) throws {
     if let cas {
       if cas != metadata.current {
         throw EngineError.invalid("check-and-set parameter did not match the current version").ofKind(.versionConflict)

@@ -49,7 +49,7 @@ struct KeyMetadata: Equatable {
 
   var maxVersions: Int64 = 0
   var casRequired = false
-  /// Spares the writes of other secrets a look for a `RotationState`.
+  /// Spares the writes of other secrets a look for a `StoredRotation`.
   var hasRotationState: Bool = false
   /// Whole seconds; zero if not set.
   var deleteVersionAfter: TimeSpan = .zero
@@ -126,14 +126,14 @@ struct KeyMetadata: Equatable {
   }
 
   /// The maximum number of versions: the larger of the mount's and the key's limit.
-  func limit(_ mount: MountConfiguration) -> Int64 {
+  func limit(_ mount: VersionedConfiguration) -> Int64 {
     let limit = max(mount.maxVersions, maxVersions)
     return limit > 0 ? limit : Self.defaultLimit
   }
 
   /// The deletion time of a version created now, from the shorter of the mount's and the key's duration. Nil if neither
   /// is set or the mount disables deletion by time.
-  func deletionTime(_ mount: MountConfiguration, now: Timestamp) -> Timestamp? {
+  func deletionTime(_ mount: VersionedConfiguration, now: Timestamp) -> Timestamp? {
     if mount.deleteVersionAfter < .zero { return nil }
     let durations = [mount.deleteVersionAfter, deleteVersionAfter].filter { $0 > .zero }
     return durations.min().map { now + $0 }
@@ -141,7 +141,7 @@ struct KeyMetadata: Equatable {
 }
 
 /// The settings of the mount.
-struct MountConfiguration: Equatable {
+struct VersionedConfiguration: Equatable {
   var maxVersions: Int64 = 0
   var casRequired = false
   /// Whole seconds. A negative value disables deletion by time for all keys.

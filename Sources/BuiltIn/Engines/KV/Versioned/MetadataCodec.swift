@@ -158,7 +158,7 @@ enum VersionRecord {
   }
 }
 
-extension MountConfiguration {
+extension VersionedConfiguration {
   var encoded: [UInt8] {
     var writer = ByteWriter(reserving: 18)
     writer.byte(1)

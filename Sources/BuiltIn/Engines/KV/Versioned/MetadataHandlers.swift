@@ -7,7 +7,7 @@ internal import StorageAPI
 extension VersionedSecrets {
   // MARK: The mount's configuration
 
-  func configuration() throws -> MountConfiguration {
+  func configuration() throws -> VersionedConfiguration {
     try Self.configuration(storage.get(Self.configurationKey)?.bytes)
   }
 

@@ -5,7 +5,7 @@ internal import StorageAPI
 
 extension KeyMetadata {
   /// The limits of this secret that the mount's configuration overrides.
-  func contradictions(with mount: MountConfiguration) -> [Contradiction] {
+  func contradictions(with mount: VersionedConfiguration) -> [Contradiction] {
     var found: [Contradiction] = []
     if maxVersions > 0, maxVersions < mount.maxVersions {
       found.append(

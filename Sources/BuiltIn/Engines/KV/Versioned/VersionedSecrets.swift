@@ -48,13 +48,13 @@ final class VersionedSecrets: Engine {
 
   // MARK: Shared by the handlers
 
-  func configuration(_ transaction: inout Transaction) throws -> MountConfiguration {
+  func configuration(_ transaction: inout Transaction) throws -> VersionedConfiguration {
     try Self.configuration(transaction.get(Self.configurationKey))
   }
 
-  static func configuration(_ stored: [UInt8]?) throws -> MountConfiguration {
-    guard let stored else { return MountConfiguration() }
-    do { return try MountConfiguration(decoding: stored) } catch { throw KVError.damaged }
+  static func configuration(_ stored: [UInt8]?) throws -> VersionedConfiguration {
+    guard let stored else { return VersionedConfiguration() }
+    do { return try VersionedConfiguration(decoding: stored) } catch { throw KVError.damaged }
   }
 
   func metadata(_ key: String, _ transaction: inout Transaction) throws -> KeyMetadata? {

@@ -10,7 +10,7 @@ extension KubernetesMount {
       help: "A write changes only the fields that it contains. The token is never returned."
     ).storing(one: \.configuration, [.read, .update, .delete]) { mount, _, call in
       // Terraform sends an empty one, also to a server that is not in a pod.
-      if call.has(Configuration.hostField) || mount.pod.server != nil { return .none }
+      if call.has(KubernetesMountConfiguration.hostField) || mount.pod.server != nil { return .none }
       throw EngineError.invalid(
         mount.pod.refusal ?? "kubernetes_host was unset and could not be determined from environment variables")
     },

@@ -11,12 +11,12 @@ extension KubernetesSecrets {
   package static func migrateConfiguration(_ folder: VaultFolder, into converted: ConvertedData) throws {
     guard let record = try folder.json("config") else { return }
     func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
-    var configuration = Configuration()
+    var configuration = KubernetesMountConfiguration()
     configuration.host = text("kubernetes_host").trimmingWhitespace()
     configuration.authorities = text("kubernetes_ca_cert")
-    configuration.token = Configuration.credential(text("service_account_jwt"))
+    configuration.token = KubernetesMountConfiguration.credential(text("service_account_jwt"))
     configuration.ignoresPod = record["disable_local_ca_jwt"] == true
-    try converted.put(Configuration.key, configuration.encoded)
+    try converted.put(KubernetesMountConfiguration.key, configuration.encoded)
     converted.count("configurations")
   }
 

@@ -1,8 +1,8 @@
 internal import EngineAPI
 internal import Primitives
 
-extension RoleRecord {
-  static let schema: RecordSchema<RoleRecord> = RecordSchema("a Kubernetes role", durations: .seconds) { role in
+extension KubernetesRoleRecord {
+  static let schema: RecordSchema<KubernetesRoleRecord> = RecordSchema("a Kubernetes role", durations: .seconds) { role in
     role.field(
       \.namespaces, "allowed_kubernetes_namespaces", "The namespaces in which the role issues tokens. * for all."
     )

@@ -8,7 +8,7 @@ internal import Primitives
 struct AccountObjects: Sendable {
   let name: String
   let namespace: String
-  let role: RoleRecord
+  let role: KubernetesRoleRecord
   /// Binds the role for the whole cluster.
   let isClusterWide: Bool
 

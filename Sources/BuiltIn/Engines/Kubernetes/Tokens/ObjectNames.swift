@@ -14,7 +14,7 @@ struct ObjectNames: Sendable {
   /// - Parameter text: empty for the default template.
   init(template text: String) throws(EngineError) {
     isDefault = text.isEmpty
-    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? Self.defaultTemplate : text) } catch {
+    do throws(NameTemplateError) { template = try NameTemplate(text.isEmpty ? Self.defaultTemplate : text) } catch {
       throw .invalid("unable to initialize name template: \(error.reason)")
     }
     // Errors in fields and arguments appear only when the template is rendered.
@@ -26,7 +26,7 @@ struct ObjectNames: Sendable {
   ) throws(EngineError) -> String {
     // Display names come from identity providers.
     func field(_ text: String) -> String { isDefault ? Self.sanitized(text) : text }
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       return try template.render(
         ["DisplayName": field(displayName), "RoleName": field(role)], now: now, random: random)
     } catch { throw .invalid("invalid name_template: \(error.reason)") }

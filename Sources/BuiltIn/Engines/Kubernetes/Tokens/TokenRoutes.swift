@@ -96,7 +96,7 @@ extension KubernetesMount {
     }
   }
 
-  private func namespace(_ requested: String, _ role: RoleRecord) throws -> String {
+  private func namespace(_ requested: String, _ role: KubernetesRoleRecord) throws -> String {
     let namespaces = role.namespaces ?? []
     if requested.isEmpty {
       if role.namespaceSelector.isEmpty, namespaces.count == 1, let only = namespaces.first, only != "*" {
@@ -120,7 +120,7 @@ extension KubernetesMount {
   }
 
   /// The token cannot be renewed, so it lasts exactly as long as the lease.
-  private func lifetime(_ requested: TimeSpan, _ role: RoleRecord) throws(EngineError) -> EffectiveTTL {
+  private func lifetime(_ requested: TimeSpan, _ role: KubernetesRoleRecord) throws(EngineError) -> EffectiveTTL {
     var ttl = requested > .zero ? requested : role.defaultTTL
     var warnings: [String] = []
     if role.maxTTL > .zero, ttl > role.maxTTL {

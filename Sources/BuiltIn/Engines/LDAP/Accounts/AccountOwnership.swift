@@ -43,7 +43,7 @@ extension LDAPMount {
   /// Looks up an account's entry in the directory, sets the account's `identity`, and returns the entry's name.
   @discardableResult
   func identify(
-    _ account: inout ManagedAccount, _ session: any DirectorySession, _ configuration: Configuration
+    _ account: inout ManagedAccount, _ session: any DirectorySession, _ configuration: LDAPMountConfiguration
   ) throws -> String {
     let entry = account.entry.isEmpty ? try find(account.username, session, configuration) : account.entry
     do throws(LDAPError) { account.identity = try EntryIdentity(entry, in: session) } catch {
@@ -55,7 +55,7 @@ extension LDAPMount {
   /// Looks up and stores the identity of the engine's bind account. Returns nil if the entry of `binddn` cannot be
   /// found, for example because it is in another domain.
   @discardableResult
-  func identifyEngine(_ session: any DirectorySession, _ configuration: Configuration) throws -> EntryIdentity? {
+  func identifyEngine(_ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws -> EntryIdentity? {
     guard let own = configuration.directory.account else { return nil }
     let identity: EntryIdentity
     do throws(LDAPError) { identity = try EntryIdentity(session.entry(of: own), in: session) } catch {

@@ -9,7 +9,7 @@ internal import SecretMemory
 struct AccountPassword: RotationTarget {
   let mount: LDAPMount
   let session: any DirectorySession
-  let configuration: Configuration
+  let configuration: LDAPMountConfiguration
   let account: ManagedAccount
   let entry: String
   let endsCheckOut: Bool

@@ -20,7 +20,7 @@ extension AccountError {
 extension LDAPMount {
   /// Runs `body` in a session of the configured account.
   /// - Throws: `AccountError`. Its effect is `none` if the session did not begin.
-  func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R
+  func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R) throws -> R
   {
     do {
       let result = try inSession(isBackground: isBackground, body)
@@ -33,7 +33,7 @@ extension LDAPMount {
   }
 
   /// The same for a check, which sends no refused password.
-  func withSessionForCheck<R>(_ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
+  func withSessionForCheck<R>(_ body: (any DirectorySession, LDAPMountConfiguration) throws -> R) throws -> R {
     if let objection = try bindAccount.objectionToCheck() { throw AccountError(objection, isUnavailable: true) }
     do { return try inSession(isBackground: true, body) } catch {
       context.probes.request()
@@ -41,7 +41,7 @@ extension LDAPMount {
     }
   }
 
-  private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, Configuration) throws -> R) throws -> R {
+  private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R) throws -> R {
     guard let configuration = try configuration(), let account = configuration.directory.account else {
       throw Self.notConfigured
     }
@@ -60,7 +60,7 @@ extension LDAPMount {
   }
 
   /// The name of the only entry with this username.
-  func find(_ username: String, _ session: any DirectorySession, _ configuration: Configuration) throws -> String {
+  func find(_ username: String, _ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws -> String {
     let directory = configuration.directory
     let attribute = directory.userAttribute.isEmpty ? "cn" : directory.userAttribute
     var filter = "(\(attribute)=\(SearchFilter.escape(username)))"

@@ -18,7 +18,7 @@ struct EntryIdentity: Record, Equatable {
 
 extension EntryIdentity {
   init?(typed text: String) {
-    guard let name = DistinguishedName(text) else { return nil }
+    guard let name = EntryName(text) else { return nil }
     self.init(name: name.normalized)
   }
 
@@ -26,7 +26,7 @@ extension EntryIdentity {
     var entry = try session.entry(text, attribute: "objectGUID")
     if entry?.values.isEmpty != false { entry = try session.entry(text, attribute: "entryUUID") ?? entry }
     self.init(
-      name: DistinguishedName(entry?.name ?? text)?.normalized ?? text, id: Hex.encode(entry?.values.first ?? []))
+      name: EntryName(entry?.name ?? text)?.normalized ?? text, id: Hex.encode(entry?.values.first ?? []))
   }
 
   func isSame(as other: EntryIdentity) -> Bool { name == other.name || !id.isEmpty && id == other.id }

@@ -18,7 +18,7 @@ extension LDAPMount {
         .update: { mount, call in try mount.rotations.claiming { try mount.configure(call) } },
         .delete: { mount, _ in
           try mount.storage.transaction { transaction in
-            transaction.delete(Configuration.key)
+            transaction.delete(LDAPMountConfiguration.key)
             try mount.bindAccount.forgetRotation(in: &transaction)
           }
           return .none
@@ -30,15 +30,15 @@ extension LDAPMount {
       [.update: { mount, _ in try mount.rotateBindPassword() }]),
   ]
 
-  var storedConfiguration: StoredRecord<Configuration> { StoredRecord(storage, Configuration.key) }
+  var storedConfiguration: StoredRecord<LDAPMountConfiguration> { StoredRecord(storage, LDAPMountConfiguration.key) }
 
   /// Nil if none is stored.
-  func configuration() throws -> Configuration? { try storedConfiguration.get() }
+  func configuration() throws -> LDAPMountConfiguration? { try storedConfiguration.get() }
 
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { (transaction: inout Transaction) in
       let stored = try storedConfiguration.get(in: &transaction)
-      var configuration = stored ?? Configuration()
+      var configuration = stored ?? LDAPMountConfiguration()
       try configuration.update(from: call)
       if stored == nil, !call.has(LDAPConfiguration.userAttributeField) {
         configuration.directory.userAttribute = configuration.defaultUserAttribute
@@ -87,14 +87,14 @@ extension LDAPMount {
   }
 
   /// - Parameter message: the error that clients expect if none is stored.
-  func requiredConfiguration(_ message: String = "missing LDAP configuration") throws -> Configuration {
+  func requiredConfiguration(_ message: String = "missing LDAP configuration") throws -> LDAPMountConfiguration {
     guard let configuration = try configuration() else { throw EngineError.invalid(message) }
     return configuration
   }
 
   static let notConfigured = AccountError("the directory is not configured: write config", isUnavailable: true)
 
-  func newPassword(_ configuration: Configuration) throws -> SecretBytes {
+  func newPassword(_ configuration: LDAPMountConfiguration) throws -> SecretBytes {
     let policy = configuration.directory.passwordPolicy
     if !policy.isEmpty { return try context.password(policy) }
     let length = configuration.passwordLength > 0 ? Int(clamping: configuration.passwordLength) : 64

@@ -47,7 +47,7 @@ struct DynamicRole: Record {
   }
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       return try NameTemplate(usernameTemplate.isEmpty ? Self.defaultTemplate : usernameTemplate).render(
         ["DisplayName": displayName, "RoleName": role], now: now, random: random)
     } catch { throw .invalid("invalid username_template: \(error.reason)") }

@@ -46,7 +46,7 @@ enum LDIFTemplate {
   static func render(
     _ template: String, _ account: NewAccount, now: Timestamp, random: RandomSource
   ) throws(Invalid) -> String {
-    do throws(TemplateError) {
+    do throws(NameTemplateError) {
       return try NameTemplate(template, size: .document).render(account.fields, now: now, random: random)
     } catch { throw Invalid(reason: error.reason) }
   }

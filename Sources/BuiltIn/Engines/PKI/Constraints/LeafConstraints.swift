@@ -15,7 +15,7 @@ struct LeafConstraints: Sendable, Equatable {
 
   /// - Parameter role: its templates are rendered.
   /// - Throws: if the role does not allow the request.
-  init(_ request: LeafRequest, role: Role) throws(EngineError) {
+  init(_ request: LeafRequest, role: PKIRole) throws(EngineError) {
     if request.commonName.isEmpty, role.requiresCommonName {
       throw .invalid(
         "the common_name field is required, or must be provided in a CSR with \"use_csr_common_name\" set to true, "
@@ -49,7 +49,7 @@ struct LeafConstraints: Sendable, Equatable {
     self.subject = subject
     keyUsage = UsageNames.keyUsage(role.keyUsage)
     extendedKeyUsage = UsageNames.purposes(of: role)
-    policies = try PolicyText.policies(role.policies)
+    policies = try CertificatePolicyText.policies(role.policies)
     hasBasicConstraints = role.hasBasicConstraints
   }
 }

@@ -3,7 +3,7 @@ internal import Primitives
 internal import X509
 
 /// Which names a role allows.
-extension Role {
+extension PKIRole {
   func allows(commonName name: String) -> Bool {
     if commonNameValidations.contains("disabled") { return true }
     guard commonNameValidations.contains(name.contains("@") ? "email" : "hostname") else { return false }

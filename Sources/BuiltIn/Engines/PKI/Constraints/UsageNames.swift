@@ -37,7 +37,7 @@ enum UsageNames {
     return usage
   }
 
-  static func purposes(of role: Role) -> [String] {
+  static func purposes(of role: PKIRole) -> [String] {
     let flags = [
       (role.isForServers, server), (role.isForClients, client), (role.isForCode, code), (role.isForEmail, email),
     ]

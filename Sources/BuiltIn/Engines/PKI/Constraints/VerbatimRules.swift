@@ -4,25 +4,25 @@ internal import X509
 
 /// What a role enforces in `sign-verbatim`: the rules that somebody has chosen. Its defaults would refuse most
 /// requests, and many roles exist only to set a lifetime.
-extension Role {
+extension PKIRole {
   private static let emailAttribute: String = "1.2.840.113549.1.9.1"
 
   /// Nil if the role leaves them to the request.
   var chosenKeyUsage: KeyUsage? {
     let usage = UsageNames.keyUsage(keyUsage)
-    return usage.isEmpty || usage == UsageNames.keyUsage(Role().keyUsage) ? nil : usage
+    return usage.isEmpty || usage == UsageNames.keyUsage(PKIRole().keyUsage) ? nil : usage
   }
 
   /// Object identifiers. Nil if the role leaves them to the request.
   var chosenPurposes: [String]? {
     let purposes = UsageNames.purposes(of: self)
     let allowsAll = purposes.isEmpty || purposes.contains(ExtendedKeyUsage.any)
-    return allowsAll || StringSet(purposes) == StringSet(UsageNames.purposes(of: Role())) ? nil : purposes
+    return allowsAll || StringSet(purposes) == StringSet(UsageNames.purposes(of: PKIRole())) ? nil : purposes
   }
 
   /// - Parameter listsDomains: of the role before its templates were rendered.
   func checkVerbatim(_ request: CertificateSigningRequest, listsDomains: Bool) throws(EngineError) {
-    let hasDefaultKeys = keyType == Role().keyType && keyBits <= KeyKind.defaultBits(keyType)
+    let hasDefaultKeys = keyType == PKIRole().keyType && keyBits <= KeyKind.defaultBits(keyType)
     if hasDefaultKeys { _ = try request.checkKey() } else { try request.check(for: self) }
     guard listsDomains, !domains.allowsAnyName else { return }
     guard request.alternativeNames.directoryNames.isEmpty else {

@@ -60,7 +60,7 @@ extension PKIMount {
   }
 
   /// The path decides, then the role.
-  func issuerReference(_ call: Call, _ role: Role) -> String {
+  func issuerReference(_ call: Call, _ role: PKIRole) -> String {
     let reference = call.capture("issuer_ref")
     return reference.isEmpty ? role.issuer : reference
   }
@@ -73,7 +73,7 @@ extension PKIMount {
 
   /// The response with a leaf certificate.
   func reply(
-    _ issued: IssuedCertificate, key: AsymmetricKey?, _ call: Call, role: Role, _ format: CertificateFormat
+    _ issued: IssuedCertificate, key: AsymmetricKey?, _ call: Call, role: PKIRole, _ format: CertificateFormat
   ) throws -> Reply {
     var data = JSONObject()
     if let authority = issued.chain.first {

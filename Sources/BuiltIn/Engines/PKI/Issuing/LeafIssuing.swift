@@ -9,12 +9,12 @@ extension PKIMount {
   /// The certificate has the validated names. Everything else follows from the role. It is stored unless the role
   /// forbids that.
   /// - Parameters:
-  ///   - role: `Role.anyNames` if only the validation counts.
+  ///   - role: `PKIRole.anyNames` if only the validation counts.
   ///   - issuer: a reference; nil for the role's.
   ///   - maxTTL: a further limit, or zero.
   /// - Throws: an `EngineError` if the role does not allow the request.
   func issue(
-    _ request: CertificateSigningRequest, names validated: AlternativeNames, role: Role, issuer: String? = nil,
+    _ request: CertificateSigningRequest, names validated: AlternativeNames, role: PKIRole, issuer: String? = nil,
     maxTTL: TimeSpan = .zero, now: Timestamp
   ) throws -> IssuedCertificate {
     try request.check(for: role)
@@ -38,7 +38,7 @@ extension PKIMount {
 
   /// Signs a leaf certificate within the limits of the role, and stores it unless the role forbids that.
   func issue(
-    _ request: LeafRequest, publicKey: [UInt8], role: Role, signer: Signer, _ lifetime: Lifetime.Request, now: Timestamp
+    _ request: LeafRequest, publicKey: [UInt8], role: PKIRole, signer: Signer, _ lifetime: Lifetime.Request, now: Timestamp
   ) throws -> IssuedCertificate {
     let constraints = try LeafConstraints(request, role: role)
     var lifetime = try Lifetime(lifetime, limits(of: role), now: now)
@@ -65,7 +65,7 @@ extension PKIMount {
     return issued
   }
 
-  func limits(of role: Role) -> Lifetime.Limits {
+  func limits(of role: PKIRole) -> Lifetime.Limits {
     let settings = context.settings()
     return Lifetime.Limits(
       defaultTTL: role.ttl > .zero ? role.ttl : settings.defaultTTL,

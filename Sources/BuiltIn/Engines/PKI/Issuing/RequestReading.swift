@@ -29,7 +29,7 @@ extension CertificateSigningRequest {
     return kind
   }
 
-  func check(for role: Role) throws(EngineError) {
+  func check(for role: PKIRole) throws(EngineError) {
     let kind = try checkKey()
     if role.keyType == "any" { return }
     guard kind.typeName == role.keyType else { throw .invalid("role requires keys of type \(role.keyType)") }
@@ -50,7 +50,7 @@ extension LeafRequest {
   }
 
   /// Names from a certificate request, as far as the role takes them from there. All others are those of the fields.
-  mutating func take(from request: CertificateSigningRequest, role: Role) {
+  mutating func take(from request: CertificateSigningRequest, role: PKIRole) {
     if role.usesRequestCommonName, !request.subject.commonName.isEmpty { commonName = request.subject.commonName }
     if role.usesRequestNames {
       source = .certificateRequest
@@ -66,7 +66,7 @@ extension LeafRequest {
   }
 
   /// Warnings about fields that do not count.
-  static func ignoredFields(_ call: Call, role: Role) throws(EngineError) -> [String] {
+  static func ignoredFields(_ call: Call, role: PKIRole) throws(EngineError) -> [String] {
     var warnings: [String] = []
     if role.usesRequestCommonName, !(try call[IssueFields.commonName] ?? "").isEmpty {
       warnings.append(ignored("common_name", "use_csr_common_name"))

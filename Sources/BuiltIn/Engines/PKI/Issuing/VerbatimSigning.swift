@@ -38,7 +38,7 @@ extension PKIMount {
     if name.isEmpty, try !(call[IssueFields.role] ?? "").isEmpty {
       throw EngineError.invalid("name the role in the path, as sign-verbatim/ROLE")
     }
-    var role = name.isEmpty ? Role.anyNames : try existingRole(named: name)
+    var role = name.isEmpty ? PKIRole.anyNames : try existingRole(named: name)
     role.signatureBits = try call[AuthorityFields.signatureBits] ?? role.signatureBits
     role.usesPSS = try call[AuthorityFields.usesPSS] ?? role.usesPSS
     let format = try CertificateFormat(call)
@@ -53,7 +53,7 @@ extension PKIMount {
 
     var extensions = StandardExtensions(publicKey: request.publicKey)
     let (keyUsage, purposes) = try Self.requestedUsages(call)
-    let usualUsage = call.has(Fields.keyUsage) ? [] : UsageNames.keyUsage(Role().keyUsage)
+    let usualUsage = call.has(Fields.keyUsage) ? [] : UsageNames.keyUsage(PKIRole().keyUsage)
     extensions.keyUsage = keyUsage.isEmpty ? role.chosenKeyUsage ?? usualUsage : keyUsage
     extensions.purposes = purposes.isEmpty ? role.chosenPurposes ?? [] : purposes
     extensions.authorityKeyID = signer.issuer.certificate.subjectKeyID
@@ -73,7 +73,7 @@ extension PKIMount {
       try role.checkUsages(of: certificate)
     }
     if !role.isNotStored { try store(issued) }
-    issued.warnings += try LeafRequest.ignoredFields(call, role: Role.anyNames)
+    issued.warnings += try LeafRequest.ignoredFields(call, role: PKIRole.anyNames)
     return try reply(issued, key: nil, call, role: role, format)
   }
 

@@ -3,7 +3,7 @@ internal import EngineAPI
 internal import Primitives
 internal import X509
 
-extension Role {
+extension PKIRole {
   /// Checks a new role, and fills in values that depend on others.
   /// - Returns: warnings.
   mutating func check() throws(EngineError) -> [String] {
@@ -19,7 +19,7 @@ extension Role {
     if let name = extendedKeyUsage.first(where: { !$0.isEmpty }), UsageNames.purposes(of: self).isEmpty {
       throw .invalid("unknown ext_key_usage \"\(name)\": correct it, or use ext_key_usage_oids")
     }
-    _ = try PolicyText.policies(policies)
+    _ = try CertificatePolicyText.policies(policies)
     return leaseWarnings()
   }
 

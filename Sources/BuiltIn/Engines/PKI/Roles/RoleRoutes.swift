@@ -4,7 +4,7 @@ internal import JSONText
 internal import Primitives
 
 extension PKIMount {
-  var roles: StoredCollection<Role> { StoredCollection(storage, "roles/", cache: cachedRoles) }
+  var roles: StoredCollection<PKIRole> { StoredCollection(storage, "roles/", cache: cachedRoles) }
 
   static let roleRoutes: [Route<PKIMount>] = [
     Route("roles/", traits: .pureReads, summary: "List roles").listing(\.roles),
@@ -21,7 +21,7 @@ extension PKIMount {
     },
   ]
 
-  func existingRole(named name: String) throws -> Role {
+  func existingRole(named name: String) throws -> PKIRole {
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
     return role
   }
@@ -39,7 +39,7 @@ extension PKIMount {
     }
   }
 
-  private func check(_ role: inout Role, _ call: Call) throws -> Reply {
+  private func check(_ role: inout PKIRole, _ call: Call) throws -> Reply {
     var warnings = try role.check()
     let name = call.capture("name")
     let acme = try acmeSettings()
@@ -50,7 +50,7 @@ extension PKIMount {
   }
 
   /// Checks the role's issuer, and sets the hash length for its signatures if the request has none.
-  private func issuerWarnings(_ role: inout Role, _ authorities: Authorities, setsSignatureBits: Bool) -> [String] {
+  private func issuerWarnings(_ role: inout PKIRole, _ authorities: Authorities, setsSignatureBits: Bool) -> [String] {
     let issuer = authorities.findIssuer(role.issuer)
     let signer = issuer.flatMap { try? AsymmetricKey(subjectPublicKeyInfo: $0.certificate.publicKey) }?.kind
     let isRSA = if case .rsa = signer { true } else { false }

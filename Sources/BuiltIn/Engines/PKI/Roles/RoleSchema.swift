@@ -1,8 +1,8 @@
 internal import EngineAPI
 internal import Primitives
 
-extension Role: Record {
-  static let schema: RecordSchema<Role> = RecordSchema("a PKI role", durations: .seconds) { role in
+extension PKIRole: Record {
+  static let schema: RecordSchema<PKIRole> = RecordSchema("a PKI role", durations: .seconds) { role in
     // Lifetime.
     role.field(\.ttl, "ttl", "The TTL of certificates if the request has none. By default the mount's.")
     role.field(\.maxTTL, "max_ttl", "The maximum TTL. By default the mount's.")
@@ -85,5 +85,5 @@ extension Role: Record {
   private static let policyField: Field<[String]> = Field(
     "policy_identifiers", kind: .strings,
     help: "Certificate policies: object identifiers, or JSON objects with oid, cps and notice.",
-    reader: PolicyText.split)
+    reader: CertificatePolicyText.split)
 }

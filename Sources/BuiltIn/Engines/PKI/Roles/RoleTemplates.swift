@@ -1,9 +1,9 @@
 internal import EngineAPI
 internal import Primitives
 
-extension Role {
+extension PKIRole {
   /// The role with the values of the caller's identity in its templates. Templates without a value allow nothing.
-  func rendered(_ call: Call) -> Role {
+  func rendered(_ call: Call) -> PKIRole {
     if !domainsAreTemplates && !urisAreTemplates && !allowsDisplayName { return self }
     var role = self
     if allowsDisplayName, let name = call.principal?.displayName { role.domains.exactNames = [name] }

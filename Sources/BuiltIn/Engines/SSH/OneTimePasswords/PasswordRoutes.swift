@@ -13,7 +13,7 @@ extension SSHMount {
   static let passwordRoutes: [Route<SSHMount>] = [
     Route(
       "creds/{role:any}",
-      fields: [Role.nameField, Fields.username.description, Fields.address.description],
+      fields: [SSHRole.nameField, Fields.username.description, Fields.address.description],
       summary: "Create a one-time password", help: "The password is valid until it is used or its lease ends.",
       [.update: { engine, call in try engine.makePassword(call) }]),
     Route(

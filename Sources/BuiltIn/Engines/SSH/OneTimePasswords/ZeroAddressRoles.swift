@@ -41,7 +41,7 @@ extension SSHMount {
     try storage.transaction { transaction in
       let listed = try Self.zeroAddressRoles(transaction.get(Self.zeroAddressKey))
       for name in names {
-        guard !name.contains("/"), let role = try transaction.get(Self.roleKey(name)).map({ try Role($0) }) else {
+        guard !name.contains("/"), let role = try transaction.get(Self.roleKey(name)).map({ try SSHRole($0) }) else {
           throw EngineError.invalid("Role \"\(name)\" does not exist")
         }
         guard case .password = role else {
@@ -55,7 +55,7 @@ extension SSHMount {
   }
 }
 
-extension Role {
+extension SSHRole {
   func contradictions(asZeroAddressRole name: String) -> [Contradiction] {
     guard case .password(let role) = self, !role.machines.excludedBlocks.isEmpty else { return [] }
     return [

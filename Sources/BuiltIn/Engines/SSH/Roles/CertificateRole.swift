@@ -29,7 +29,7 @@ struct CertificateRole: Record {
   private static let signers: StringSet = ["default", "ssh-rsa", "rsa-sha2-256", "rsa-sha2-512"]
 
   /// Nil for the default algorithm of the authority's key.
-  var signatureAlgorithm: SignatureAlgorithm? { SignatureAlgorithm(rawValue: algorithmSigner) }
+  var signatureAlgorithm: SSHSignatureAlgorithm? { SSHSignatureAlgorithm(rawValue: algorithmSigner) }
 
   private func check() throws(EngineError) {
     if !allowsUserCertificates && !allowsHostCertificates {

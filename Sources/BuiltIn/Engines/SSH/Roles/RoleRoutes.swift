@@ -9,7 +9,7 @@ extension SSHMount {
       "roles/", fields: ListPage.fields, summary: "List the roles",
       [.list: { engine, call in try engine.listRoles(call) }]),
     Route(
-      "roles/{role:any}", traits: .replacesObject, fields: Role.fields, summary: "Read, write and delete a role",
+      "roles/{role:any}", traits: .replacesObject, fields: SSHRole.fields, summary: "Read, write and delete a role",
       help: "A write replaces the complete role. Fields that the request does not contain get their defaults.",
       [
         .read: { engine, call in try engine.role(named: roleName(call)).map { .data($0.responseFields) } ?? .none },
@@ -36,8 +36,8 @@ extension SSHMount {
     return name
   }
 
-  func role(named name: String) throws -> Role? {
-    try storage.get(Self.roleKey(name)).map { try Role($0.bytes) }
+  func role(named name: String) throws -> SSHRole? {
+    try storage.get(Self.roleKey(name)).map { try SSHRole($0.bytes) }
   }
 
   private func listRoles(_ call: Call) throws -> Reply {
@@ -50,10 +50,10 @@ extension SSHMount {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let name = try Self.roleName(call)
-    let role = try Role(from: call)
+    let role = try SSHRole(from: call)
     _ = try RoleRequest(from: call)
     // A write also repairs a damaged role.
-    let stored = try storage.get(Self.roleKey(name)).flatMap { try? Role($0.bytes) }
+    let stored = try storage.get(Self.roleKey(name)).flatMap { try? SSHRole($0.bytes) }
     if try zeroAddressRoles().contains(name) {
       try call.refuse(
         role.contradictions(asZeroAddressRole: name), unlessAmong: stored?.contradictions(asZeroAddressRole: name) ?? []
@@ -61,7 +61,7 @@ extension SSHMount {
     }
     // The other type has other fields, which nobody has chosen.
     let old = stored?.kind == role.kind ? stored?.responseFields : nil
-    try call.noteResets(among: Role.fields, from: old, to: role.responseFields)
+    try call.noteResets(among: SSHRole.fields, from: old, to: role.responseFields)
     try storage.put(Self.roleKey(name), role.encoded)
     return .none
   }

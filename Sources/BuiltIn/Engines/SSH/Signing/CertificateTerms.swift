@@ -15,7 +15,7 @@ enum CertificateFields {
   static let extensions = Field.keyValues("extensions", "Extensions. By default those of the role.")
 
   static let all = [
-    Role.nameField, ttl.description, principals.description, kind.description, keyID.description,
+    SSHRole.nameField, ttl.description, principals.description, kind.description, keyID.description,
     criticalOptions.description, extensions.description,
   ]
 }
@@ -23,7 +23,7 @@ enum CertificateFields {
 /// The content of a certificate without the key and the serial number. It depends on the request, the role and the
 /// caller.
 struct CertificateTerms {
-  let kind: Certificate.Kind
+  let kind: SSHCertificate.Kind
   let principals: [String]
   let criticalOptions: StringMap<String>
   let extensions: StringMap<String>
@@ -42,7 +42,7 @@ struct CertificateTerms {
     (ttl, warnings) = try Self.ttl(try call[CertificateFields.ttl] ?? .zero, role, settings)
   }
 
-  private static func kind(_ call: Call, _ role: CertificateRole) throws(EngineError) -> Certificate.Kind {
+  private static func kind(_ call: Call, _ role: CertificateRole) throws(EngineError) -> SSHCertificate.Kind {
     switch try call[CertificateFields.kind] ?? "user" {
     case "user":
       if !role.allowsUserCertificates { throw .invalid("cert_type 'user' is not allowed by role") }
@@ -77,9 +77,9 @@ struct CertificateTerms {
   }
 
   func certificate(for key: PublicKey, keyID: String, serial: UInt64, role: CertificateRole, now: Timestamp)
-    -> Certificate
+    -> SSHCertificate
   {
-    Certificate(
+    SSHCertificate(
       key: key, kind: kind, serial: serial, keyID: keyID, principals: principals,
       validAfter: Self.seconds(now - role.notBeforeDuration), validBefore: Self.seconds(now + ttl),
       criticalOptions: criticalOptions, extensions: extensions)

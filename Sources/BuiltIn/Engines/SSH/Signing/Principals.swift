@@ -50,8 +50,8 @@ enum Principals {
   }
 
   private static func validated(_ names: [String]) throws(EngineError) -> [String] {
-    guard names.count <= Certificate.maximumPrincipals else {
-      throw .invalid("more than \(Certificate.maximumPrincipals) valid_principals")
+    guard names.count <= SSHCertificate.maximumPrincipals else {
+      throw .invalid("more than \(SSHCertificate.maximumPrincipals) valid_principals")
     }
     for name in names {
       guard name.utf8.count <= maximumNameBytes, name.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {

@@ -110,7 +110,7 @@ struct PolicyCaseFile {
     }
     out.needsSudo = try members.bool("sudo")
     out.subject = try members["entity"].map { (value) throws(FormatError) in try CaseEntity.subject(value, name) }
-    out.namespace = NamespaceHeader.prefix(try members.string("namespace") ?? "")
+    out.namespace = NamespaceSpelling.prefix(try members.string("namespace") ?? "")
     if let text = try members.string("expect") {
       out.expected = Verdict(rawValue: text)
       if out.expected == nil { throw members.error("\"expect\" must be allow or deny, or approval") }

@@ -94,7 +94,7 @@ extension ClusterRuntime {
   func compact(to position: LogPosition, keeping trailing: UInt64) {
     let stateBytes = state.disk.byteCount
     let preparation = running.withLock { $0.worker }?.exclusively {
-      [self] log -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
+      [self] log -> (@Sendable () throws(StorageFileError) -> SegmentLog.PreparedSegment)? in
       let firstKept = log.firstKept(upTo: position.index, count: trailing, stateBytes: stateBytes)
       perform { try $0.replica.compacted(to: position, firstKept: firstKept, at: $1) }
       do throws(StoreError) { try log.remove(before: firstKept) } catch {

@@ -16,7 +16,7 @@ extension ClusterRuntime {
   private func receiveState(of member: Member) -> (IncomingState, SnapshotPoint)? {
     do throws(StoreError) {
       let incoming = try IncomingState(folder: folder)
-      var reader = SnapshotReader()
+      var reader = SnapshotStreamReader()
       var failure: StoreError?
       network.fetchState(from: member) { bytes in
         do throws(StoreError) { try incoming.add(try reader.read(bytes)) } catch { failure = error }

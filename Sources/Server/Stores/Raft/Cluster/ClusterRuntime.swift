@@ -191,7 +191,7 @@ final class ClusterRuntime: Sendable {
       return [{ [worker = running.worker] in worker?.wake() }]
     case .saveLoss(let needed):
       running.worker?.add { [folder, id, report] in
-        do throws(FileError) { try LossFile(folder: folder).write(needed, of: id) } catch {
+        do throws(StorageFileError) { try LossFile(folder: folder).write(needed, of: id) } catch {
           report("warn", "cannot store that this node has lost entries: \(error.text)")
         }
       }

@@ -13,7 +13,7 @@ struct IncomingState {
   init(folder: String, files: any FileSystem = LocalFileSystem()) throws(StoreError) {
     self.folder = folder
     let path = folder + "/incoming"
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try files.makeFolder(path)
       // An earlier attempt may have left a part.
       for name in try files.names(in: path) { try files.remove(path + "/" + name) }
@@ -52,7 +52,7 @@ struct IncomingState {
 
   /// Replaces the current state by the complete one. The state and the log must be closed.
   static func adopt(folder: String, files: any FileSystem = LocalFileSystem()) throws(StoreError) {
-    do throws(FileError) {
+    do throws(StorageFileError) {
       // From here on, the new state counts, also after a crash.
       try files.rename(folder + "/incoming/data.mdb", to: folder + "/state/next.mdb")
       try files.syncFolder(folder + "/state")
@@ -64,7 +64,7 @@ struct IncomingState {
   static func completeAdoption(folder: String, files: any FileSystem = LocalFileSystem()) throws(StoreError) {
     let state = folder + "/state"
     let log = folder + "/log"
-    do throws(FileError) {
+    do throws(StorageFileError) {
       guard try files.names(in: folder).contains("state"), try files.names(in: state).contains("next.mdb") else {
         return
       }

@@ -18,7 +18,7 @@ struct LossFile: Sendable {
     return bytes == Self.encode(needed, node) ? needed : nil
   }
 
-  func write(_ needed: LogPosition?, of node: NodeID) throws(FileError) {
+  func write(_ needed: LogPosition?, of node: NodeID) throws(StorageFileError) {
     guard let needed else { return remove() }
     try files.replace(path, with: Self.encode(needed, node))
     try files.syncFolder(folder)

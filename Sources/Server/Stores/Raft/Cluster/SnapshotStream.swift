@@ -49,7 +49,7 @@ enum SnapshotStream {
 }
 
 /// Reads a `SnapshotStream` while it arrives.
-struct SnapshotReader {
+struct SnapshotStreamReader {
   private var buffer: [UInt8] = []
   private var count: UInt64 = 0
   private var lastKey: [UInt8]?

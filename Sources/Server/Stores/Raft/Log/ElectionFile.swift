@@ -36,7 +36,7 @@ final class ElectionFile {
     self.folder = folder
     self.files = files
     let bytes: [UInt8]
-    do throws(FileError) {
+    do throws(StorageFileError) {
       guard try files.names(in: folder).contains("term") else { return }
       let file = try files.open(path, creating: false)
       bytes = try file.read(at: 0, count: Self.slotOffsets[1] + Self.slotSize)
@@ -54,7 +54,7 @@ final class ElectionFile {
   /// Returns when the record is durable.
   func save(_ record: ElectionRecord) throws(StoreError) {
     if let failure { throw .unavailable(failure) }
-    do throws(FileError) {
+    do throws(StorageFileError) {
       if let file {
         for number in [writes + 1, writes + 2] {
           try file.write(Self.encode(record, writes: number), at: Self.slotOffsets[Int(number % 2)])
@@ -75,7 +75,7 @@ final class ElectionFile {
     self.record = record
   }
 
-  private func create(_ record: ElectionRecord) throws(FileError) -> any StoredFile {
+  private func create(_ record: ElectionRecord) throws(StorageFileError) -> any StoredFile {
     var bytes = [UInt8](repeating: 0, count: Self.slotOffsets[1] + Self.slotSize)
     bytes.replaceSubrange(Self.slotOffsets[1]..., with: Self.encode(record, writes: 1))
     bytes.replaceSubrange(..<Self.slotSize, with: Self.encode(record, writes: 2))

@@ -31,7 +31,7 @@ struct LogSalvage {
     self.state = state
     let log = folder + "/log"
     let segments: [String]
-    do throws(FileError) {
+    do throws(StorageFileError) {
       segments = try files.names(in: folder).contains("log") ? files.names(in: log).filter { $0.hasSuffix(".log") } : []
     } catch { throw error.storeError }
     if !segments.isEmpty {
@@ -40,7 +40,7 @@ struct LogSalvage {
         return nil
       } catch { guard case .damaged = error else { throw error } }
     }
-    do throws(FileError) {
+    do throws(StorageFileError) {
       for name in segments.sorted() {
         let file = try files.open(log + "/" + name, creating: false)
         try file.read(at: 0, count: file.size()).withUnsafeBytes { collect($0) }
@@ -75,7 +75,7 @@ struct LogSalvage {
     for start in stride(from: 0, to: entries.count, by: Self.entriesPerFrame) {
       try log.append(Array(entries[start...].prefix(Self.entriesPerFrame)))
     }
-    do throws(FileError) {
+    do throws(StorageFileError) {
       for name in try files.names(in: new) + ["."] { _ = chown(new + "/" + name, owner.st_uid, owner.st_gid) }
       if try files.names(in: folder).contains("log") { try files.rename(folder + "/log", to: aside + "/log") }
       try files.rename(new, to: folder + "/log")

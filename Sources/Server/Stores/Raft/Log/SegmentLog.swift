@@ -78,7 +78,7 @@ final class SegmentLog {
   init(_ settings: Settings, files: any FileSystem, random: RandomSource, state: StateExtent) throws(StoreError) {
     self.settings = settings
     self.random = random
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try files.makeFolder(settings.folder)
       self.files = try files.holding(settings.folder)
     } catch { throw error.storeError }
@@ -150,10 +150,10 @@ final class SegmentLog {
       guard growing else { throw .full }
       try roll(for: size, isOptional: true)
     }
-    do throws(FileError) { try syncName() } catch { throw failPermanently(error) }
+    do throws(StorageFileError) { try syncName() } catch { throw failPermanently(error) }
     guard let segment = segments.last else { throw .unavailable("the log has no segment") }
     let frame = LogFrame.encode(entries, from: firstIndex, salt: segment.salt)
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try segment.file.write(frame, at: segment.end)
       try sync(segment.file)
     } catch {
@@ -164,7 +164,7 @@ final class SegmentLog {
   }
 
   /// Erases a frame that could not be written completely, and throws the matching error.
-  private func rollBack(_ bytes: Int, because error: FileError) throws(StoreError) -> Never {
+  private func rollBack(_ bytes: Int, because error: StorageFileError) throws(StoreError) -> Never {
     guard error.isFull else {
       _ = failPermanently(error)
       throw .outcomeUnknown("\(error.text); the server refuses all writes until it is restarted")
@@ -186,7 +186,7 @@ final class SegmentLog {
     case .failed(let text): throw .unavailable(text)
     case .notErased(let bytes):
       guard let segment = segments.last else { return }
-      do throws(FileError) {
+      do throws(StorageFileError) {
         try segment.file.write([UInt8](repeating: 0, count: bytes), at: segment.end)
         try sync(segment.file)
         health = .good
@@ -194,7 +194,7 @@ final class SegmentLog {
     }
   }
 
-  private func sync(_ file: any StoredFile) throws(FileError) {
+  private func sync(_ file: any StoredFile) throws(StorageFileError) {
     syncCount += 1
     let start = WallClock.monotonicNanoseconds()
     defer { settings.observeSync?(start) }
@@ -233,7 +233,7 @@ final class SegmentLog {
   /// Returns a closure that creates the next segment. Run it on another thread and pass the result to `install`. Nil if
   /// no segment is needed yet. It is made early, because the store asks only once a second, and a busy log fills most
   /// of a segment in that time.
-  func preparation() -> (@Sendable () throws(FileError) -> PreparedSegment)? {
+  func preparation() -> (@Sendable () throws(StorageFileError) -> PreparedSegment)? {
     guard prepared == nil, settings.volume?.isFull != true, let segment = segments.last,
       segment.end > segment.capacity / 8
     else { return nil }
@@ -241,7 +241,7 @@ final class SegmentLog {
     let path = settings.folder + "/next.tmp"
     let files = files
     let capacity = settings.segmentBytes
-    return { () throws(FileError) -> PreparedSegment in
+    return { () throws(StorageFileError) -> PreparedSegment in
       try Self.prepare(header, path: path, capacity: capacity, files: files, syncsEachBlock: true)
     }
   }
@@ -256,9 +256,9 @@ final class SegmentLog {
   private static func prepare(
     _ header: SegmentHeader, frame: [UInt8] = [], path: String, capacity: Int, files: any FileSystem,
     syncsEachBlock: Bool = false
-  ) throws(FileError) -> PreparedSegment {
+  ) throws(StorageFileError) -> PreparedSegment {
     let file = try files.open(path, creating: true)
-    do throws(FileError) {
+    do throws(StorageFileError) {
       var block = header.encoded + frame
       var at = 0
       while at < capacity {
@@ -281,7 +281,7 @@ final class SegmentLog {
   /// - Parameter isOptional: without a free file descriptor, the last segment may grow instead.
   private func roll(for size: Int, isOptional: Bool = false) throws(StoreError) {
     let number = (segments.last?.number ?? 0) + 1
-    do throws(FileError) {
+    do throws(StorageFileError) {
       var next = prepared
       prepared = nil
       if let ready = next,
@@ -314,7 +314,7 @@ final class SegmentLog {
     }
   }
 
-  private func syncName() throws(FileError) {
+  private func syncName() throws(StorageFileError) {
     if isNameDurable { return }
     try files.syncFolder(settings.folder)
     isNameDurable = true
@@ -322,7 +322,7 @@ final class SegmentLog {
 
   /// All errors except for a lack of space or descriptors stop further writes. After a failed sync, the kernel may
   /// treat pages as written that never reached the disk, so later writes would not be reliable.
-  private func failPermanently(_ error: FileError) -> StoreError {
+  private func failPermanently(_ error: StorageFileError) -> StoreError {
     if error.isFull || error.lacksDescriptor { return error.storeError }
     let text = "\(error.text); the server refuses all writes until it is restarted"
     health = .failed(text)
@@ -357,7 +357,7 @@ final class SegmentLog {
   @discardableResult
   func remove(before index: UInt64) throws(StoreError) -> [any StoredFile] {
     var removed: [any StoredFile] = []
-    do throws(FileError) {
+    do throws(StorageFileError) {
       while segments.count > 1, let segment = segments.first,
         let next = frames.first(where: { $0.segment != segment.number }), next.firstIndex <= index
       {
@@ -401,7 +401,7 @@ final class SegmentLog {
       size += frame.size
       guard let segment = segments.first(where: { $0.number == frame.segment }) else { break }
       let bytes: [UInt8]
-      do throws(FileError) { bytes = try segment.file.read(at: frame.offset, count: frame.size) } catch {
+      do throws(StorageFileError) { bytes = try segment.file.read(at: frame.offset, count: frame.size) } catch {
         throw error.storeError
       }
       let result = bytes.withUnsafeBytes { bytes in
@@ -417,7 +417,7 @@ final class SegmentLog {
 
   private func segmentNumbers() throws(StoreError) -> [UInt64] {
     var numbers: [UInt64] = []
-    do throws(FileError) {
+    do throws(StorageFileError) {
       for name in try files.names(in: settings.folder) {
         if name.hasSuffix(".tmp") {
           try files.remove(settings.folder + "/" + name)
@@ -438,7 +438,7 @@ final class SegmentLog {
   private func create(after state: LogPosition) throws(StoreError) {
     let header = SegmentHeader(number: 1, salt: salt(), version: version)
     let frame = state.index > 0 ? LogFrame.encode([], from: state.index + 1, salt: header.salt) : []
-    do throws(FileError) {
+    do throws(StorageFileError) {
       prepared = try Self.prepare(
         header, frame: frame, path: settings.folder + "/next.tmp", capacity: settings.segmentBytes, files: files)
     } catch { throw error.storeError }
@@ -454,7 +454,7 @@ final class SegmentLog {
     let path = path(number)
     let file: any StoredFile
     let bytes: [UInt8]
-    do throws(FileError) {
+    do throws(StorageFileError) {
       file = try files.open(path, creating: false)
       bytes = try file.read(at: 0, count: try file.size())
     } catch { throw error.storeError }
@@ -508,7 +508,7 @@ final class SegmentLog {
   private func eraseTornFrame(_ file: any StoredFile, bytes: [UInt8], at offset: Int) throws(StoreError) {
     let end = (bytes.lastIndex { $0 != 0 } ?? offset) + 1
     tornBytes = max(0, end - offset)
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try file.write([UInt8](repeating: 0, count: tornBytes), at: offset)
       try sync(file)
     } catch { throw error.storeError }
@@ -518,7 +518,7 @@ final class SegmentLog {
   /// kernel's memory, if the process ended before the sync, or if the sync failed. So this writes the frame again. All
   /// earlier frames were synced before it was written.
   private func makeDurable() throws(StoreError) {
-    do throws(FileError) {
+    do throws(StorageFileError) {
       try files.syncFolder(settings.folder)
       guard let frame = frames.last, let segment = segments.last(where: { $0.number == frame.segment }) else { return }
       try segment.file.write(try segment.file.read(at: frame.offset, count: frame.size), at: frame.offset)

@@ -7,14 +7,14 @@ struct UnchangedFiles: FileSystem {
     let file: any StoredFile
 
     init(_ file: any StoredFile) { self.file = file }
-    func size() throws(FileError) -> Int { try file.size() }
-    func read(at offset: Int, count: Int) throws(FileError) -> [UInt8] { try file.read(at: offset, count: count) }
+    func size() throws(StorageFileError) -> Int { try file.size() }
+    func read(at offset: Int, count: Int) throws(StorageFileError) -> [UInt8] { try file.read(at: offset, count: count) }
     func write(_ bytes: [UInt8], at offset: Int) {}
     func sync() {}
   }
 
-  func names(in folder: String) throws(FileError) -> [String] { try LocalFileSystem().names(in: folder) }
-  func open(_ path: String, creating: Bool) throws(FileError) -> any StoredFile {
+  func names(in folder: String) throws(StorageFileError) -> [String] { try LocalFileSystem().names(in: folder) }
+  func open(_ path: String, creating: Bool) throws(StorageFileError) -> any StoredFile {
     File(try LocalFileSystem().open(path, creating: false))
   }
   func makeFolder(_ path: String) {}

@@ -64,7 +64,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     self.partSize = max(1, partSize)
     self.sliceBytes = min(sliceBytes, SlicedKeys.largestSlice)
     guard mkdir(folder, 0o700) == 0 || errno == EEXIST else {
-      throw FileError(operation: "creating folder \(folder)", code: errno).storeError
+      throw StorageFileError(operation: "creating folder \(folder)", code: errno).storeError
     }
     let checked = try StateFile.reading(in: folder) { file throws(StoreError) -> StateFile.Contents? in
       if let checkTime, try file.mayBeCheckedLater() { file.limit(to: checkTime) }

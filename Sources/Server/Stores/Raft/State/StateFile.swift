@@ -90,7 +90,7 @@ final class StateFile {
     let path = folder + "/data.mdb"
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0, errno == ENOENT { return nil }
-    guard descriptor >= 0 else { throw FileError(operation: "opening \(path)", code: errno).storeError }
+    guard descriptor >= 0 else { throw StorageFileError(operation: "opening \(path)", code: errno).storeError }
     defer { close(descriptor) }
     guard let file = try read(descriptor, path: path) else { return nil }
     return try body(file)
@@ -247,7 +247,7 @@ final class StateFile {
     -> [UInt8]
   {
     let bytes: [UInt8]
-    do throws(FileError) { bytes = try LocalFileSystem.read(descriptor, path, at: offset, count: count) } catch {
+    do throws(StorageFileError) { bytes = try LocalFileSystem.read(descriptor, path, at: offset, count: count) } catch {
       throw error.code == EIO ? damage(path, "the disk cannot read byte \(offset)") : error.storeError
     }
     guard bytes.count == count else { throw damage(path, "its end is missing") }

@@ -51,7 +51,7 @@ package enum StateSalvage {
       _ = chown(election.path, owner.st_uid, owner.st_gid)
     }
     guard link(path, aside + "/data.mdb") == 0, rename(new, path) == 0 else {
-      throw FileError(operation: "replacing \(path)", code: errno).storeError
+      throw StorageFileError(operation: "replacing \(path)", code: errno).storeError
     }
     DamageMark.clear(in: folder)
     return result

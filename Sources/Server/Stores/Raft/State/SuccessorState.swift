@@ -63,7 +63,7 @@ final class LMDBSuccessor: SuccessorState {
     let files = LocalFileSystem()
     let folder = present.folder
     state.close()
-    do throws(FileError) {
+    do throws(StorageFileError) {
       // Readers of the old state go on with its deleted files. Two databases must not share a table of readers, and
       // the volume may have no space for another one.
       try files.rename(state.folder + "/lock.mdb", to: folder + "/lock.mdb")

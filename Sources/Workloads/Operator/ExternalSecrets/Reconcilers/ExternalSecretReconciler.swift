@@ -15,11 +15,11 @@ package struct ExternalSecretReconciler: Reconciler {
     self.key = key
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted {
       // The Secret has an owner reference, so the cluster deletes it.
       _ = try attempt.setFinalizer(Finalizers.externalSecret, false, type, object)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let resource: ExternalSecret
     do throws(Interruption) { resource = try checked { () throws(SyncFailure) in try ExternalSecret(object) } } catch {
@@ -39,7 +39,7 @@ package struct ExternalSecretReconciler: Reconciler {
   }
 
   private func sync(_ resource: ExternalSecret, _ object: KubernetesObject, _ attempt: Attempt) throws(Interruption)
-    -> Outcome
+    -> AttemptOutcome
   {
     do throws(Interruption) {
       let resource = try resource.resolved { reference throws(Interruption) in
@@ -48,7 +48,7 @@ package struct ExternalSecretReconciler: Reconciler {
       if let other = resource.generators.first(where: { !$0.isLocal && !$0.isForVault }) {
         _ = try fail(.unsupported(other.refusal), object, attempt)
         // Only an edit helps.
-        return Outcome(.never)
+        return AttemptOutcome(.never)
       }
       let token = try ChangeToken(type, object, attempt)
       return try ExternalSecretSync(resource, object, token: token, key: key, attempt, selection).run()
@@ -59,7 +59,7 @@ package struct ExternalSecretReconciler: Reconciler {
 
   private func fail(
     _ error: Interruption, _ object: KubernetesObject, _ attempt: Attempt
-  ) throws(Interruption) -> Outcome {
+  ) throws(Interruption) -> AttemptOutcome {
     if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
     try attempt.report(ObjectEvent(isWarning: true, reason: "UpdateFailed", message: error.description))
     let isFirst = object.status.text("refreshTime") == nil

@@ -54,26 +54,26 @@ struct ExternalSecretSync {
     return RefreshDecision.decide(resource, state, now: attempt.now)
   }
 
-  func run() throws(Interruption) -> Outcome {
+  func run() throws(Interruption) -> AttemptOutcome {
     if resource.followsStores { attempt.followReads(every: resource.refreshInterval) }
     let isIntact: Bool
     do throws(Interruption) { isIntact = try writer.isIntact(wasWritten: !binding.isEmpty) } catch {
       // Retry without recording the Kubernetes error: a failure in the status would make the next attempt refresh the
       // Secret, whatever the refresh policy is.
       guard case .kubernetes = error, isSynced else { throw error }
-      return Outcome(.retry(error.description))
+      return AttemptOutcome(.retry(error.description))
     }
     if resource.generatesSecrets { return try generate(isIntact: isIntact) }
     if case .wait(let span) = decide(since: isSynced ? last : nil, isUnchanged: isUnchanged, isIntact: isIntact),
       try !hasOutdatedOrigin()
     {
-      return Outcome(span.map { .after($0) } ?? .never)
+      return AttemptOutcome(span.map { .after($0) } ?? .never)
     }
     if try refresh(keepsGenerated: false, isIntact: isIntact).awaitsSecret { return awaitingSecret }
     if waitsForEdits { writer.origin.followRestores() }
-    guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return Outcome(.never) }
-    if hasUnwatchedInputs || resource.syncWindows != nil { return Outcome(.after(resource.refreshInterval)) }
-    return Outcome(.refresh(attempt.within(resource.refreshInterval)))
+    guard resource.refreshPolicy == .periodic, resource.refreshInterval > .zero else { return AttemptOutcome(.never) }
+    if hasUnwatchedInputs || resource.syncWindows != nil { return AttemptOutcome(.after(resource.refreshInterval)) }
+    return AttemptOutcome(.refresh(attempt.within(resource.refreshInterval)))
   }
 
   /// The server cannot confirm that a search (`dataFrom.find`) would find nothing new, or that a template in a
@@ -91,8 +91,8 @@ struct ExternalSecretSync {
 
   /// The outcome while the target Secret does not exist yet. It polls, because the operator only watches Secrets that
   /// have its label.
-  private var awaitingSecret: Outcome {
-    Outcome(.after(min(max(resource.refreshInterval, .seconds(5)), Self.longestWait)))
+  private var awaitingSecret: AttemptOutcome {
+    AttemptOutcome(.after(min(max(resource.refreshInterval, .seconds(5)), Self.longestWait)))
   }
 
   // MARK: Generators
@@ -101,7 +101,7 @@ struct ExternalSecretSync {
     GeneratedCredentials(resource: resource, attempt: attempt, resolver: resolver)
   }
 
-  private func generate(isIntact: Bool) throws(Interruption) -> Outcome {
+  private func generate(isIntact: Bool) throws(Interruption) -> AttemptOutcome {
     var last = last
     var changes: JSONObject = [:]
     if let time = last, time > attempt.now + .minutes(1) {

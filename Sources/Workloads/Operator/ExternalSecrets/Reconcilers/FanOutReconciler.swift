@@ -20,15 +20,15 @@ package struct FanOutReconciler: Reconciler {
     type = kind == .externalSecret ? .clusterExternalSecret : .clusterPushSecret
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if kind == .externalSecret { try releaseFinalizers(of: object, attempt) }
     // The children have an owner reference, so the cluster deletes them.
-    if object.isBeingDeleted { return Outcome(.never) }
+    if object.isBeingDeleted { return AttemptOutcome(.never) }
     let status = ResourceStatus(type: type, object: object, attempt: attempt)
     do throws(Interruption) {
       let fanOut = try checked { () throws(SyncFailure) in try FanOut(kind, object) }
       try attempt.updateStatus(type, object, try spread(fanOut, object, attempt))
-      return Outcome(.after(Self.interval))
+      return AttemptOutcome(.after(Self.interval))
     } catch {
       if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       try attempt.report(ObjectEvent(isWarning: true, reason: "UpdateFailed", message: error.description))

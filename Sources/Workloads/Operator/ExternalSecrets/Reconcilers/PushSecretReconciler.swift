@@ -18,7 +18,7 @@ package struct PushSecretReconciler: Reconciler {
     self.key = key
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     do throws(Interruption) {
       let push = try checked { () throws(SyncFailure) in try PushSecret(object) }
       let namesCoffer = try ControllerClass.all(of: object, type, attempt).contains(.coffer)
@@ -26,7 +26,7 @@ package struct PushSecretReconciler: Reconciler {
       if object.isBeingDeleted {
         if push.deletesFromStore { try PushCleanup(object, attempt, selection).delete(synced(object), declared: []) }
         _ = try attempt.setFinalizer(Finalizers.pushSecret, false, type, object)
-        return Outcome(.never)
+        return AttemptOutcome(.never)
       }
       let object = try attempt.setFinalizer(Finalizers.pushSecret, push.deletesFromStore, type, object)
       return try sync(push, stores, object, attempt)
@@ -43,7 +43,7 @@ package struct PushSecretReconciler: Reconciler {
 
   private func sync(
     _ push: PushSecret, _ stores: [StoreReference], _ object: KubernetesObject, _ attempt: Attempt
-  ) throws(Interruption) -> Outcome {
+  ) throws(Interruption) -> AttemptOutcome {
     for store in push.stores {
       guard let name = store.name, !stores.contains(StoreReference(kind: store.kind, name: name)) else { continue }
       let reference = StoreReference(kind: store.kind, name: name)
@@ -52,7 +52,7 @@ package struct PushSecretReconciler: Reconciler {
         : .wrongStore("the store \"\(name)\" belongs to another operator: give it a PushSecret of its own")
     }
     // Its selectors match no store yet.
-    if stores.isEmpty, !push.stores.isEmpty, self.synced(object).isEmpty { return Outcome(.never) }
+    if stores.isEmpty, !push.stores.isEmpty, self.synced(object).isEmpty { return AttemptOutcome(.never) }
     let token = try ChangeToken(type, object, attempt)
     let resolver = StoreResolver(attempt: attempt, selection: selection)
     if token.isUnchanged, let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
@@ -155,7 +155,7 @@ package struct PushSecretReconciler: Reconciler {
   /// The time until a generator makes the next data; nil if that is now. Other sources are read each time.
   private func pauseOfGenerator(
     _ push: PushSecret, _ object: KubernetesObject, _ attempt: Attempt, _ resolver: StoreResolver
-  ) throws(Interruption) -> Outcome? {
+  ) throws(Interruption) -> AttemptOutcome? {
     guard case .generator(let reference) = push.source,
       var last = object.status.text("refreshTime").flatMap({ Timestamp(rfc3339: $0) })
     else { return nil }

@@ -26,15 +26,15 @@ struct ResourceStatus {
   }
 
   /// What to do after an error. Nil if the status has to say it.
-  static func outcomeWithoutStatus(_ error: Interruption) -> Outcome? {
+  static func outcomeWithoutStatus(_ error: Interruption) -> AttemptOutcome? {
     guard case .kubernetes(let failure) = error else { return nil }
     if failure.isConflict || failure.isAlreadyExists { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
-    return failure.causes.contains("NamespaceTerminating") ? Outcome(.never) : nil
+    return failure.causes.contains("NamespaceTerminating") ? AttemptOutcome(.never) : nil
   }
 
-  static func outcome(_ error: Interruption) -> Outcome {
-    if case .server(let failure) = error { return Outcome(failure) }
-    return Outcome(.retry(error.description))
+  static func outcome(_ error: Interruption) -> AttemptOutcome {
+    if case .server(let failure) = error { return AttemptOutcome(failure) }
+    return AttemptOutcome(.retry(error.description))
   }
 }

@@ -16,7 +16,7 @@ package struct StoreReconciler: Reconciler {
     self.selection = selection
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted { return try release(object, attempt) }
     let status = ResourceStatus(type: type, object: object, attempt: attempt)
     var message = "unable to create client"
@@ -31,7 +31,7 @@ package struct StoreReconciler: Reconciler {
         _ = try attempt.send(ServerRequest(access.login, "GET", "auth/token/lookup-self"))
       }
       try status.write(Condition("Ready", true, reason: "Valid", "store validated"), ["capabilities": "ReadWrite"])
-      return Outcome(.after(attempt.within(store.refreshInterval ?? Self.checkInterval)))
+      return AttemptOutcome(.after(attempt.within(store.refreshInterval ?? Self.checkInterval)))
     } catch {
       if let outcome = ResourceStatus.outcomeWithoutStatus(error) { return outcome }
       // The login failed before the server saw the token.
@@ -44,8 +44,8 @@ package struct StoreReconciler: Reconciler {
   }
 
   /// The finalizer keeps a store for as long as a PushSecret needs it to delete its secrets.
-  private func release(_ store: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
-    guard store.finalizers.contains(Finalizers.store) else { return Outcome(.never) }
+  private func release(_ store: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
+    guard store.finalizers.contains(Finalizers.store) else { return AttemptOutcome(.never) }
     let reference = StoreReference(kind: type.isNamespaced ? .namespaced : .cluster, name: store.name.name)
     let namespaces =
       type.isNamespaced ? [store.name.namespace] : attempt.objects(.namespace, namespace: "").map(\.name.name)
@@ -54,12 +54,12 @@ package struct StoreReconciler: Reconciler {
     }
     guard let user else {
       _ = try attempt.setFinalizer(Finalizers.store, false, type, store)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let message = "the store stays until the PushSecret \(user.name) is deleted, which removes its secrets through it"
     try attempt.report(ObjectEvent(isWarning: true, reason: "DeletionWaits", message: message))
     // The deletion of the PushSecret starts the next attempt.
     _ = attempt.object(.pushSecret, user.name)
-    return Outcome(.after(.seconds(30)))
+    return AttemptOutcome(.after(.seconds(30)))
   }
 }

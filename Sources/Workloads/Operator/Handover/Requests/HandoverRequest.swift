@@ -66,7 +66,7 @@ struct HandoverRequest: Sendable {
   /// Returns an object as the handover will leave it.
   func assume(_ type: ResourceType, _ object: KubernetesObject) -> KubernetesObject {
     guard family == .eso, namespace == nil || object.name.namespace == namespace,
-      movesManaged || Management.tool(object) == nil, let source = VaultSource(type, object), !source.isCoffers
+      movesManaged || Management.tool(object) == nil, let source = MovableSource(type, object), !source.isCoffers
     else { return object }
     return object.merging(source.handingOver)
   }

@@ -21,7 +21,7 @@ package struct ExclusiveReconciler: Reconciler {
     self.results = results
   }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     let key = ObjectKey(type, object.name)
     let party = try responsibility.party(for: object, type, attempt)
     if party == .other {
@@ -29,20 +29,20 @@ package struct ExclusiveReconciler: Reconciler {
       let hasNamedCoffer = attempt.memory.hasNamedCoffer
       attempt.memory = ObjectMemory()
       attempt.memory.hasNamedCoffer = hasNamedCoffer
-      return Outcome(ControllerClass.dependsOnGenerator(object) ? .after(Self.generatorInterval) : .never)
+      return AttemptOutcome(ControllerClass.dependsOnGenerator(object) ? .after(Self.generatorInterval) : .never)
     }
     let original = type.family.map(responsibility.original) ?? .gone
     // What the original has written before it left does not show that another one runs.
     if attempt.memory.isBesideOriginal, original == .gone { attempt.memory.writes = nil }
     attempt.memory.isBesideOriginal = party == .coffer && original.isPresent
     let writes = party == .coffer ? ForeignWrites(object, type, round: results.round, attempt) : nil
-    let outcome: Outcome
+    let outcome: AttemptOutcome
     do throws(Interruption) {
       // A ready original reports on the object itself.
-      if original.isReady, try writes?.otherWriter() != nil { return Outcome(.never) }
+      if original.isReady, try writes?.otherWriter() != nil { return AttemptOutcome(.never) }
       outcome = if let stopped = try writes?.standBack() { stopped } else { try reconciler.reconcile(object, attempt) }
     } catch {
-      outcome = Outcome(.retry(error.description))
+      outcome = AttemptOutcome(.retry(error.description))
     }
     writes?.noteOwnWrites()
     if outcome.isComplete { results.record(key, failure: outcome.failure(of: attempt.written[key] ?? object)) }
@@ -50,7 +50,7 @@ package struct ExclusiveReconciler: Reconciler {
   }
 }
 
-extension Outcome {
+extension AttemptOutcome {
   /// Why the attempt has failed; nil if it has not.
   /// - Parameter object: with the status that the attempt has left.
   func failure(of object: KubernetesObject) -> String? {

@@ -42,7 +42,7 @@ struct ForeignWrites {
   }
 
   /// Reports another writer, and returns the outcome of the attempt. Nil if there is none.
-  func standBack() throws(Interruption) -> Outcome? {
+  func standBack() throws(Interruption) -> AttemptOutcome? {
     guard let writer = try otherWriter() else { return nil }
     let message =
       "another operator (\(writer)) writes this resource, so Coffer has stopped: "
@@ -54,7 +54,7 @@ struct ForeignWrites {
       let ready = object.conditionList([Condition("Ready", false, reason: Self.reason, message)], now: attempt.now)
       try attempt.updateStatus(type, object, ["conditions": .array(others + (ready.arrayValue ?? []))])
     }
-    return Outcome(.retry(message))
+    return AttemptOutcome(.retry(message))
   }
 
   /// Remembers the resource and its Secret as this attempt leaves them, so that only other changes cost a request.

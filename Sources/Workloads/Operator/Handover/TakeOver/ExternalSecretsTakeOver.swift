@@ -15,7 +15,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
   private let clock: WallClock
   private let namespace: String?
   private let deployments: [KubernetesObject]
-  private var sources: [VaultSource] = []
+  private var sources: [MovableSource] = []
   private(set) var hasMoved: Bool = false
 
   /// - Parameter namespace: nil for the whole cluster, with its ClusterSecretStores and ClusterGenerators.
@@ -24,8 +24,8 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     self.clock = clock
     self.namespace = namespace
     deployments = try Self.family.deployments(api)
-    for type in VaultSource.types {
-      sources += try api.objects(type, namespace: namespace).compactMap { VaultSource(type, $0) }
+    for type in MovableSource.types {
+      sources += try api.objects(type, namespace: namespace).compactMap { MovableSource(type, $0) }
     }
     if let namespace, sources.isEmpty, try api.get(.namespace, ObjectName(name: namespace)) == nil {
       throw KubernetesError(status: 0, "the namespace \(namespace) does not exist")
@@ -72,7 +72,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     sources = []
     for source in candidates {
       let moved = try api.patch(source.type, source.object.name, .merge(source.handingOver), subresource: "")
-      if let moved = VaultSource(source.type, moved) { sources.append(moved) }
+      if let moved = MovableSource(source.type, moved) { sources.append(moved) }
       hasMoved = true
       report("\(source.title): moved to Coffer")
     }
@@ -99,7 +99,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     let resources = try resources()
     try convertTokens(of: resources)
     var problems: [String] = []
-    var returned: [VaultSource] = []
+    var returned: [MovableSource] = []
     for source in sources where source.isCoffers {
       if let tool = Management.tool(source.object) {
         problems.append(
@@ -153,7 +153,7 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
   /// token of each ExternalSecret whose refresh changes nothing. The operator then has to write them again.
   /// - Returns: these objects.
   private func requestSyncs(
-    of sources: [VaultSource], _ resources: [(type: ResourceType, object: KubernetesObject)]
+    of sources: [MovableSource], _ resources: [(type: ResourceType, object: KubernetesObject)]
   ) throws(KubernetesError) -> [ObjectKey] {
     let stores = sources.filter { ResourceKind.types(.store).contains($0.type) && $0.object.isWorking }
       .map { ObjectKey($0.type, $0.object.name) }

@@ -76,9 +76,9 @@ package final class Attempt {
   /// - Parameter maxActions: most reconcilers need about ten, but a search reads each secret that it finds. More than
   ///   this would be an endless loop.
   package func run(
-    maxActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> Outcome,
+    maxActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> AttemptOutcome,
     perform: @escaping (Action) -> ActionResult, stop: @escaping () -> String? = { nil }
-  ) -> Outcome {
+  ) -> AttemptOutcome {
     var actions = 0
     var responseBytes = 0
     performer = { [self] action in
@@ -92,9 +92,9 @@ package final class Attempt {
       return result
     }
     defer { performer = nil }
-    let outcome: Outcome
-    do throws(Interruption) { outcome = try reconcile(self) } catch { outcome = Outcome(.retry(error.description)) }
-    return stopReason.map { Outcome(.retry($0)) } ?? outcome
+    let outcome: AttemptOutcome
+    do throws(Interruption) { outcome = try reconcile(self) } catch { outcome = AttemptOutcome(.retry(error.description)) }
+    return stopReason.map { AttemptOutcome(.retry($0)) } ?? outcome
   }
 
   /// Runs a function that needs an attempt, outside of a reconciler.

@@ -7,11 +7,11 @@ package protocol Reconciler: Sendable {
 
   /// Looks at the object and does the next things that are necessary. It may be called at any time, and must then find
   /// out what is done already. See `Attempt` for the rules.
-  func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome
+  func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome
 }
 
 /// When the next attempt is due. Changes of what it used, and `Attempt.lookAgain`, start one earlier.
-package struct Outcome: Sendable, Equatable {
+package struct AttemptOutcome: Sendable, Equatable {
   package enum Next: Sendable, Equatable {
     case never
     /// At this time, for example to renew a lease.
@@ -29,8 +29,8 @@ package struct Outcome: Sendable, Equatable {
   package private(set) var isComplete: Bool = true
 
   /// The object has changed since it was read. The watch will deliver its new version shortly.
-  package static var outdated: Outcome {
-    var outcome = Outcome(.after(.seconds(1)))
+  package static var outdated: AttemptOutcome {
+    var outcome = AttemptOutcome(.after(.seconds(1)))
     outcome.isComplete = false
     return outcome
   }

@@ -67,8 +67,8 @@ extension Attempt {
 
   /// Returns the outcome of a successful reconciliation attempt: the secrets and leases that it has subscribed to are
   /// rechecked within the interval.
-  package func refreshed(every interval: TimeSpan) -> Outcome {
-    Outcome(triggers.topics.isEmpty ? .never : .refresh(within(interval)))
+  package func refreshed(every interval: TimeSpan) -> AttemptOutcome {
+    AttemptOutcome(triggers.topics.isEmpty ? .never : .refresh(within(interval)))
   }
 
   /// Records a read from a server, and subscribes to its path if this reconciliation attempt is set to watch the

@@ -8,7 +8,7 @@ package struct OutOfSync: Sendable {
 
   package var count: Int { since.count }
 
-  mutating func record(_ key: ObjectKey, _ next: Outcome.Next, now: Timestamp) {
+  mutating func record(_ key: ObjectKey, _ next: AttemptOutcome.Next, now: Timestamp) {
     switch next {
     case .retry, .whenAvailable: if since[key] == nil { since[key] = now }
     // A pause before a restart, for example, says nothing about the secret.

@@ -16,7 +16,7 @@ package struct PollingReporter: Reconciler {
 
   package init(_ reconciler: any Reconciler) { self.reconciler = reconciler }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     let outcome = try reconciler.reconcile(object, attempt)
     // An annotation would change the generation of a Deployment.
     guard type.group != ResourceType.deployment.group, !object.isBeingDeleted,

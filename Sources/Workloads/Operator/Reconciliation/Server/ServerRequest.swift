@@ -54,7 +54,7 @@ package struct ServerRequest: Sendable {
 
   /// A path as the root namespace names it.
   package static func completePath(_ path: String, in namespace: String) -> String {
-    NamespaceHeader.prefix(namespace) + path
+    NamespaceSpelling.prefix(namespace) + path
   }
 }
 

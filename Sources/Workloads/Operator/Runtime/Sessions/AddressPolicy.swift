@@ -43,7 +43,7 @@ package struct AddressPolicy: Sendable {
     }
     // Servers put the namespace in front of the path.
     let mount = (login.namespace.split(separator: "/").map(String.init) + Self.path(login.mount)).joined(separator: "/")
-    guard RequestPath.isPlain(mount), !mount.containsByte(where: { $0 < 0x20 || "?#%;\\".utf8.contains($0) }) else {
+    guard SessionPath.isPlain(mount), !mount.containsByte(where: { $0 < 0x20 || "?#%;\\".utf8.contains($0) }) else {
       throw .configuration("\"\(mount.prefix(200))\" is not the path of an auth method")
     }
     guard mounts.isEmpty || mounts.contains(mount) else {

@@ -136,7 +136,7 @@ final class LoginSession: Sendable {
 
   /// Continues with the token of an earlier leader, if there is one.
   /// - Throws: if the server is away. A login in the meantime would replace all secrets that have leases of that token.
-  func adopt(from tokens: TokenStore, _ limit: WorkLimit?) throws(ServerError) {
+  func adopt(from tokens: LoginSecrets, _ limit: WorkLimit?) throws(ServerError) {
     try mutex.withLock { _ throws(ServerError) in
       guard current == nil, let token = tokens.token(of: id, identity: identity) else { return }
       do throws(ServerError) {

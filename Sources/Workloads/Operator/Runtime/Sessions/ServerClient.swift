@@ -87,7 +87,7 @@ struct ServerClient: Sendable {
   /// Makes each request to a server. It follows no redirect, which would take a login to another address.
   static func request(_ call: Call) throws(ServerError) -> OutboundRequest {
     if let reason = call.limit?.reached { throw .configuration(reason) }
-    var url = try url(call.connection.address, RequestPath(call.path))
+    var url = try url(call.connection.address, SessionPath(call.path))
     if !call.query.isEmpty {
       url +=
         "?"
@@ -112,8 +112,8 @@ struct ServerClient: Sendable {
     return request
   }
 
-  private static func url(_ address: String, _ path: RequestPath) throws(ServerError) -> String {
-    guard RequestPath.isPlain(address), !address.contains("?"), !address.contains("#") else {
+  private static func url(_ address: String, _ path: SessionPath) throws(ServerError) -> String {
+    guard SessionPath.isPlain(address), !address.contains("?"), !address.contains("#") else {
       throw .configuration("the server's address must not have ?, #, or . or .. as a folder")
     }
     return "\(address)/v1/\(path.encoded)"

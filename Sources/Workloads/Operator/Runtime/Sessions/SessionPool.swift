@@ -40,14 +40,14 @@ final class SessionPool: Sendable {
 
   private let client: ServerClient
   private let credentials: CredentialReader
-  private let tokens: TokenStore
+  private let tokens: LoginSecrets
   private let clock: WallClock
   private let random: RandomSource
   private let background: BackgroundWork
   private let state = Locked(State())
 
   init(
-    client: ServerClient, credentials: CredentialReader, tokens: TokenStore, clock: WallClock = .steady,
+    client: ServerClient, credentials: CredentialReader, tokens: LoginSecrets, clock: WallClock = .steady,
     random: RandomSource = .system, background: BackgroundWork = .threads
   ) {
     self.client = client

@@ -47,7 +47,7 @@ package final class OperatorRuntime: Sendable {
   private let watches: any WatchSource
   private let sessions: SessionPool
   private let streams: EventStreams
-  private let tokens: TokenStore
+  private let tokens: LoginSecrets
   private let log: Logger
   private let clock: WallClock
   private let calendar: WallClock
@@ -67,7 +67,7 @@ package final class OperatorRuntime: Sendable {
   ) {
     let controller = Controller(reconciled: reconcilers.map(\.type), scopes: scopes, workers: settings.workers)
     let state = ConditionLocked(State(controller: controller, missingLists: scopes.count))
-    let tokens = TokenStore(api, namespace: settings.account.namespace, keepsTokens: settings.keepsTokens)
+    let tokens = LoginSecrets(api, namespace: settings.account.namespace, keepsTokens: settings.keepsTokens)
     let client = ServerClient(http: http)
     let sessions = SessionPool(
       client: client,
@@ -205,7 +205,7 @@ package final class OperatorRuntime: Sendable {
     record(work.key, outcome, wasAwaited)
   }
 
-  private func record(_ key: ObjectKey, _ outcome: Outcome, _ awaited: [String]) {
+  private func record(_ key: ObjectKey, _ outcome: AttemptOutcome, _ awaited: [String]) {
     metrics.syncs.increment()
     switch outcome.next {
     case .retry(let reason):

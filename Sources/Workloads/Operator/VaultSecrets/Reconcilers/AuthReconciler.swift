@@ -13,10 +13,10 @@ package struct AuthReconciler: Reconciler {
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted {
       _ = try attempt.setFinalizer(Self.finalizer, false, type, object)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let object = try attempt.setFinalizer(Self.finalizer, true, type, object)
     let resolver = LoginResolver(settings: settings, attempt: attempt)
@@ -28,16 +28,16 @@ package struct AuthReconciler: Reconciler {
         try attempt.report(ObjectEvent(isWarning: true, reason: "InvalidResourceRef", message: error.description))
       }
       try attempt.updateStatus(type, object, status(object, error.description, attempt))
-      if case .kubernetes = error { return Outcome(.retry(error.description)) }
+      if case .kubernetes = error { return AttemptOutcome(.retry(error.description)) }
       // The Secret with the connection's CA certificate is not watched, so nothing reports that it has appeared.
-      return Outcome(.after(.seconds(20)))
+      return AttemptOutcome(.after(.seconds(20)))
     }
     if object.status["valid"] != true {
       try attempt.report(
         ObjectEvent(reason: "Accepted", message: "Successfully handled VaultAuth resource request"))
     }
     try attempt.updateStatus(type, object, status(object, nil, attempt))
-    return Outcome(.never)
+    return AttemptOutcome(.never)
   }
 
   private func status(_ object: KubernetesObject, _ problem: String?, _ attempt: Attempt) -> JSONObject {

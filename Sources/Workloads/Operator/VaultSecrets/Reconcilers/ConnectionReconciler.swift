@@ -13,10 +13,10 @@ package struct ConnectionReconciler: Reconciler {
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted {
       _ = try attempt.setFinalizer(Self.finalizer, false, type, object)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let object = try attempt.setFinalizer(Self.finalizer, true, type, object)
     do throws(Interruption) {
@@ -29,14 +29,14 @@ package struct ConnectionReconciler: Reconciler {
             isWarning: true, reason: "InvalidConfiguration", message: "no server responds: \(error.description)"))
       }
       try attempt.updateStatus(type, object, status(object, error.description, attempt))
-      if case .server(let failure) = error { return Outcome(failure) }
-      return Outcome(.retry(error.description))
+      if case .server(let failure) = error { return AttemptOutcome(failure) }
+      return AttemptOutcome(.retry(error.description))
     }
     if object.status["valid"] != true {
       try attempt.report(ObjectEvent(reason: "Accepted", message: "VaultConnection accepted"))
     }
     try attempt.updateStatus(type, object, status(object, nil, attempt))
-    return Outcome(.never)
+    return AttemptOutcome(.never)
   }
 
   private func status(_ object: KubernetesObject, _ problem: String?, _ attempt: Attempt) -> JSONObject {

@@ -105,9 +105,9 @@ struct CredentialDelivery {
   /// leader can have made the credential already.
   /// - Parameter member: the field of the status that identifies the credential.
   /// - Returns: the outcome with which to end the attempt, or nil if the cached resource is up to date.
-  func outcomeIfOutdated(_ member: String) throws(Interruption) -> Outcome? {
+  func outcomeIfOutdated(_ member: String) throws(Interruption) -> AttemptOutcome? {
     let object = resource.object
-    guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return Outcome(.never) }
+    guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return AttemptOutcome(.never) }
     let isSame: Bool = [member, "secretMAC"].allSatisfy { live.status[$0] == object.status[$0] }
     return isSame && live.generation == object.generation ? nil : .outdated
   }

@@ -13,11 +13,11 @@ package struct DynamicSecretReconciler: Reconciler {
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted {
       if object.finalizers.contains(Self.finalizer) { try DynamicSecretSync(resource(object, attempt)).cleanUp() }
       _ = try attempt.setFinalizer(Self.finalizer, false, type, object)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let resource = resource(try attempt.setFinalizer(Self.finalizer, true, type, object), attempt)
     return try resource.sync(DynamicSecretSync(resource).run)

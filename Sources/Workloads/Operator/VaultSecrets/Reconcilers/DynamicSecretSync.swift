@@ -17,10 +17,10 @@ struct DynamicSecretSync {
   private var attempt: Attempt { resource.attempt }
   private var spec: JSONObject { resource.spec }
   private var refreshAfter: TimeSpan? { spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } }
-  private var lease: StoredLease { StoredLease(status: resource.status, refreshAfter: refreshAfter) }
+  private var lease: DeliveredLease { DeliveredLease(status: resource.status, refreshAfter: refreshAfter) }
   private var retirement: Retirement { Retirement(resource: resource, revoke: revoke) }
 
-  func run() throws(Interruption) -> Outcome {
+  func run() throws(Interruption) -> AttemptOutcome {
     let request = Self.request(spec, try resource.login())
     resource.issuingRequest = request
     // The other operator may have stopped before it rendered a new template.
@@ -217,7 +217,7 @@ struct DynamicSecretSync {
     attempt.noteDelivery(isUndisturbed: reason == .secretChanged)
 
     let rotation = StaticRotation(fields)
-    var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
+    var status = DeliveredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
     status["secretMAC"] = digest.text
     status["vaultClientMeta"] = ["cacheKey": .string(request.login.id), "id": .string(response.tokenID)]
     status["staticCredsMetaData"] = rotation?.status ?? .null

@@ -25,8 +25,8 @@ struct PKISecretSync {
   private var serial: String { resource.status.text("serialNumber") }
   private var retirement: Retirement { Retirement(resource: resource, revoke: revoke) }
 
-  func run() throws(Interruption) -> Outcome {
-    let request = CertificateRequest.request(spec, try resource.login())
+  func run() throws(Interruption) -> AttemptOutcome {
+    let request = PKISecretRequest.request(spec, try resource.login())
     resource.issuingRequest = request
     if let reason = try reason(request) {
       if let outcome = try delivery.outcomeIfOutdated("serialNumber") { return outcome }
@@ -110,7 +110,7 @@ struct PKISecretSync {
         contents["ca_chain"] = Array(fields.texts("ca_chain").joined(separator: "\n").utf8)
       }
       if delivery.writer.destination.type == "kubernetes.io/tls" {
-        contents = CertificateRequest.addingTLSKeys(
+        contents = PKISecretRequest.addingTLSKeys(
           to: contents, of: fields, hasTemplates: !transformation.templateKeys.isEmpty,
           keepsAuthority: delivered?["ca.crt"] != nil)
       }

@@ -13,17 +13,17 @@ package struct StaticSecretReconciler: Reconciler {
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     if object.isBeingDeleted {
       // The Secret has an owner reference, so the cluster deletes it.
       _ = try attempt.setFinalizer(Self.finalizer, false, type, object)
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     }
     let resource = SyncedResource(type, try attempt.setFinalizer(Self.finalizer, true, type, object), attempt, settings)
     return try resource.sync { () throws(Interruption) in try sync(resource, attempt) }
   }
 
-  private func sync(_ resource: SyncedResource, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  private func sync(_ resource: SyncedResource, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     let spec = resource.spec
     let key = settings.digestKey
     let keepsDigest = spec["hmacSecretData"]?.boolValue ?? true
@@ -37,7 +37,7 @@ package struct StaticSecretReconciler: Reconciler {
       String(resource.object.generation), CompoundKey.of(map: resource.object.annotations),
       CompoundKey.of(map: resource.object.labels), attempt.versionsOfUsedObjects,
     ])
-    if interval == nil, try isSettled(resource, writer, inputs: inputs) { return Outcome(.never) }
+    if interval == nil, try isSettled(resource, writer, inputs: inputs) { return AttemptOutcome(.never) }
     let data = try read(spec, login, attempt)
     let rendered = try transformation.stableContents(
       fields: data.fields, raw: data.raw, metadata: data.metadata, for: resource,
@@ -72,10 +72,10 @@ package struct StaticSecretReconciler: Reconciler {
     try resource.succeed(
       ["secretMAC": keepsDigest ? .string(digest) : .null, "vaultClientMeta": ["cacheKey": .string(login.id)]],
       [hasChanged && keepsDigest && !attempt.hasInheritedRendering ? try restart.announce(digest) : nil])
-    if let interval { return Outcome(.refresh(attempt.within(interval))) }
+    if let interval { return AttemptOutcome(.refresh(attempt.within(interval))) }
     attempt.memory.settled = (inputs, digest)
     writer.origin.followRestores()
-    return Outcome(.never)
+    return AttemptOutcome(.never)
   }
 
   /// Whether a resource without an interval has no reason to read: each new event stream starts an attempt for it.

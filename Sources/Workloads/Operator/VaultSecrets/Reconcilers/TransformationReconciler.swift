@@ -10,8 +10,8 @@ package struct TransformationReconciler: Reconciler {
 
   package init() {}
 
-  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
-    if object.isBeingDeleted { return Outcome(.never) }
+  package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
+    if object.isBeingDeleted { return AttemptOutcome(.never) }
     let problem = Transformation.problem(object)
     let message = problem ?? "SecretTransformation accepted"
     if object.status["valid"]?.boolValue != (problem == nil) {
@@ -29,6 +29,6 @@ package struct TransformationReconciler: Reconciler {
         "valid": .bool(problem == nil), "error": .string(problem ?? ""),
         "conditions": object.conditionList(conditions, now: attempt.now),
       ])
-    return Outcome(.never)
+    return AttemptOutcome(.never)
   }
 }

@@ -66,7 +66,7 @@ extension VaultResources {
     switch object.kind {
     case ResourceType.vaultStaticSecret.kind: StaticSecretReconciler.request(object.spec, login)
     case ResourceType.vaultDynamicSecret.kind: DynamicSecretSync.request(object.spec, login)
-    default: CertificateRequest.request(object.spec, login)
+    default: PKISecretRequest.request(object.spec, login)
     }
   }
 }

@@ -57,8 +57,8 @@ final class SyncedResource {
   /// in the status.
   /// - Parameter failed: returns further status fields to write after an error.
   func sync(
-    failed: (Interruption) -> JSONObject = { _ in [:] }, _ body: () throws(Interruption) -> Outcome
-  ) throws(Interruption) -> Outcome {
+    failed: (Interruption) -> JSONObject = { _ in [:] }, _ body: () throws(Interruption) -> AttemptOutcome
+  ) throws(Interruption) -> AttemptOutcome {
     var isWorking = false
     defer { secret.follow(RolloutRestart(self), isWorking: isWorking) { _ in issuingRequest } }
     do throws(Interruption) {
@@ -121,10 +121,10 @@ final class SyncedResource {
   }
 
   /// Records a failed sync in the status and as an Event, and returns when to retry.
-  private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> Outcome {
+  private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> AttemptOutcome {
     if case .kubernetes(let failure) = error, failure.isConflict { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
-    if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return Outcome(.never) }
+    if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return AttemptOutcome(.never) }
     let message = error.description
     try attempt.report(ObjectEvent(isWarning: true, reason: Self.reason(error), message: message))
     if Self.reason(error) == Self.loginReason { try reportAtAuth(message) }
@@ -137,8 +137,8 @@ final class SyncedResource {
       guard case .kubernetes(let failure) = error, failure.isConflict else { throw error }
       attempt.lookAgain(after: .seconds(1))
     }
-    if case .server(let error) = error { return Outcome(error) }
-    return Outcome(.retry(message))
+    if case .server(let error) = error { return AttemptOutcome(error) }
+    return AttemptOutcome(.retry(message))
   }
 
   /// Reports a failed login as an Event on the VaultAuth, which never logs in itself and so looks ready. A VaultAuth in

@@ -177,7 +177,7 @@ struct BrowserLoginTests {
     var logins = BrowserLogins()
     let now = Timestamp(seconds: 1000)
     for number in 0...BrowserLogins.maxCount {
-      let login = BrowserLogin(
+      let login = PendingBrowserLogin(
         role: "r", redirectURI: "", nonce: "", codeVerifier: "", clientNonce: "", mode: .client(nil))
       logins.begin("s\(number)", login, now: now + .milliseconds(Int64(number)))
     }

@@ -16,9 +16,9 @@ struct Issuer {
 
   let id: String
   let key: AsymmetricKey
-  let algorithm: SignatureAlgorithm
+  let algorithm: JWSAlgorithm
 
-  init(_ id: String = "k1", _ algorithm: SignatureAlgorithm = .es256) throws {
+  init(_ id: String = "k1", _ algorithm: JWSAlgorithm = .es256) throws {
     self.id = id
     self.algorithm = algorithm
     key = try algorithm.generateKey()

@@ -52,19 +52,19 @@ import Testing
   @Test func eachAddressIsASeparateServer() throws {
     var settings = try ConnectionSettings(
       text: "postgresql://u@127.0.0.1:1,[::1]:2,127.0.0.2/db", access: .unrestricted)
-    let servers = ServerAddress.list(in: settings)
+    let servers = PostgreSQLAddress.list(in: settings)
     #expect(
       servers == [
-        ServerAddress(host: "127.0.0.1", address: "127.0.0.1", port: "1"),
-        ServerAddress(host: "::1", address: "::1", port: "2"),
-        ServerAddress(host: "127.0.0.2", address: "127.0.0.2", port: "5432"),
+        PostgreSQLAddress(host: "127.0.0.1", address: "127.0.0.1", port: "1"),
+        PostgreSQLAddress(host: "::1", address: "::1", port: "2"),
+        PostgreSQLAddress(host: "127.0.0.2", address: "127.0.0.2", port: "5432"),
       ])
     settings.setServers(Array(servers.dropFirst()))
     #expect(settings["host"] == "::1,127.0.0.2" && settings["port"] == "2,5432")
-    #expect(ServerAddress.list(in: settings) == Array(servers.dropFirst()))
+    #expect(PostgreSQLAddress.list(in: settings) == Array(servers.dropFirst()))
     #expect(
-      ServerAddress.list(in: try ConnectionSettings(text: "host=/run/postgresql port=3", access: .unrestricted))
-        == [ServerAddress(host: "/run/postgresql", address: "", port: "3")])
+      PostgreSQLAddress.list(in: try ConnectionSettings(text: "host=/run/postgresql port=3", access: .unrestricted))
+        == [PostgreSQLAddress(host: "/run/postgresql", address: "", port: "3")])
   }
 
   @Test(arguments: ["?=x", "?a b=x", "?a;b=x", "?a-b=x", "?timezone=%zz", "?timezone=%00", "?timezone=%ff"])

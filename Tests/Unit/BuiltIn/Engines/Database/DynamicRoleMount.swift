@@ -39,7 +39,7 @@ final class FakeDatabase: Sendable {
     }
   }
 
-  private struct Session: BuiltInDatabasePlugin {
+  private struct Session: BuiltInDatabaseDriver {
     let database: FakeDatabase
     let password: String?
     let hasConnected = Locked(false)

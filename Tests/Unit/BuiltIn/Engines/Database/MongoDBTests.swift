@@ -39,9 +39,9 @@ import Testing
 
   /// Operators escape the login for the URL, so a rotation does the same.
   @Test func newPasswordsAreEscaped() {
-    var record = ConnectionRecord(pluginName: MongoDBPlugin.type.name)
+    var record = ConnectionRecord(pluginName: MongoDBDriver.type.name)
     record.details = ["connection_url": "mongodb://{{username}}:{{password}}@h/admin"]
-    record.setLogin(username: "a@b", password: SecretBytes(copying: "x/y".utf8), MongoDBPlugin.type.urlFormat)
+    record.setLogin(username: "a@b", password: SecretBytes(copying: "x/y".utf8), MongoDBDriver.type.urlFormat)
     #expect(record.rootUsername == "a%40b" && record.secrets["password"] == SecretBytes(copying: "x%2Fy".utf8))
   }
 }

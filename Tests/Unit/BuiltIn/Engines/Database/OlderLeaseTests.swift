@@ -9,7 +9,7 @@ import Testing
   ("shop-1700000000", false), ("v-shared-shop", false), ("shop", false),
 ])
 func theNameOfAnOlderLeaseTellsWhetherItsUserIsItsOwn(name: String, isOwn: Bool) throws {
-  let database = try PostgreSQLPlugin(
+  let database = try PostgreSQLDriver(
     PluginDependencies(
       details: ["connection_url": "postgresql://a@db.invalid/"], secrets: [:], random: .seeded(1), access: .unrestricted
     ))

@@ -6,8 +6,8 @@ import Testing
 @testable import DatabaseEngine
 
 @Suite struct RedisDetailsTests {
-  private func plugin(_ details: JSONObject) throws -> RedisPlugin {
-    try RedisPlugin(
+  private func plugin(_ details: JSONObject) throws -> RedisDriver {
+    try RedisDriver(
       PluginDependencies(
         details: details, secrets: ["password": SecretBytes(copying: "p".utf8)], random: .seeded(2),
         access: .unrestricted))

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct RoleTests {
   @Test func aRecordReadsBack() throws {
-    var role = RoleRecord(connection: "lab")
+    var role = DatabaseRoleRecord(connection: "lab")
     role.creationStatements = ["a; b", "c"]
     role.revocationStatements = ["d"]
     role.rollbackStatements = ["e"]
@@ -18,13 +18,13 @@ import Testing
       "key_type": "ec", "key_bits": "384", "signature_bits": "512", "ca_cert": "c", "ca_private_key": "k",
       "common_name_template": "t",
     ])
-    for settings: CredentialSettings in [
+    for settings: GenerationSettings in [
       .password(policy: ""), .password(policy: "p"), .rsaPrivateKey(bits: 3072), .clientCertificate(certificates),
     ] {
       role.credential = settings
-      #expect(try RoleRecord(encoded: role.encoded) == role)
+      #expect(try DatabaseRoleRecord(encoded: role.encoded) == role)
     }
-    #expect((try? RoleRecord(encoded: Array("[]".utf8))) == nil)
+    #expect((try? DatabaseRoleRecord(encoded: Array("[]".utf8))) == nil)
   }
 
   @Test func fieldsThatAreNotSentKeepTheirValues() throws {
@@ -82,7 +82,7 @@ import Testing
 
   @Test func theAuthoritysKeyIsNotReturned() throws {
     let settings = try ClientCertificateSettings(["key_type": "ed25519", "ca_cert": "c", "ca_private_key": "k"])
-    let shown = CredentialSettings.clientCertificate(settings).shownConfig
+    let shown = GenerationSettings.clientCertificate(settings).shownConfig
     #expect(shown == ["key_type": "ed25519", "signature_bits": 256, "ca_cert": "c"])
     #expect(!"\(settings)".contains("k\""))
   }
@@ -98,8 +98,8 @@ import Testing
 
   /// A write of such a role is refused, but a stored one must still be readable, so that it can be corrected.
   @Test func aStoredRoleWithoutAnAuthorityIsRead() throws {
-    var role = RoleRecord(connection: "lab")
+    var role = DatabaseRoleRecord(connection: "lab")
     role.credential = .clientCertificate(try ClientCertificateSettings(["key_type": "ec"]))
-    #expect(try RoleRecord(encoded: role.encoded) == role)
+    #expect(try DatabaseRoleRecord(encoded: role.encoded) == role)
   }
 }

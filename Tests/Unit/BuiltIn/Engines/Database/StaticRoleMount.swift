@@ -46,7 +46,7 @@ final class PasswordDatabase: Sendable {
     }
   }
 
-  private struct Login: BuiltInDatabasePlugin {
+  private struct Login: BuiltInDatabaseDriver {
     let database: PasswordDatabase
     /// The login of this session.
     let user: String

@@ -9,7 +9,7 @@ import Testing
 
 extension TestResponse {
   /// The certificate. Its signature must be valid.
-  func certificate() throws -> Certificate {
+  func certificate() throws -> SSHCertificate {
     #expect(status == 200, "\(error)")
     let signed = try SignedCertificate(line: text("signed_key"))
     #expect(try signed.hasValidSignature())

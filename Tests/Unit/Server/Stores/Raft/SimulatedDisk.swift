@@ -49,16 +49,16 @@ final class SimulatedDisk: FileSystem, Sendable {
   init(random: RandomSource) { self.random = random }
 
   /// Counts an operation. True if the crash interrupts this one.
-  fileprivate func begin(_ state: inout State) throws(FileError) -> Bool {
-    if state.hasCrashed { throw FileError(operation: "crashed", code: EIO) }
+  fileprivate func begin(_ state: inout State) throws(StorageFileError) -> Bool {
+    if state.hasCrashed { throw StorageFileError(operation: "crashed", code: EIO) }
     guard let left = state.operationsLeft else { return false }
     state.operationsLeft = left - 1
     if left <= 0 { state.hasCrashed = true }
     return state.hasCrashed
   }
 
-  fileprivate func end(_ state: State) throws(FileError) {
-    if state.hasCrashed { throw FileError(operation: "crashed", code: EIO) }
+  fileprivate func end(_ state: State) throws(StorageFileError) {
+    if state.hasCrashed { throw StorageFileError(operation: "crashed", code: EIO) }
   }
 
   func stopAfter(_ operations: Int?) { state.withLock { $0.operationsLeft = operations } }
@@ -104,25 +104,25 @@ final class SimulatedDisk: FileSystem, Sendable {
     }
   }
 
-  func names(in folder: String) throws(FileError) -> [String] {
-    try state.withLock { state throws(FileError) in
+  func names(in folder: String) throws(StorageFileError) -> [String] {
+    try state.withLock { state throws(StorageFileError) in
       _ = try begin(&state)
       try end(state)
       return state.names.keys.filter { $0.hasPrefix(folder + "/") }.map { String($0.dropFirst(folder.count + 1)) }
     }
   }
 
-  func makeFolder(_ path: String) throws(FileError) {}
+  func makeFolder(_ path: String) throws(StorageFileError) {}
 
-  func open(_ path: String, creating: Bool) throws(FileError) -> any StoredFile {
-    let number = try state.withLock { state throws(FileError) -> Int in
+  func open(_ path: String, creating: Bool) throws(StorageFileError) -> any StoredFile {
+    let number = try state.withLock { state throws(StorageFileError) -> Int in
       _ = try begin(&state)
       try end(state)
       if let file = state.names[path] {
         if creating { state.files[file] = Contents() }
         return file
       }
-      guard creating else { throw FileError(operation: "opening \(path)", code: ENOENT) }
+      guard creating else { throw StorageFileError(operation: "opening \(path)", code: ENOENT) }
       let file = state.nextFile
       state.nextFile += 1
       state.files[file] = Contents()
@@ -137,16 +137,16 @@ final class SimulatedDisk: FileSystem, Sendable {
     state.unsyncedNames.append(change)
   }
 
-  func rename(_ path: String, to new: String) throws(FileError) {
-    try state.withLock { state throws(FileError) in
+  func rename(_ path: String, to new: String) throws(StorageFileError) {
+    try state.withLock { state throws(StorageFileError) in
       let isLast = try begin(&state)
       if !isLast || random.below(2) == 0 { change(.move(path, new), &state) }
       try end(state)
     }
   }
 
-  func remove(_ path: String) throws(FileError) {
-    try state.withLock { state throws(FileError) in
+  func remove(_ path: String) throws(StorageFileError) {
+    try state.withLock { state throws(StorageFileError) in
       let isLast = try begin(&state)
       if !isLast || random.below(2) == 0 {
         if let file = state.names[path], let room = state.room {
@@ -158,8 +158,8 @@ final class SimulatedDisk: FileSystem, Sendable {
     }
   }
 
-  func syncFolder(_ path: String) throws(FileError) {
-    try state.withLock { state throws(FileError) in
+  func syncFolder(_ path: String) throws(StorageFileError) {
+    try state.withLock { state throws(StorageFileError) in
       let isLast = try begin(&state)
       if !isLast || random.below(2) == 0 {
         state.durableNames = state.names
@@ -179,18 +179,18 @@ final class SimulatedFile: StoredFile {
     self.number = number
   }
 
-  func size() throws(FileError) -> Int { disk.state.withLock { $0.files[number]?.bytes.count ?? 0 } }
+  func size() throws(StorageFileError) -> Int { disk.state.withLock { $0.files[number]?.bytes.count ?? 0 } }
 
-  func read(at offset: Int, count: Int) throws(FileError) -> [UInt8] {
-    try disk.state.withLock { state throws(FileError) in
+  func read(at offset: Int, count: Int) throws(StorageFileError) -> [UInt8] {
+    try disk.state.withLock { state throws(StorageFileError) in
       _ = try disk.begin(&state)
       try disk.end(state)
       return Array((state.files[number]?.bytes ?? []).dropFirst(offset).prefix(count))
     }
   }
 
-  func write(_ bytes: [UInt8], at offset: Int) throws(FileError) {
-    try disk.state.withLock { state throws(FileError) in
+  func write(_ bytes: [UInt8], at offset: Int) throws(StorageFileError) {
+    try disk.state.withLock { state throws(StorageFileError) in
       let isLast = try disk.begin(&state)
       var contents = state.files[number] ?? SimulatedDisk.Contents()
       var written = isLast ? Array(bytes.prefix(Int(disk.random.below(UInt64(bytes.count + 1))))) : bytes
@@ -209,20 +209,20 @@ final class SimulatedFile: StoredFile {
       contents.unsynced.append((offset, written))
       state.files[number] = contents
       try disk.end(state)
-      if isFull { throw FileError(operation: "writing", code: ENOSPC) }
+      if isFull { throw StorageFileError(operation: "writing", code: ENOSPC) }
     }
   }
 
-  func sync() throws(FileError) {
-    try disk.state.withLock { state throws(FileError) in
+  func sync() throws(StorageFileError) {
+    try disk.state.withLock { state throws(StorageFileError) in
       let isLast = try disk.begin(&state)
       if state.failsNextSync {
         // The kernel forgets data that it could not write, although reads still return it.
         state.failsNextSync = false
         state.files[number]?.unsynced = []
-        throw FileError(operation: "syncing", code: EIO)
+        throw StorageFileError(operation: "syncing", code: EIO)
       }
-      if state.allocatesLate, state.room == 0 { throw FileError(operation: "syncing", code: ENOSPC) }
+      if state.allocatesLate, state.room == 0 { throw StorageFileError(operation: "syncing", code: ENOSPC) }
       if !isLast || disk.random.below(2) == 0, let contents = state.files[number] {
         state.files[number]?.durable = contents.bytes
         state.files[number]?.unsynced = []
@@ -275,11 +275,11 @@ final class SimulatedState: StateStorage, Sendable {
   private func write(
     _ changes: Changes, _ position: LogPosition, before: (inout Contents) -> Void
   ) throws(StoreError) {
-    do throws(FileError) {
-      let isLast = try disk.state.withLock { state throws(FileError) -> Bool in
+    do throws(StorageFileError) {
+      let isLast = try disk.state.withLock { state throws(StorageFileError) -> Bool in
         if state.room == 0 {
           contents.withLock(before)
-          throw FileError(operation: "writing", code: ENOSPC)
+          throw StorageFileError(operation: "writing", code: ENOSPC)
         }
         return try disk.begin(&state)
       }
@@ -290,7 +290,7 @@ final class SimulatedState: StateStorage, Sendable {
         changes.entries.forEach { key, value in contents.change(key, value) }
         contents.extent.completeStep(at: position)
       }
-      try disk.state.withLock { state throws(FileError) in try disk.end(state) }
+      try disk.state.withLock { state throws(StorageFileError) in try disk.end(state) }
     } catch { throw error.storeError }
   }
 

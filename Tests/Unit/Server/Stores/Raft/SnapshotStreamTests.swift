@@ -27,7 +27,7 @@ import Testing
     for seed in UInt64(0)..<200 {
       let random = RandomSource.seeded(seed)
       let (bytes, values) = try Self.stream(random)
-      var reader = SnapshotReader()
+      var reader = SnapshotStreamReader()
       var found: [[UInt8]: StoredValue] = [:]
       var at = 0
       while at < bytes.count {
@@ -50,7 +50,7 @@ import Testing
       bytes += $0
     }
     bytes[try #require(bytes.firstIndex(of: UInt8(ascii: "x")))] += 2
-    var reader = SnapshotReader()
+    var reader = SnapshotStreamReader()
     #expect(throws: StoreError.self) { try reader.read(bytes[...]) }
   }
 
@@ -61,7 +61,7 @@ import Testing
       var bytes = try Self.stream(random).bytes
       bytes.removeLast(1 + Int(random.below(UInt64(bytes.count))))
       if let place = bytes.indices.last.map({ Int(random.below(UInt64($0) + 1)) }) { bytes[place] ^= 0xFF }
-      var reader = SnapshotReader()
+      var reader = SnapshotStreamReader()
       do { _ = try reader.read(bytes[...]) } catch { continue }
       #expect(!reader.isComplete, "seed \(seed)")
     }

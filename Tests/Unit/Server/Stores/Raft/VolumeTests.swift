@@ -59,14 +59,14 @@ private struct ScarceFiles: FileSystem {
   let disk: SimulatedDisk
   let isShort = Locked(false)
 
-  func open(_ path: String, creating: Bool) throws(FileError) -> any StoredFile {
-    if isShort.withLock({ $0 }) { throw FileError(operation: "opening", code: EMFILE) }
+  func open(_ path: String, creating: Bool) throws(StorageFileError) -> any StoredFile {
+    if isShort.withLock({ $0 }) { throw StorageFileError(operation: "opening", code: EMFILE) }
     return try disk.open(path, creating: creating)
   }
 
-  func names(in folder: String) throws(FileError) -> [String] { try disk.names(in: folder) }
+  func names(in folder: String) throws(StorageFileError) -> [String] { try disk.names(in: folder) }
   func makeFolder(_ path: String) {}
-  func rename(_ path: String, to new: String) throws(FileError) { try disk.rename(path, to: new) }
-  func remove(_ path: String) throws(FileError) { try disk.remove(path) }
-  func syncFolder(_ path: String) throws(FileError) { try disk.syncFolder(path) }
+  func rename(_ path: String, to new: String) throws(StorageFileError) { try disk.rename(path, to: new) }
+  func remove(_ path: String) throws(StorageFileError) { try disk.remove(path) }
+  func syncFolder(_ path: String) throws(StorageFileError) { try disk.syncFolder(path) }
 }

@@ -19,13 +19,13 @@ import Testing
       runs += 1
       let first = try attempt.get(.secret, Self.name)
       let second = try attempt.get(.configMap, Self.name)
-      return Outcome(first == nil && second != nil ? .never : .retry("wrong results"))
+      return AttemptOutcome(first == nil && second != nil ? .never : .retry("wrong results"))
     } perform: { action in
       guard case .get(let type, let name) = action else { return .done }
       performed.append(type.plural)
       return .object(type == .secret ? nil : KubernetesObject(type, name))
     }
-    #expect(outcome == Outcome(.never))
+    #expect(outcome == AttemptOutcome(.never))
     #expect(performed == ["secrets", "configmaps"])
     #expect(runs == 1)
   }
@@ -36,12 +36,12 @@ import Testing
         try attempt.report(ObjectEvent(isWarning: true, reason: "Failed", message: error.description))
         throw error
       }
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     } perform: { action in
       if case .report = action { return .done }
       return .kubernetesError(KubernetesError(status: 403, "secrets is forbidden"))
     }
-    #expect(outcome == Outcome(.retry("secrets is forbidden")))
+    #expect(outcome == AttemptOutcome(.retry("secrets is forbidden")))
   }
 
   @Test func aStoppedAttemptFailsAlthoughItsReconcilerIgnoresErrors() {
@@ -52,14 +52,14 @@ import Testing
         isLate = late
         _ = try? attempt.get(.secret, Self.name)
       }
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     } perform: { _ in
       performed += 1
       return .object(nil)
     } stop: {
       isLate ? "late" : nil
     }
-    #expect(outcome == Outcome(.retry("late")))
+    #expect(outcome == AttemptOutcome(.retry("late")))
     #expect(performed == 1)
   }
 
@@ -70,11 +70,11 @@ import Testing
       method: .userpass(username: "shop", password: password))
     let outcome = attempt().run { attempt throws(Interruption) in
       for _ in 0..<100 { _ = try attempt.send(ServerRequest(login, "GET", "secret/data/web")) }
-      return Outcome(.never)
+      return AttemptOutcome(.never)
     } perform: { _ in
       .response(ServerResponse(status: 200, json: [:], bytes: 4 << 20))
     }
-    #expect(outcome == Outcome(.retry("the resource reads too much data")))
+    #expect(outcome == AttemptOutcome(.retry("the resource reads too much data")))
   }
 
   @Test func aReconcilerThatNeverEndsIsStopped() {

@@ -33,7 +33,7 @@ import WorkloadAccess
 
   /// Runs one attempt that uses an account and reads a path.
   private func run(
-    _ controller: inout Controller, _ work: Controller.Work, _ outcome: Outcome, now: Timestamp,
+    _ controller: inout Controller, _ work: Controller.Work, _ outcome: AttemptOutcome, now: Timestamp,
     login: LoginSettings? = nil
   ) {
     let cache = controller.cache
@@ -58,7 +58,7 @@ import WorkloadAccess
       let value = controller.begin(now: Self.start)
       #expect(value == nil)
     }
-    run(&controller, work, Outcome(.never), now: Self.start)
+    run(&controller, work, AttemptOutcome(.never), now: Self.start)
     do {
       let value = controller.nextAttempt()
       #expect(value == nil)
@@ -77,9 +77,9 @@ import WorkloadAccess
     #expect((attempt.object(.serviceAccount, old.name) != nil) == existed)
     let new = object(.serviceAccount, "shop", version: 2, generation: 2)
     controller.observe(accounts, exists ? .changed(new) : .deleted(old), now: Self.start)
-    controller.end(work.key, attempt, Outcome(.never), now: Self.start, random: 500)
+    controller.end(work.key, attempt, AttemptOutcome(.never), now: Self.start, random: 500)
 
-    run(&controller, try begin(&controller, Self.start), Outcome(.never), now: Self.start)
+    run(&controller, try begin(&controller, Self.start), AttemptOutcome(.never), now: Self.start)
     let next = controller.nextAttempt()
     #expect(next == nil)
   }
@@ -89,7 +89,7 @@ import WorkloadAccess
     let scope = WatchScope(Self.widget)
     controller.observe(scope, .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     let work = try begin(&controller, Self.start)
-    run(&controller, work, Outcome(.never), now: Self.start)
+    run(&controller, work, AttemptOutcome(.never), now: Self.start)
     var status = object(Self.widget, "a", version: 2, labels: ["app.kubernetes.io/version": "2"])
     status["status"] = ["ready": true]
     controller.observe(scope, .changed(status), now: Self.start)
@@ -108,7 +108,7 @@ import WorkloadAccess
     var controller = controller()
     controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     let work = try begin(&controller, Self.start)
-    run(&controller, work, Outcome(.never), now: Self.start)
+    run(&controller, work, AttemptOutcome(.never), now: Self.start)
     controller.observe(
       WatchScope(.serviceAccount), .changed(object(.serviceAccount, "other", version: 2)), now: Self.start)
     do {
@@ -130,7 +130,7 @@ import WorkloadAccess
     var delays: [Int64] = []
     for _ in 0..<12 {
       let work = try begin(&controller, now)
-      run(&controller, work, Outcome(.retry("no")), now: now)
+      run(&controller, work, AttemptOutcome(.retry("no")), now: now)
       let due = controller.nextAttempt()
       let next = try #require(due)
       delays.append((next - now).seconds)
@@ -145,7 +145,7 @@ import WorkloadAccess
     var controller = controller()
     controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     let work = try begin(&controller, Self.start)
-    run(&controller, work, Outcome(.whenAvailable(address: "https://a")), now: Self.start)
+    run(&controller, work, AttemptOutcome(.whenAvailable(address: "https://a")), now: Self.start)
     do {
       let value = controller.nextAttempt()
       #expect(value == nil)
@@ -167,7 +167,7 @@ import WorkloadAccess
       now = now + .minutes(1)
       controller.retryDuringOutage("https://a", now: now)
       let work = try begin(&controller, now)
-      run(&controller, work, Outcome(.whenAvailable(address: "https://a")), now: now)
+      run(&controller, work, AttemptOutcome(.whenAvailable(address: "https://a")), now: now)
     }
     controller.serverIsAvailable("https://a", now: now, random: 500)
     let next = controller.nextAttempt()
@@ -182,7 +182,7 @@ import WorkloadAccess
     var delays: [Int64] = []
     for _ in 0..<4 {
       let work = try begin(&controller, now)
-      run(&controller, work, Outcome(.whenAvailable(address: "https://a")), now: now)
+      run(&controller, work, AttemptOutcome(.whenAvailable(address: "https://a")), now: now)
       controller.serverIsAvailable("https://a", now: now, random: 500)
       let due = controller.nextAttempt()
       let next = try #require(due)
@@ -205,7 +205,7 @@ import WorkloadAccess
     var controller = controller()
     controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     run(
-      &controller, try begin(&controller, Self.start), Outcome(.refresh(.seconds(30))), now: Self.start,
+      &controller, try begin(&controller, Self.start), AttemptOutcome(.refresh(.seconds(30))), now: Self.start,
       login: Self.login)
     return controller
   }
@@ -251,7 +251,7 @@ import WorkloadAccess
     controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     let work = try begin(&controller, Self.start)
     controller.report(report(.changed(paths: ["secret/data/web"])), now: Self.start)
-    run(&controller, work, Outcome(.refresh(.seconds(30))), now: Self.start, login: Self.login)
+    run(&controller, work, AttemptOutcome(.refresh(.seconds(30))), now: Self.start, login: Self.login)
     let next = controller.nextAttempt()
     #expect(next == Self.start)
   }
@@ -294,7 +294,7 @@ extension ControllerTests {
     var controller = controller()
     controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
     let work = try begin(&controller, Self.start)
-    run(&controller, work, Outcome(.never), now: Self.start)
+    run(&controller, work, AttemptOutcome(.never), now: Self.start)
     controller.reconsider(group: "other.example.com", now: Self.start)
     let none = controller.begin(now: Self.start)
     #expect(none == nil)

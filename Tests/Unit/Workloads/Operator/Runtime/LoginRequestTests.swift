@@ -33,7 +33,7 @@ import Testing
     SessionPool(
       client: ServerClient(http: http),
       credentials: CredentialReader(api: cluster, addresses: policy, ownAccount: Self.name),
-      tokens: TokenStore(cluster, namespace: "operator"))
+      tokens: LoginSecrets(cluster, namespace: "operator"))
   }
 
   private func isSent(_ policy: AddressPolicy = listed, _ change: (inout LoginSettings) -> Void) -> Bool {

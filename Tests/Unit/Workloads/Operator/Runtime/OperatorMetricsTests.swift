@@ -15,13 +15,13 @@ import YAML
   private static let start = Timestamp(seconds: 1000)
 
   /// One object whose attempt ends like this.
-  private func controller(_ next: Outcome.Next) -> Controller {
+  private func controller(_ next: AttemptOutcome.Next) -> Controller {
     var controller = Controller(reconciled: [Self.widget], scopes: [WatchScope(Self.widget)])
     let object = KubernetesObject(Self.widget, ObjectName(namespace: "shop", name: "a"))
     controller.observe(WatchScope(Self.widget), .replaced([object]), now: Self.start)
     guard let work = controller.begin(now: Self.start) else { return controller }
     let attempt = Attempt(now: Self.start, cache: { _ in nil }, search: { _, _ in [] })
-    controller.end(work.key, attempt, Outcome(next), now: Self.start, random: 0)
+    controller.end(work.key, attempt, AttemptOutcome(next), now: Self.start, random: 0)
     return controller
   }
 

@@ -17,11 +17,11 @@ import WorkloadAccess
   private static let password = ObjectName(namespace: "shop", name: "login")
 
   private let cluster = SimulatedCluster()
-  private let tokens: TokenStore
+  private let tokens: LoginSecrets
   private let login: LoginSettings
 
   init() throws {
-    tokens = TokenStore(cluster, namespace: Self.own)
+    tokens = LoginSecrets(cluster, namespace: Self.own)
     var secret = KubernetesObject(.secret, Self.password)
     secret["data"] = ["password": "c2VjcmV0"]
     try cluster.create(.secret, secret)
@@ -39,7 +39,7 @@ import WorkloadAccess
   }
 
   @Test(arguments: [true, false]) func tokensAreStoredOnlyIfThatIsWanted(keepsTokens: Bool) throws {
-    TokenStore(cluster, namespace: Self.own, keepsTokens: keepsTokens).store(
+    LoginSecrets(cluster, namespace: Self.own, keepsTokens: keepsTokens).store(
       "id", identity: "", SecretBytes(copying: "hvs.a".utf8))
     try tokens.load()
     let isStored = tokens.token(of: "id", identity: "") != nil

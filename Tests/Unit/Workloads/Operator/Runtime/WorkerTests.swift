@@ -17,9 +17,9 @@ private let widget = ResourceType(group: "example.com", version: "v1", kind: "Wi
 private struct Prober: Reconciler {
   let type = widget
 
-  func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
+  func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> AttemptOutcome {
     try attempt.probe(ServerConnection(address: "https://\(object.name.namespace)"))
-    return Outcome(.never)
+    return AttemptOutcome(.never)
   }
 }
 
@@ -65,7 +65,7 @@ private final class Watches: WatchSource, RunningWatch, EventSink {
         actions += 1
         return .done
       }, stop: { actions == 3 ? "late" : nil })
-    #expect(outcome == Outcome(.retry("late")))
+    #expect(outcome == AttemptOutcome(.retry("late")))
   }
 
   @Test func aSilentServerHoldsUpNoOtherNamespace() throws {

@@ -27,7 +27,7 @@ import WorkloadStatus
   }
 
   private func users(_ path: String) throws -> [String] {
-    try ClusterStatus(cluster, namespace: nil).users(of: path).map { "\($0.workload) \($0.source) \($0.path ?? "?")" }
+    try ClusterWorkloads(cluster, namespace: nil).users(of: path).map { "\($0.workload) \($0.source) \($0.path ?? "?")" }
   }
 
   @Test(arguments: [
@@ -83,7 +83,7 @@ import WorkloadStatus
     event["message"] = "refused"
     event["involvedObject"] = ["uid": .string(waiting.uid)]
     _ = try cluster.create(.event, event)
-    let entries = try ClusterStatus(cluster, namespace: "shop").entries
+    let entries = try ClusterWorkloads(cluster, namespace: "shop").entries
     #expect(
       entries.map { "\($0.name.name) \($0.state.rawValue) \($0.cause.prefix(7))" }.sorted()
         == ["a Ready ", "b NotReady ended", "c NotReady refused", "d NoAgent the pod"])
@@ -101,7 +101,7 @@ import WorkloadStatus
     let ready = #"{"conditions": [{"type": "Ready", "status": "True"}]}"#
     try add(.vaultStaticSecret, "db", #"{"destination": {"name": "a"}}"#, status: ready)
     func state(meanwhile: @escaping () throws -> Void = {}) throws -> StatusEntry.State? {
-      try ClusterStatus(cluster, namespace: "shop", now: Timestamp(seconds: 100)) { _ in try? meanwhile() }
+      try ClusterWorkloads(cluster, namespace: "shop", now: Timestamp(seconds: 100)) { _ in try? meanwhile() }
         .entries.first?.state
     }
     #expect(try state() == .ready)
@@ -138,7 +138,7 @@ import WorkloadStatus
     event["involvedObject"] = ["uid": .string(set.uid)]
     try cluster.create(.event, event)
     #expect(
-      try ClusterStatus(cluster, namespace: nil).entries.map { "\($0.name.name) \($0.state.rawValue): \($0.cause)" }
+      try ClusterWorkloads(cluster, namespace: nil).entries.map { "\($0.name.name) \($0.state.rawValue): \($0.cause)" }
         == ["a", "b"].map { "\($0) NotReady: it cannot create a pod: no webhook" })
   }
 
@@ -154,7 +154,7 @@ import WorkloadStatus
     event["lastTimestamp"] = .string(Timestamp(seconds: 1000 - age).rfc3339)
     event["involvedObject"] = ["uid": .string(pod.uid), "fieldPath": "spec.initContainers{vault-agent}"]
     try cluster.create(.event, event)
-    let status = try ClusterStatus(cluster, namespace: nil, now: Timestamp(seconds: 1000))
+    let status = try ClusterWorkloads(cluster, namespace: nil, now: Timestamp(seconds: 1000))
     #expect(status.entries.map(\.state) == [isReady ? .ready : .notReady])
   }
 
@@ -171,7 +171,7 @@ import WorkloadStatus
     let pod = try add(.pod, "vso-1", #"{"containers": [{"image": "hashicorp/vault-secrets-operator:1.4.1"}]}"#)
     var observer = DeliveryObserver()
     func waiting() throws -> [[String]] {
-      let lists = try [nil, "shop"].map { try ClusterStatus(cluster, namespace: $0).entries }
+      let lists = try [nil, "shop"].map { try ClusterWorkloads(cluster, namespace: $0).entries }
       let failing = try observer.observe(cluster, ownNamespace: "coffer", now: Timestamp(seconds: 0)).failing
       return (lists + [failing]).map { entries in
         entries.filter { $0.state == .notReady && $0.cause.contains("pod shop/vso-1") }.map(\.name.name).sorted(by: <)

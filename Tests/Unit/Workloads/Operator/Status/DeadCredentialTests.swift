@@ -69,7 +69,7 @@ import WorkloadStatus
     }
 
     func entry(_ api: (any KubernetesAPI)? = nil) throws -> StatusEntry {
-      let status = try ClusterStatus(api ?? cluster, namespace: "shop", now: simulation.now)
+      let status = try ClusterWorkloads(api ?? cluster, namespace: "shop", now: simulation.now)
       return try #require(status.entries.first { $0.target == "login" })
     }
 

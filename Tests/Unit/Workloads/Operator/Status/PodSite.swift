@@ -178,7 +178,7 @@ struct PodSite {
 
   func entry() throws -> StatusEntry {
     try #require(
-      try ClusterStatus(cluster, namespace: "shop", now: simulation.now).entries.first { $0.target == "app" })
+      try ClusterWorkloads(cluster, namespace: "shop", now: simulation.now).entries.first { $0.target == "app" })
   }
 
   func outdated() throws -> [String] { try entry().outdatedPods.map(\.pod.name.name) }

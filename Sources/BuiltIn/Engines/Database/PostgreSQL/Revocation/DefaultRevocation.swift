@@ -7,7 +7,7 @@ internal import Primitives
 /// transactions wait for the same rows.
 enum DefaultRevocation {
   static func statement(for user: String) -> String {
-    Connection.safeSearchPath + "DO " + PostgreSQLText.literal(block(user))
+    PostgreSQLConnection.safeSearchPath + "DO " + PostgreSQLText.literal(block(user))
   }
 
   /// Errors of single steps are ignored, because the engine's user may lack the right to revoke some privileges. If a

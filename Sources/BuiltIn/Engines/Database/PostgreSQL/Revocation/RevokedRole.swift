@@ -28,7 +28,7 @@ struct RevokedRole {
   }
 
   /// Nil if there is no such user.
-  static func find(_ name: String, _ connection: Connection) throws(PostgreSQLError) -> Result<
+  static func find(_ name: String, _ connection: PostgreSQLConnection) throws(PostgreSQLError) -> Result<
     RevokedRole?, PostgreSQLError
   > {
     let query = """
@@ -51,7 +51,7 @@ struct RevokedRole {
   }
 
   /// It is committed, so that the password stops working even if the statements fail.
-  func forbidLogin(_ connection: Connection) throws(PostgreSQLError) -> LoginChange {
+  func forbidLogin(_ connection: PostgreSQLConnection) throws(PostgreSQLError) -> LoginChange {
     if identifier.isEmpty { return .done }
     let lockNotAvailable = "55P03"
     do throws(PostgreSQLError) {
@@ -66,7 +66,7 @@ struct RevokedRole {
   /// - Parameter earlier: what the last attempt has left.
   /// - Returns: the sessions that may still be open.
   func endSessions(
-    of username: String, after earlier: OpenSessions?, _ connection: Connection
+    of username: String, after earlier: OpenSessions?, _ connection: PostgreSQLConnection
   ) throws(PostgreSQLError) -> OpenSessions? {
     // After a dump was restored, the OID of a dropped user can be that of another.
     let sessions = "FROM pg_stat_activity WHERE usesysid = \(oid)" + (identifier.isEmpty ? " AND usename IS NULL" : "")

@@ -13,7 +13,7 @@ struct ACMEDirectory: Sendable {
   let path: String
   /// The URL for clients, with a slash at the end.
   let url: String
-  let role: Role
+  let role: PKIRole
   /// Nil for the role's issuer.
   let issuer: String?
 }
@@ -52,14 +52,14 @@ extension PKIMount {
       path: path, url: authorities.cluster.path + "/" + path, role: role, issuer: issuer.isEmpty ? nil : issuer)
   }
 
-  private func acmeRole(_ name: String, _ settings: ACMESettings) throws -> Role {
+  private func acmeRole(_ name: String, _ settings: ACMESettings) throws -> PKIRole {
     var name = name
     if name.isEmpty {
       switch settings.defaultDirectory {
       case .forbidden:
         throw ACMEProblem(.malformed, "the settings allow no directory without a role: see default_directory_policy")
       case .unrestricted:
-        var role = Role.anyNames
+        var role = PKIRole.anyNames
         // No challenge validates these kinds of names.
         role.allowedUserIDs = []
         role.allowedSerialNumbers = []

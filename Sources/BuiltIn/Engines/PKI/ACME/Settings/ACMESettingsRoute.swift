@@ -65,7 +65,7 @@ extension PKIMount {
 }
 
 extension ACMESettings {
-  func contradictions(ofRole name: String, _ role: Role?) -> [Contradiction] {
+  func contradictions(ofRole name: String, _ role: PKIRole?) -> [Contradiction] {
     guard let role, isEnabled, !usesRoleExtendedKeyUsage, allows(role: name), !role.isNotStored, !role.isForServers
     else { return [] }
     return [

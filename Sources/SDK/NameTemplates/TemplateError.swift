@@ -1,7 +1,0 @@
-internal import Primitives
-
-/// Why a template is invalid or cannot be rendered. Never contains the value of a field.
-package struct TemplateError: Error, Sendable, Equatable {
-  package let reason: String
-  init(_ reason: String) { self.reason = reason }
-}

@@ -243,6 +243,12 @@ let core = Folder(
     Module(
       "AuditTrail", imports: ["AuditAPI", "Cryptography", "Filters", "ServerLogging", "ServerMetrics"],
       tests: ["FiberFixture"]),
+    Module(
+      "Backups",
+      imports: [
+        "Barrier", "Cryptography", "EngineAPI", "Kernel", "Schedules", "ServerProblems", "SnapshotStorageAPI",
+        "StorageAPI",
+      ], tests: []),
     Module("Barrier", imports: ["Cryptography", "ServerMetrics", "StorageAPI"], tests: ["EngineFixture"]),
     Module("Events", imports: ["Filters", "ServerMetrics"], tests: []),
     Module("Identity", imports: ["EngineAPI", "StorageAPI"], tests: ["MemoryStore"]),
@@ -256,9 +262,9 @@ let core = Folder(
       "Kernel",
       imports: [
         "AccessPolicy", "Archive", "AuditAPI", "AuditTrail", "Barrier", "Cryptography", "EngineAPI", "Events",
-        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenPGP", "PluginAPI", "Schedules",
-        "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "SnapshotStorageAPI", "StorageAPI",
-        "Tokens", "Tracing", "UserLockout",
+        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenAPI", "OpenPGP", "PluginAPI",
+        "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "StorageAPI", "Tokens",
+        "Tracing", "UserLockout",
       ],
       tests: [
         "AppRoleMethod", "CubbyholeEngine", "EngineFixture", "FiberFixture", "GnuPGFixture", "IdentityEngine",
@@ -266,14 +272,15 @@ let core = Folder(
       ]),
     Module("Leases", imports: ["EngineAPI", "ServerMetrics", "StorageAPI", "Tokens"], tests: ["MemoryStore"]),
     Module("LoginMFA", imports: ["EngineAPI", "OneTimePasswords", "StorageAPI"], tests: ["MemoryStore"]),
+    Module("OpenAPI", imports: ["EngineAPI"]),
     Module("ServerProblems", tests: []),
     Module(
       "SystemEngine",
       imports: [
-        "AccessPolicy", "ApplicationNotes", "AuditAPI", "AuditSearch", "Barrier", "Cryptography", "CSystem",
-        "EngineAPI", "Events",
-        "FieldCopies", "Identity", "IdentityTemplates", "Kernel", "Leases", "PluginAPI", "ServerLogging",
-        "ServerMetrics", "ServerProblems", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
+        "AccessPolicy", "ApplicationNotes", "AuditAPI", "AuditSearch", "Backups", "Barrier", "Cryptography", "CSystem",
+        "EngineAPI", "Events", "FieldCopies", "Identity", "IdentityTemplates", "Kernel", "Leases", "OpenAPI",
+        "PluginAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "StorageAPI", "TokenParameters", "Tokens",
+        "UserLockout",
       ]),
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
@@ -290,8 +297,8 @@ let server = Folder(
     Module(
       "ClusterNode",
       imports: [
-        "ClusterTransport", "Consensus", "Cryptography", "EngineAPI", "Gateway", "HTTPClientAPI", "HTTPServer",
-        "Kernel", "RaftStore", "ServerLogging", "ServerMetrics", "ServerProblems", "StorageAPI",
+        "Backups", "ClusterTransport", "Consensus", "Cryptography", "EngineAPI", "Gateway", "HTTPClientAPI",
+        "HTTPServer", "Kernel", "RaftStore", "ServerLogging", "ServerMetrics", "ServerProblems", "StorageAPI",
       ],
       tests: []),
     Module(
@@ -488,25 +495,22 @@ let program = Folder(
       "Program", at: "",
       imports: [
         "Agent", "AppRoleMethod", "AuditAPI", "AutoAuth", "AWSClient", "AWSEngine", "AWSKMSSeal", "AWSMethod",
-        "AWSSignature", "AzureKeyVaultSeal", "AzureMethod", "AzureSnapshotStorage", "CCommit", "CertMethod",
-        "ChildPrograms", "Client",
-        "CloudCredentials", "ClusterNode", "CommandFramework", "Commands", "CommandTable", "ConfigurationAsCode",
-        "ConfigurationCommands", "Cryptography", "CSystem", "CubbyholeEngine", "DatabaseEngine", "EngineAPI",
-        "ExternalSecrets", "FileAuditDevice", "Gateway", "GCPCKMSSeal", "GCPMethod", "GCSSnapshotStorage",
-        "Handover", "HCL",
-        "GitHubMethod", "HTTPAuditDevice", "HTTPClient", "HTTPClientAPI", "HTTPServer", "IdentityEngine",
-        "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
+        "AWSSignature", "AzureKeyVaultSeal", "AzureMethod", "AzureSnapshotStorage", "Backups", "CCommit", "CertMethod",
+        "ChildPrograms", "Client", "CloudCredentials", "ClusterNode", "CommandFramework", "Commands", "CommandTable",
+        "ConfigurationAsCode", "ConfigurationCommands", "Cryptography", "CSystem", "CubbyholeEngine", "DatabaseEngine",
+        "EngineAPI", "ExternalSecrets", "FileAuditDevice", "Gateway", "GCPCKMSSeal", "GCPMethod", "GCSSnapshotStorage",
+        "GitHubMethod", "Handover", "HCL", "HTTPAuditDevice", "HTTPClient", "HTTPClientAPI", "HTTPServer",
+        "IdentityEngine", "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",
         "LDAPMethod", "LocalSnapshotStorage", "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal",
         "PKIEngine", "PluginAPI", "PluginHost", "PluginPrograms", "PodCertificates", "ProbeEndpoints",
-        "RabbitMQEngine", "RaftStore", "Reconciliation",
-        "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "Schedules", "SealAPI", "SealEnvelope",
-        "SelfInitialization",
-        "ServerConfiguration", "ServerLogging", "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal",
-        "SnapshotStorageAPI", "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI",
-        "SyslogAuditDevice", "SystemEngine", "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal",
-        "UserLockout", "UserpassMethod", "VaultData", "VaultMigration", "VaultRecords", "VaultSecrets",
-        "WorkloadStatus", "X509", "YAML",
+        "RabbitMQEngine", "RaftStore", "Reconciliation", "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage",
+        "Schedules", "SealAPI", "SealEnvelope", "SelfInitialization", "ServerConfiguration", "ServerLogging",
+        "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal", "SnapshotStorageAPI",
+        "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI", "SyslogAuditDevice",
+        "SystemEngine", "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal", "UserLockout",
+        "UserpassMethod", "VaultData", "VaultMigration", "VaultRecords", "VaultSecrets", "WorkloadStatus", "X509",
+        "YAML",
       ],
       tests: ["CheckoutFixture", "EngineFixture"])
   ])

@@ -138,7 +138,7 @@ struct TokenEndpoints: Engine {
     }
     let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now)
-    if Self.isLasting(issued.entry) { state.snapshotScheduler.hurry() }
+    if Self.isLasting(issued.entry) { state.backups.hurry() }
     return Self.reply(issued)
   }
 
@@ -267,7 +267,7 @@ struct TokenEndpoints: Engine {
     if entry.type == .batch { throw Self.batchRevocation }
     try call.tokens.revoke(entry)
     // Workloads end their logins all the time. A token that somebody has created must be dead in the backup, too.
-    if entry.isRoot || entry.path.hasPrefix(call.mountPoint) { try call.active.state.snapshotScheduler.hurry() }
+    if entry.isRoot || entry.path.hasPrefix(call.mountPoint) { try call.active.state.backups.hurry() }
     return .none
   }
 

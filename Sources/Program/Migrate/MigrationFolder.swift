@@ -1,3 +1,4 @@
+internal import Backups
 internal import CommandFramework
 internal import EngineAPI
 internal import Files
@@ -78,7 +79,7 @@ enum MigrationNode {
   static func make(_ store: any PhysicalStore, _ seals: ConfiguredSeals) throws -> Node {
     try Node(
       Composition(
-        engineTypes: Parts.engines, auditDeviceTypes: [], seals: seals, store: store, clock: .system, random: .system,
+        engineTypes: Parts.engines, auditDeviceTypes: [], seals: seals, store: store, backups: SnapshotScheduler.factory(), clock: .system, random: .system,
         log: .silent, metrics: MetricsRegistry()),
       settings: NodeSettings(version: Version.number, buildDate: Version.buildDate, storageType: "raft"))
   }

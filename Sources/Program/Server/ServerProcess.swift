@@ -1,3 +1,4 @@
+internal import Backups
 internal import CSystem
 internal import ClusterNode
 internal import CommandFramework
@@ -58,11 +59,10 @@ struct ServerProcess {
         ? DiscardingAuditDevice.types
         : Parts.auditDevices(http: http, files: plan.auditFiles, ofDevices: plan.auditFilesOfDevices),
       seals: plan.seals,
-      store: opened.store, storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
+      store: opened.store, backups: SnapshotScheduler.factory(storages: plan.snapshotStorages), storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
       log: log, metrics: metrics, http: http, reload: { try control.reload($0) })
     // Every request reads the uptime, and a generic conversion would be slow in this unoptimised module.
     composition.uptime = { TimeSpan(nanoseconds: Int64(bitPattern: WallClock.monotonicNanoseconds())) }
-    composition.snapshotStorages = plan.snapshotStorages
     let tracer = plan.tracing.map {
       Tracer($0, version: Version.number, http: http, random: .system, log: log.logger("traces"), metrics: metrics)
     }

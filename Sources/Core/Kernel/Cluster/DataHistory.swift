@@ -53,13 +53,13 @@ package final class DataHistory: Sendable {
 
   /// For the state of a snapshot. It writes nothing, so it also works on a full volume. A virtual machine that is rolled
   /// back with its memory keeps its epoch, so the index counts there, too.
-  func includes(_ state: DataState) throws -> Bool {
+  package func includes(_ state: DataState) throws -> Bool {
     let present = try text(StoragePaths.currentEpoch).map { DataState(epoch: $0, index: changes.lastWrite) }
     return try state.isIncluded(in: present) { try text(StoragePaths.endedEpochs + $0).flatMap { UInt64($0) } }
   }
 
   /// Stores this leader's epoch, unless it has one.
-  func begin() throws { _ = try currentEpoch() }
+  package func begin() throws { _ = try currentEpoch() }
 
   /// The state of a snapshot that has just been taken. Nil if this leader has no epoch.
   func state(ofSnapshotAt index: CommitIndex) throws -> DataState? {

@@ -1,12 +1,12 @@
 internal import Primitives
 
 /// A position in the history of the stored data. See `DataHistory`.
-struct DataState: Sendable, Equatable, CustomStringConvertible {
-  let epoch: String
+package struct DataState: Sendable, Equatable, CustomStringConvertible {
+  package let epoch: String
   /// Of the Raft log.
-  let index: UInt64
+  package let index: UInt64
 
-  var description: String { "\(epoch):\(index)" }
+  package var description: String { "\(epoch):\(index)" }
 
   /// - Parameters:
   ///   - present: the state that the data has now. Nil if it has no epoch.

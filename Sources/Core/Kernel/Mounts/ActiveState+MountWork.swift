@@ -32,7 +32,7 @@ extension ActiveState {
   private func perform(_ job: String, in namespace: Namespace, now: Timestamp, log: Logger) throws -> Timestamp? {
     guard job == namespace.id.description else {
       let engine = namespace.mounts.engine(job)
-      if engine?.workChangesOtherSystems == true, claims.withholdsWork { return now + Self.pauseWhileWithheld }
+      if engine?.workChangesOtherSystems == true, role.withholdsWork { return now + Self.pauseWhileWithheld }
       return try engine?.work(now)
     }
     if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }

@@ -10,7 +10,7 @@ extension MountClass {
   package var pathPrefix: String { self == .auth ? "auth/" : "" }
 
   /// The folder that has the data of all these mounts.
-  var storageFolder: String { self == .auth ? "auth/" : "logical/" }
+  package var storageFolder: String { self == .auth ? "auth/" : "logical/" }
 }
 
 extension TokenEntry {

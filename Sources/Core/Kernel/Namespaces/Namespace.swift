@@ -31,7 +31,7 @@ package final class Namespace: Sendable {
 
   init(
     id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
-    work: MountWork, checks: MountWork, events: EventPublisher, claims: LeaderClaims
+    work: MountWork, checks: MountWork, events: EventPublisher, role: any ServerRole
   ) throws {
     let store =
       id.isRoot ? barrier : MountStore(store: PrefixedStore(barrier, prefix: id.storagePrefix), writes: writes)
@@ -61,9 +61,9 @@ package final class Namespace: Sendable {
         access: id.isRoot ? .unrestricted : .tenant(context.settings.namespaceNetworks),
         http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
         hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false },
-        lastRestore: { claims.lastRestore },
-        withholdsWork: { claims.withholdsWork }, isPaused: { claims.isPaused },
-        delaysTimedWork: { claims.delaysTimedWork },
+        lastRestore: { role.lastRestore },
+        withholdsWork: { role.withholdsWork }, isPaused: { role.isPaused },
+        delaysTimedWork: { role.delaysTimedWork },
         verifiesCredentials: context.settings.verifiesCredentials, pluginCalls: context.pluginCalls,
         mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()

@@ -41,9 +41,8 @@ package final class ActiveState: Sendable {
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
-  package let claims: LeaderClaims
-  package let snapshots: SnapshotWriter
-  package let snapshotScheduler: SnapshotScheduler
+  package let backups: any BackupService
+  package let role: any ServerRole
   package let watchers: ConfigurationWatchers
   package let frozenSecrets: FrozenSecrets
   let tenantProblems: TenantProblems = TenantProblems()
@@ -75,8 +74,11 @@ package final class ActiveState: Sendable {
     watchers = ConfigurationWatchers(store: barrier, since: since, random: random)
     frozenSecrets = FrozenSecrets(since: since)
     cluster = try ClusterIdentity.load(from: barrier)
-    let claims = try LeaderClaims(context: context, barrier: barrier, clusterID: cluster.id)
-    self.claims = claims
+    history = DataHistory(store: barrier, cluster: cluster.id, context: context)
+    let snapshots = SnapshotWriter(context: context, barrier: barrier, clusterID: cluster.id, history: history)
+    backups = try context.composition.backups(context, snapshots)
+    let role = backups.role
+    self.role = role
     let mountLog = context.log.named("mount")
     let events = EventPublisher(context: context)
     self.events = events
@@ -85,16 +87,16 @@ package final class ActiveState: Sendable {
     mountChecks = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     rootNamespace = try Namespace(
       id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, checks: mountChecks,
-      events: events, claims: claims)
+      events: events, role: role)
     namespaces = try NamespaceTree(
       root: rootNamespace, store: barrier, maximumMounts: context.settings.namespaceLimits.mounts
     ) { [mountWork, mountChecks] record, parent in
       try Namespace(
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
-        checks: mountChecks, events: events, claims: claims)
+        checks: mountChecks, events: events, role: role)
     }
     useLedger = context.useLedger
-    uses = UseStore(context: context, barrier: barrier, namespaces: namespaces, claims: claims)
+    uses = UseStore(context: context, barrier: barrier, namespaces: namespaces, role: role)
     let mounts = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
@@ -116,9 +118,8 @@ package final class ActiveState: Sendable {
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { [namespaces] change, lease in
           events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }
-        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { claims.withholdsWork },
-        delaysExpiries: { claims.awaitsFirstLook }))
-    history = DataHistory(store: barrier, cluster: cluster.id, context: context)
+        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }, withholdsWork: { role.withholdsWork },
+        delaysExpiries: { role.awaitsFirstLook }))
     namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, context: context)
     rootGeneration = try RootGenerationAccess(
       in: barrier, configured: context.settings.allowsUnauthenticatedRootGeneration)
@@ -127,10 +128,6 @@ package final class ActiveState: Sendable {
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
-    snapshots = SnapshotWriter(
-      context: context, barrier: barrier, clusterID: cluster.id, claims: claims, history: history)
-    snapshotScheduler = SnapshotScheduler(
-      context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
     audit = try AuditTable(store: barrier, context: context)
     tokens.onRevoked({ ApprovalStore.removal(with: $0) }, committed: { events.bus.recheck(holder: $0.accessor) })
   }
@@ -182,14 +179,19 @@ package final class ActiveState: Sendable {
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])
     }
-    claims.onChangeOfRole { [weak self, context] in
-      self?.requestAllMountWork(now: context.composition.clock.now())
-      self?.snapshotScheduler.noteChangeOfRole()
-    }
-    try snapshotScheduler.start()
-    tokens.startExpiry { [claims] in claims.awaitsFirstLook }
+    try backups.start { [weak self] in self?.handle($0) }
+    tokens.startExpiry { [role] in role.awaitsFirstLook }
     leases.start()
     startMountWork(log: context.log)
+  }
+
+  private func handle(_ event: BackupEvent) {
+    switch event {
+    case .roleChanged: requestAllMountWork(now: context.composition.clock.now())
+    case .snapshotFailed(let schedule, let lastSuccess, let time):
+      guard let system = rootNamespace.mounts.resolve("sys/")?.mount.entry else { return }
+      events.remind(ofFailedSnapshot: schedule, lastSuccess: lastSuccess, in: system, now: time)
+    }
   }
 
   /// Returns the memory that a burst of different clients has left. Tokens in use keep their compiled policies.
@@ -212,7 +214,7 @@ package final class ActiveState: Sendable {
     leases.stop(atMost: min(.seconds(10), end.remaining))
     mountChecks.stop(atMost: min(.seconds(1), end.remaining))
     mountWork.stop(atMost: min(.seconds(10), end.remaining))
-    snapshotScheduler.stop(until: end)
+    backups.stop(until: end)
     for namespace in namespaces.loaded { namespace.mounts.close() }
     tokens.stopExpiry()
     audit.close()

@@ -1,11 +1,13 @@
-internal import Primitives
+package import Primitives
 
 /// Work that can hang on another system. It runs once at a time, on a thread of its own, so callers can stop waiting.
-final class BackgroundJob: Sendable {
+package final class BackgroundJob: Sendable {
   private let isRunning: ConditionLocked<Bool> = ConditionLocked(false)
 
+  package init() {}
+
   /// Starts `body` unless an earlier one still runs, and waits for the end of either.
-  func run(atMost limit: TimeSpan, _ body: @escaping @Sendable () -> Void) {
+  package func run(atMost limit: TimeSpan, _ body: @escaping @Sendable () -> Void) {
     if !isRunning.update({ exchange(&$0, with: true) }) {
       let thread = BackgroundThread { [isRunning] in
         body()
@@ -16,5 +18,5 @@ final class BackgroundJob: Sendable {
     awaitEnd(atMost: limit)
   }
 
-  func awaitEnd(atMost limit: TimeSpan) { _ = isRunning.wait(atMost: limit) { $0 ? nil : true } }
+  package func awaitEnd(atMost limit: TimeSpan) { _ = isRunning.wait(atMost: limit) { $0 ? nil : true } }
 }

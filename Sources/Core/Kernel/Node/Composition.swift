@@ -5,7 +5,6 @@ package import PluginAPI
 package import Primitives
 package import ServerLogging
 package import ServerMetrics
-package import SnapshotStorageAPI
 package import StorageAPI
 package import Tracing
 
@@ -17,6 +16,7 @@ package struct Composition: Sendable {
   package var auditDeviceTypes: [AuditDeviceType]
   package var seals: ConfiguredSeals
   package var store: any PhysicalStore
+  package var backups: BackupService.Factory
   /// Nil for storage without a log.
   package var storageStatus: (@Sendable () -> StorageStatus)?
   /// Nil for storage that cannot be replicated.
@@ -34,8 +34,6 @@ package struct Composition: Sendable {
   package var http: any HTTPClient
   /// Nil if requests are not traced.
   package var tracer: Tracer?
-  /// Where scheduled snapshots can be stored.
-  package var snapshotStorages: [SnapshotStorageType] = []
   /// Nil for a node that serves no clients.
   package var diagnostics: (any Diagnostics)?
   /// Reloads the configuration, as SIGHUP does. Subsystems are named as in `sys/config/reload`.
@@ -43,6 +41,7 @@ package struct Composition: Sendable {
 
   package init(
     engineTypes: [EngineType], auditDeviceTypes: [AuditDeviceType], seals: ConfiguredSeals, store: any PhysicalStore,
+    backups: @escaping BackupService.Factory,
     storageStatus: (@Sendable () -> StorageStatus)? = nil, cluster: (any ClusterControl)? = nil, clock: WallClock,
     random: RandomSource, log: LogSink,
     metrics: MetricsRegistry, http: any HTTPClient = UnavailableHTTPClient(),
@@ -52,6 +51,7 @@ package struct Composition: Sendable {
     self.auditDeviceTypes = auditDeviceTypes
     self.seals = seals
     self.store = store
+    self.backups = backups
     self.storageStatus = storageStatus
     self.cluster = cluster
     self.clock = clock

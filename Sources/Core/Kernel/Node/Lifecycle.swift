@@ -138,7 +138,7 @@ package final class Lifecycle: NodePart {
   }
 
   /// Lets a leader that is about to stop complete its backups.
-  package func saveUnsavedChanges(atMost limit: TimeSpan) { state?.snapshotScheduler.saveUnsavedChanges(atMost: limit) }
+  package func saveUnsavedChanges(atMost limit: TimeSpan) { state?.backups.saveUnsavedChanges(atMost: limit) }
 
   /// The caller must hold `mutex`.
   func sealNow(leaving remaining: Int, until end: Deadline = .never) {

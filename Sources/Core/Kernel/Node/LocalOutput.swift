@@ -1,5 +1,5 @@
 internal import Barrier
-internal import JSONText
+package import JSONText
 internal import Primitives
 internal import StorageAPI
 
@@ -14,10 +14,8 @@ package enum LocalOutput: Sendable, Equatable {
     self = .auditFile(path, chainKeyFile: device.options["chain_key_file"])
   }
 
-  init?(_ schedule: SnapshotSchedule) {
-    guard schedule.storageType == "local", let folder = schedule.settings["path_prefix"]?.stringValue else {
-      return nil
-    }
+  package init?(schedule settings: JSONObject) {
+    guard settings["storage_type"] == "local", let folder = settings["path_prefix"]?.stringValue else { return nil }
     self = .snapshotFolder(folder)
   }
 }
@@ -31,8 +29,8 @@ extension Node {
     }
     let devices = try records(StoragePaths.auditDevices).compactMap { AuditRecord($0)?.entry }
     let schedules = try records(StoragePaths.snapshotSchedules).compactMap { bytes in
-      (try? JSONParser.parse(bytes).objectValue).flatMap { try? SnapshotSchedule($0) }
+      (try? JSONParser.parse(bytes).objectValue).flatMap(LocalOutput.init(schedule:))
     }
-    return devices.compactMap(LocalOutput.init) + schedules.compactMap(LocalOutput.init)
+    return devices.compactMap(LocalOutput.init) + schedules
   }
 }

@@ -1,22 +1,22 @@
 internal import Barrier
 internal import EngineAPI
-internal import Primitives
-internal import ServerLogging
+package import Primitives
+package import ServerLogging
 
 /// What all parts of a node work with. It refers to none of them.
-final class NodeContext: Sendable {
+package final class NodeContext: Sendable {
   /// Its seals have a timeout, and its clock is `time.calendar`.
-  let composition: Composition
-  let settings: NodeSettings
-  let log: Logger
-  let time: NodeTime
-  let changes: StoreChanges
+  package let composition: Composition
+  package let settings: NodeSettings
+  package let log: Logger
+  package let time: NodeTime
+  package let changes: StoreChanges
   let pluginCalls: PluginCalls
   let useLedger: UseLedger
   /// Set from the restore of a snapshot on this node until its next unsealing.
   let restore: Locked<RestoreCircumstances?> = Locked(nil)
   /// Whether the cluster has had an active leader since this node was unsealed. It tells a failover from a start.
-  let hasHadLeader: Locked<Bool> = Locked(false)
+  package let hasHadLeader: Locked<Bool> = Locked(false)
   private let timings: BarrierTimings
 
   init(_ composition: Composition, settings: NodeSettings) {

@@ -42,7 +42,7 @@ extension Node {
       isMigrating: (isSealed || pending.sealChange.withLock { $0 != nil }) && configuration.map(seals.differ) == true,
       warnings: keyWarnings + (state.map(warnings) ?? []) + migration.warnings + timekeeper.warnings,
       keysVerified: state == nil ? nil : wrapping.lastReport.verified,
-      lastSnapshot: state?.snapshotScheduler.lastSuccess, cluster: state?.cluster ?? standby?.cluster)
+      lastSnapshot: state?.backups.lastSuccess, cluster: state?.cluster ?? standby?.cluster)
   }
 
   /// The part of the seal status that load balancers ask for, many times a second.

@@ -2,14 +2,14 @@ internal import EngineAPI
 internal import Primitives
 
 /// A key or folder of the barrier, with the namespace that it concerns.
-struct StorageKey: Sendable {
-  let complete: String
+package struct StorageKey: Sendable {
+  package let complete: String
   private(set) var namespace: NamespaceID = .root
   /// The key in the store of its namespace.
-  private(set) var relative: String
-  let keyClass: StorageKeyClass
+  package private(set) var relative: String
+  package let keyClass: StorageKeyClass
 
-  init(_ key: String) {
+  package init(_ key: String) {
     complete = key
     relative = key
     if let id = Self.id(in: key, below: StoragePaths.namespaces) {

@@ -4,7 +4,7 @@ internal import Primitives
 
 /// The kind of data that a storage key names. Code that treats kinds differently switches over this type, so that it
 /// has to decide about each new one.
-enum StorageKeyClass: Sendable {
+package enum StorageKeyClass: Sendable {
   // Each namespace has its own.
   case mountTable, mountData, policy, passwordPolicy, identity, secondFactor, lockout, approval
 

@@ -2,9 +2,9 @@ internal import Primitives
 
 /// The storage keys of the kernel. The barrier encrypts all values unless noted otherwise. The data of mounts is below
 /// `logical/` and `auth/`.
-enum StoragePaths {
+package enum StoragePaths {
   /// Not encrypted, because a sealed node reads it.
-  static let sealConfiguration = "core/seal/config"
+  package static let sealConfiguration = "core/seal/config"
   /// Not encrypted, because a sealed node reads it.
   static let migration = "core/seal/takeover"
   /// Not encrypted, because a restore may not have the keys. See `DataHistory`.
@@ -43,7 +43,7 @@ enum StoragePaths {
   static let auditDevices = "core/audit/"
   /// Exists from the initialisation until the audit devices that only new servers get are enabled.
   static let firstAuditDevices: String = "core/first-audit-devices"
-  static let auditMemory = "core/audit-memory/"
+  package static let auditMemory = "core/audit-memory/"
   static let auditedHeaders = "core/audited-headers"
   static let cors = "core/cors"
   static let responseHeaders = "core/response-headers"
@@ -55,24 +55,24 @@ enum StoragePaths {
   static let lockedUsers = "core/locked-users/"
   static let autopilot = "core/raft/autopilot"
   /// The next eight are in this folder, because standbys of all releases ignore its changes.
-  static let trustedTime = "core/raft/time"
-  static let problems: String = "core/raft/problems"
+  package static let trustedTime = "core/raft/time"
+  package static let problems: String = "core/raft/problems"
   static let watchers: String = "core/raft/watchers/"
   static let acceptedWarnings: String = "core/raft/accepted/"
   static let configurationOwners: String = "core/raft/owners/"
   /// See `UseRecord`. Each namespace has its own.
-  static let uses: String = "core/raft/uses/"
+  package static let uses: String = "core/raft/uses/"
   static let useCounting: String = uses + "counting"
   /// See `UseStore.start`.
   static let countedTime: String = uses + "time"
-  static let snapshotSchedules = "core/snapshots/schedules/"
+  package static let snapshotSchedules = "core/snapshots/schedules/"
   /// The settings of schedules that have left their bucket before the server could take over there.
-  static let formerSchedules: String = "core/snapshots/former/"
-  static let snapshotStatus = "core/snapshots/status/"
+  package static let formerSchedules: String = "core/snapshots/former/"
+  package static let snapshotStatus = "core/snapshots/status/"
   /// See `StoredStanding`.
-  static let standing: String = "core/snapshots/server/"
+  package static let standing: String = "core/snapshots/server/"
   /// The schedules that Coffer 0.4 has stopped, because a second server of this cluster used their folder.
-  static let stoppedSchedules: String = "core/snapshots/stopped/"
+  package static let stoppedSchedules: String = "core/snapshots/stopped/"
   static let lastRestore: String = "core/snapshots/restore"
   static let quotas = "core/quotas/rate-limit/"
   static let leaseCounts = "core/quotas/lease-count/"

@@ -1,11 +1,13 @@
 internal import Primitives
-internal import StorageAPI
+package import StorageAPI
 
 /// Follows the commits of a durable store, on behalf of parts that exist only while the node leads.
-final class StoreChanges: Sendable {
+package final class StoreChanges: Sendable {
+  package typealias Observer = @Sendable ([WriteBatch.Write]) -> Void
+
   private struct State {
     var lastWrite: CommitIndex
-    var unsaved: UnsavedChanges?
+    var observer: Observer?
   }
 
   private let state: Locked<State>
@@ -19,18 +21,18 @@ final class StoreChanges: Sendable {
   /// The last entry of the log that has changed data. The entry with which a leader begins its term changes none.
   var lastWrite: CommitIndex { state.withLock { $0.lastWrite } }
 
-  func forward(to unsaved: UnsavedChanges) { state.withLock { $0.unsaved = unsaved } }
+  package func forward(to observer: @escaping Observer) { state.withLock { $0.observer = observer } }
 
   private func note(_ change: StoreChange) {
     switch change {
     case .everything(let index): state.withLock { $0.lastWrite = index }
     case .writes(let writes, let index):
       if writes.isEmpty { return }
-      let unsaved = state.withLock { state in
+      let observer = state.withLock { state in
         state.lastWrite = index
-        return state.unsaved
+        return state.observer
       }
-      unsaved?.note(writes)
+      observer?(writes)
     }
   }
 }

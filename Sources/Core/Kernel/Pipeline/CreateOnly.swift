@@ -1,14 +1,6 @@
 internal import EngineAPI
 internal import Primitives
 
-extension MountedEngine.BoundRoute {
-  /// What can be deleted is an object, and reading it has no effect. Other reads can issue credentials.
-  fileprivate var isObject: Bool { operations.isSuperset(of: [.read, .delete]) && !outboundOperations.contains(.read) }
-
-  /// Whether the server can tell that a write would replace something. A plugin need not tell the truth about that.
-  var supportsCreateOnly: Bool { !traits.contains(.external) && (exists != nil || isObject || otherPaths != nil) }
-}
-
 /// A write with `If-None-Match: *` creates an object, and never replaces one. A client cannot make sure of that by
 /// reading first: it may lack the right, and another client can be faster.
 extension Exchange {

@@ -1,5 +1,6 @@
 internal import EngineAPI
 internal import JSONText
+internal import OpenAPI
 internal import Primitives
 
 /// The response to `?help=1`: the documentation of a path, generated from its route. Paths are relative to the mount.

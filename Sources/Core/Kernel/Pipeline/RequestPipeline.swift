@@ -566,19 +566,23 @@ final class Exchange {
       login: { try run(route) })
   }
 
+  private static let pauseWarning =
+    "This server is paused, because another server of its cluster has taken over. It saves this change in no bucket, "
+    + "rotates nothing, and delays the revocations that nobody asks for. See `coffer doctor`."
+
   func performAndFinish() throws -> Outcome {
     guard writes else { return try performAndPublish() }
-    let unsaved = state.snapshotScheduler.unsaved
-    let commits = mayChangeConfiguration || traits.contains(.revokes) ? unsaved.commits : nil
+    let backups = state.backups
+    let commits = mayChangeConfiguration || traits.contains(.revokes) ? backups.commits : nil
     var hasIssued = false
     // Also after a failure, which can have done a part.
     defer {
       if mayChangeConfiguration { state.watchers.noteWrite() }
-      if let commits, commits != unsaved.commits, !hasIssued { unsaved.hurry() }
+      if let commits, commits != backups.commits, !hasIssued { backups.hurry() }
     }
     var outcome = try performAndPublish()
     hasIssued = outcome.hasNewLease
-    if !isPure, state.claims.isPaused { outcome.warn(LeaderClaims.warning) }
+    if !isPure, state.role.isPaused { outcome.warn(Self.pauseWarning) }
     return outcome
   }
 

@@ -22,7 +22,7 @@ extension Node {
       let now = composition.clock.now()
       problemList.run(.members) { memberProblems(state, now: now) }
       problemList.run(.keys) { wrapping.lastReport.checked == nil ? .partial([]) : .complete(keyProblems(state)) }
-      problemList.run(.snapshots) { try state.snapshotScheduler.finding(now: now) }
+      problemList.run(.snapshots) { try state.backups.finding(now: now) }
       problemList.run(.engines) { try engineProblems(state, now: now) }
       problemList.run(.leases) { try leaseProblems(state) }
       if let finding = gauges.collection.takeFinding() { problemList.run(.census) { finding } }
@@ -37,7 +37,7 @@ extension Node {
   package func examineOtherSystems(_ state: ActiveState) {
     state.systemsCheck.run(atMost: .seconds(5)) { [wrapping] in
       wrapping.checkSeals()
-      state.snapshotScheduler.lookForLastSnapshots()
+      state.backups.lookForLastSnapshots()
     }
     examineCluster()
   }

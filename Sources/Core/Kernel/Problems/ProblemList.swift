@@ -77,7 +77,7 @@ package final class ProblemList: NodePart {
     changes.forEach(report)
   }
 
-  static func text(_ error: any Error) -> String {
+  package static func text(_ error: any Error) -> String {
     (error as? EngineError)?.messages.joined(separator: "; ") ?? "\(error)"
   }
 

@@ -173,7 +173,7 @@ final class RootKeyWrapping: NodePart {
   {
     _ = try state.barrier.commit(stored.replacing(with: next))
     // Each schedule now takes a snapshot that needs no old key.
-    state.snapshotScheduler.workers.wake()
+    state.backups.wake()
     for seal in next.seals where !stored.value.seals.contains(seal) {
       log.info("wrapped the root key again", [("seal", seal.name), ("key", seal.key.keyID)])
     }

@@ -10,7 +10,7 @@ package struct DamagedSnapshot: Error, CustomStringConvertible {
   /// The file may be intact, but HashiCorp Vault or OpenBao has written it.
   package fileprivate(set) var isOfVault = false
 
-  init(_ reason: String = "") { self.reason = reason }
+  package init(_ reason: String = "") { self.reason = reason }
 
   package var description: String {
     if isOfVault { return "this is a snapshot of Vault or OpenBao: convert it with `coffer migrate vault`" }
@@ -21,9 +21,9 @@ package struct DamagedSnapshot: Error, CustomStringConvertible {
 
 /// Reads a snapshot piece by piece, so its size does not matter. It verifies all that needs no keys: the checksums, and
 /// the order and number of the entries.
-struct SnapshotReader {
+package struct SnapshotReader {
   /// The parts that only exist after the last piece.
-  struct Parts {
+  package struct Parts {
     var meta: JSONObject
     var metaText: [UInt8]
     var sums: [UInt8]
@@ -43,13 +43,13 @@ struct SnapshotReader {
   private static let smallFiles: StringSet = [SnapshotArchive.meta, SnapshotArchive.sums, SnapshotArchive.sealedSums]
 
   /// - Parameter keepsValue: false for values that the caller does not need. They are passed on empty.
-  init(fileBytes: Int, keepsValue: @escaping (_ key: String, _ bytes: Int) -> Bool = { _, _ in true }) {
+  package init(fileBytes: Int, keepsValue: @escaping (_ key: String, _ bytes: Int) -> Bool = { _, _ in true }) {
     budget = max(2 << 20, fileBytes &* 16)
     state = SnapshotEntries(keepsValue: keepsValue)
   }
 
   /// Passes on the entries that this piece completes.
-  mutating func read(_ piece: ArraySlice<UInt8>, entry: (SnapshotEntries.Entry) throws -> Void) throws {
+  package mutating func read(_ piece: ArraySlice<UInt8>, entry: (SnapshotEntries.Entry) throws -> Void) throws {
     // `take` changes this value, too.
     var tar = tar
     defer { self.tar = tar }
@@ -94,7 +94,7 @@ struct SnapshotReader {
   }
 
   /// Call this after the last piece.
-  func finish() throws -> Parts {
+  package func finish() throws -> Parts {
     guard gzip.isComplete, tar.isComplete, state.isComplete, let text = small[SnapshotArchive.meta],
       let sums = small[SnapshotArchive.sums], let sealedSums = small[SnapshotArchive.sealedSums],
       sums == SnapshotArchive.sumsText(meta: text, stateDigest: stateDigest.finish()),
@@ -109,8 +109,8 @@ struct SnapshotReader {
 }
 
 /// Reads the entries of `state.bin` piece by piece.
-struct SnapshotEntries {
-  typealias Entry = (key: String, value: [UInt8], valueBytes: Int)
+package struct SnapshotEntries {
+  package typealias Entry = (key: String, value: [UInt8], valueBytes: Int)
 
   private let keepsValue: (String, Int) -> Bool
   /// What is not complete yet: the first line, or an entry.

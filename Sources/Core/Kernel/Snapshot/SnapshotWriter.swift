@@ -1,4 +1,4 @@
-internal import Barrier
+package import Barrier
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
@@ -6,16 +6,17 @@ internal import StorageAPI
 
 /// Takes snapshots of an active node.
 package struct SnapshotWriter: NodePart {
+  /// It is generated while it is sent.
+  package typealias File = @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void
+
   private static let maxNamedValues: Int = 100
 
-  let context: NodeContext
-  let barrier: Barrier
-  let clusterID: String
-  let claims: LeaderClaims
-  let history: DataHistory
+  package let context: NodeContext
+  package let barrier: Barrier
+  package let clusterID: String
+  package let history: DataHistory
 
-  /// The current content of the storage, as a file that is generated while it is sent.
-  package func take() throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
+  package func take(by author: SnapshotAuthor) throws -> File {
     guard let status = composition.storageStatus?() else { throw EngineError.invalid("raft storage is not in use") }
     let snapshot = try composition.store.snapshot()
     let state = try history.state(ofSnapshotAt: snapshot.index)
@@ -27,10 +28,9 @@ package struct SnapshotWriter: NodePart {
       "Keys": .int(measure.keys), "Time": .string(now.rfc3339), "ClusterID": .string(clusterID),
       "Configuration": .strings(composition.cluster?.status.members.map(\.name) ?? []),
     ]
-    let standing = claims.standing
-    SnapshotAuthor(id: standing.id, isOwner: standing.role == .owner).add(to: &fields)
+    author.add(to: &fields)
     if let state {
-      try SnapshotState(server: standing.id, data: state).add(to: &fields) {
+      try SnapshotState(server: author.id, data: state).add(to: &fields) {
         try barrier.clusterMAC(of: $0, purpose: SnapshotState.purpose)
       }
     }

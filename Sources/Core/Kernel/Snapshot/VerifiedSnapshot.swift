@@ -25,7 +25,7 @@ package struct VerifiedSnapshot: Sendable {
   }
 
   package var time: Timestamp? { contents.time }
-  /// Nil for snapshots of Coffer 0.2.
-  package var clusterTag: String? { contents.clusterID.map(SnapshotName.tag) }
+  package var clusterID: String? { contents.clusterID }
+  package var author: SnapshotAuthor? { contents.author }
   package var values: Int { contents.count }
 }

@@ -173,6 +173,6 @@ package final class Timekeeper: NodePart {
     state.tokens.timeHasChanged()
     state.leases.timeHasChanged()
     state.requestAllMountWork(now: now)
-    state.snapshotScheduler.workers.wake()
+    state.backups.wake()
   }
 }

@@ -8,15 +8,15 @@ final class UseStore: NodePart {
   let context: NodeContext
   private let storage: StorageView
   private let namespaces: NamespaceTree
-  private let claims: LeaderClaims
+  private let role: any ServerRole
   /// Set from the start until it is stored that the counting begins again.
   private let hasMissedUses: Locked<Bool> = Locked(false)
 
-  init(context: NodeContext, barrier: Barrier, namespaces: NamespaceTree, claims: LeaderClaims) {
+  init(context: NodeContext, barrier: Barrier, namespaces: NamespaceTree, role: any ServerRole) {
     self.context = context
     storage = StorageView(barrier, prefix: "")
     self.namespaces = namespaces
-    self.claims = claims
+    self.role = role
   }
 
   /// Every leader stores the time, but only one that counts uses stores a copy of it.
@@ -40,7 +40,7 @@ final class UseStore: NodePart {
       versions = cluster.status.members.compactMap { $0.report?.protocolVersion }
     }
     counting.advance(
-      to: time.settled, restoreID: claims.lastRestore?.id ?? "",
+      to: time.settled, restoreID: role.lastRestore?.id ?? "",
       isCounted: versions.allSatisfy { $0 >= UseRecorder.protocolVersion })
     return counting
   }

@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
+internal import OpenAPI
 internal import Primitives
 
 private enum Fields {

@@ -1,3 +1,4 @@
+internal import Backups
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
@@ -179,7 +180,7 @@ extension SystemEngine {
     let query = session.inbound.query
     if query["schedule"] == nil, query["file"] == nil {
       let hasNoKey = session.node.hasNoWorkingKey(state)
-      var reply = Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
+      var reply = Reply(.stream(contentType: "application/gzip", try state.takeSnapshot()))
       if hasNoKey { reply.headers.append(("X-Coffer-No-Key", "true")) }
       return reply
     }

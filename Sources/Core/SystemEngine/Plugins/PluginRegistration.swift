@@ -31,7 +31,7 @@ enum PluginRegistration {
     "plugins in containers are not supported: copy the program into plugin_directory, where it runs in a sandbox")
 
   static func register(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let session = try call.active.session
     let table = try call.namespace.mounts
     var entry = try entry(in: call)
     guard !table.isBuiltIn(entry.type, entry.name) else {

@@ -26,7 +26,7 @@ extension SystemEngine {
       "state": .string(try history.state() ?? ""), "included": .strings(try asked.filter(history.includes)),
     ]
     data["restore_id"] = try call.active.state.lastRestore.get().map { .string($0.id) }
-    if try call.active.state.claims.delaysTimedWork { data["withholds_work"] = true }
+    if try call.active.state.role.delaysTimedWork { data["withholds_work"] = true }
     return .data(data)
   }
 }

@@ -1,3 +1,4 @@
+internal import Backups
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
@@ -206,7 +207,7 @@ extension SystemEngine {
       data["recent_snapshot_url"] = .string(recent.url)
       data["recent_snapshot_size"] = .int(recent.bytes)
     }
-    for field in state.snapshotScheduler.progress(of: name, now: now).members { data[field.name] = field.value }
+    for field in try state.snapshotScheduler.progress(of: name, now: now).members { data[field.name] = field.value }
     return .data(data)
   }
 }

@@ -51,7 +51,7 @@ struct DeclaredFilesDiagnosis {
   /// An unknown type is no failure, because the server's catalog can have plugins that the files do not declare.
   private static func unknownType(of object: ConfigurationObject, among objects: [ConfigurationObject]) -> String? {
     guard let pluginType = pluginTypes[object.kind.name], let type = object.fields["type"]?.stringValue,
-      !OfferedTypes.isBuiltIn(pluginType, type, among: Parts.engines),
+      !PluginCatalog.isBuiltIn(pluginType, type, among: Parts.engines),
       !objects.contains(where: { $0.kind.name == "plugin" && $0.name == object.usedPlugin })
     else { return nil }
     return "\(place(of: object)): the type \"\(type)\" is neither built in nor a declared plugin"

@@ -1,3 +1,4 @@
+internal import Backups
 internal import HTTPClientAPI
 internal import HTTPServer
 internal import JSONText

@@ -1,3 +1,4 @@
+internal import Backups
 internal import Kernel
 internal import Primitives
 internal import SelfInitialization

@@ -1,3 +1,4 @@
+internal import Backups
 internal import ClusterNode
 internal import CommandFramework
 internal import HTTPServer
@@ -101,7 +102,7 @@ struct RestoreAtStart {
     }
     let limit = source.until.map { [("until", Timestamp(seconds: $0.seconds).rfc3339)] } ?? []
     log.info("restoring the newest good snapshot", [("url", choice.url)] + limit)
-    try node.restorer.start(from: choice.snapshot, after: claim)
+    try node.restorer.start(from: choice.snapshot, after: claim?.id)
     try? original?.forgetSighting()
   }
 }

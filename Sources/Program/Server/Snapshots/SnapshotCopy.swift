@@ -1,3 +1,4 @@
+internal import Backups
 internal import Client
 internal import CommandFramework
 internal import Files
@@ -25,7 +26,7 @@ struct SnapshotCopy {
     settings.enforcesQuotas = false
     let composition = Composition(
       engineTypes: Parts.enginesForDrills, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
-      store: MemoryStore(), storageStatus: nil, cluster: nil, clock: .system, random: .system, log: .silent,
+      store: MemoryStore(), backups: SnapshotScheduler.factory(), storageStatus: nil, cluster: nil, clock: .system, random: .system, log: .silent,
       metrics: MetricsRegistry(), http: UnavailableHTTPClient(), reload: { _ in })
     node = try Node(composition, settings: settings)
     token = try node.restorer.openCopy(of: snapshot)

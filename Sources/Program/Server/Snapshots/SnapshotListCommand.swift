@@ -1,3 +1,4 @@
+internal import Backups
 internal import Client
 internal import CommandFramework
 internal import Commands

@@ -1,3 +1,4 @@
+internal import Backups
 internal import CommandFramework
 internal import Kernel
 internal import Primitives

@@ -1,3 +1,4 @@
+internal import Backups
 internal import ClusterTransport
 internal import Consensus
 internal import Files
@@ -48,7 +49,7 @@ extension ClusterNode {
   }
 
   private func noteSnapshot(_ noted: inout Timestamp?) {
-    guard let node, let state = node.state, let time = state.snapshotScheduler.lastSuccess, time != noted,
+    guard let node, let state = node.state, let time = state.backups.lastSuccess, time != noted,
       let statuses = try? state.snapshotScheduler.names().map({ try state.snapshotScheduler.status($0) }),
       let last = statuses.compactMap(\.last).max(by: { $0.start < $1.start })
     else { return }

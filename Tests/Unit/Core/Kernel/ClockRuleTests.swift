@@ -2,6 +2,7 @@ import JSONText
 import Primitives
 import Testing
 
+@testable import Backups
 @testable import Kernel
 
 private let stored = Timestamp(seconds: 1_800_000_000)

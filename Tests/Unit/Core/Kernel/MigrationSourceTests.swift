@@ -1,3 +1,4 @@
+import Backups
 import EngineAPI
 import JSONText
 import Primitives
@@ -65,7 +66,7 @@ private final class CopiedData: MigrationSource {
 
   private func start() throws -> Node {
     var composition = Composition(
-      engineTypes: TestServer.engines, auditDeviceTypes: [], seals: TestServer.seals, store: disk,
+      engineTypes: TestServer.engines, auditDeviceTypes: [], seals: TestServer.seals, store: disk, backups: SnapshotScheduler.factory(),
       clock: old.clock.wall, random: .seeded(5), log: .silent, metrics: MetricsRegistry())
     composition.migrationSource = source
     return try Node(composition, settings: NodeSettings(version: "1", buildDate: "", storageType: "inmem"))

@@ -2,6 +2,7 @@ import EngineAPI
 import Primitives
 import Testing
 
+@testable import Backups
 @testable import Kernel
 @testable import Tokens
 

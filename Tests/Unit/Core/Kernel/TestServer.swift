@@ -1,4 +1,5 @@
 import AuditAPI
+import Backups
 import CubbyholeEngine
 import EngineAPI
 import IdentityEngine
@@ -90,9 +91,8 @@ final class TestServer {
     let type = AuditDeviceType(name: "tape") { _ throws(AuditDeviceError) in auditDevice }
     let settings = NodeSettings(version: "1.21.0", buildDate: "2026-01-01T00:00:00Z", storageType: "inmem")
     var composition = Composition(
-      engineTypes: engines, auditDeviceTypes: [type], seals: seals, store: disk, clock: clock.wall, random: random,
+      engineTypes: engines, auditDeviceTypes: [type], seals: seals, store: disk, backups: SnapshotScheduler.factory(storages: snapshotStorages), clock: clock.wall, random: random,
       log: .silent, metrics: MetricsRegistry())
-    composition.snapshotStorages = snapshotStorages
     if !snapshotStorages.isEmpty {
       composition.storageStatus = { StorageStatus(committedIndex: 1, appliedIndex: 1, term: 1, nodeID: "one") }
     }

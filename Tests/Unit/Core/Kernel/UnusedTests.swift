@@ -4,6 +4,7 @@ import Primitives
 import StorageAPI
 import Testing
 
+@testable import Backups
 @testable import Kernel
 
 struct UnusedTests {

@@ -1,3 +1,4 @@
+import Backups
 import CubbyholeEngine
 import EngineAPI
 import HTTPServer
@@ -50,7 +51,7 @@ final class Front {
     node = try Node(
       Composition(
         engineTypes: [SystemEngine.type, Cubbyhole.type, IdentityEngine.type, TokenMethod.type, KV.type, Echo.type],
-        auditDeviceTypes: [], seals: seals, store: MemoryStore(),
+        auditDeviceTypes: [], seals: seals, store: MemoryStore(), backups: SnapshotScheduler.factory(),
         clock: WallClock { Timestamp(seconds: 1_800_000_000) }, random: random, log: .silent,
         metrics: MetricsRegistry()),
       settings: NodeSettings(version: "1.21.0", buildDate: "2026-01-01T00:00:00Z", storageType: "inmem"))

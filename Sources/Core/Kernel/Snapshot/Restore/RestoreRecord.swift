@@ -2,7 +2,7 @@ internal import Barrier
 package import EngineAPI
 package import Primitives
 internal import ServerProblems
-internal import StorageAPI
+package import StorageAPI
 
 /// What the node that writes a snapshot into its storage knows, until it is unsealed and can store that.
 struct RestoreCircumstances: Sendable {
@@ -18,13 +18,13 @@ package struct RestoreRecord: Record {
   private static let maxGeneratedValues: Int = 200
 
   package private(set) var id: String = ""
-  private(set) var time: Timestamp = Timestamp(seconds: 0)
+  package private(set) var time: Timestamp = Timestamp(seconds: 0)
   /// Nil for a snapshot of a release that did not record it.
-  private(set) var snapshotTime: Timestamp?
+  package private(set) var snapshotTime: Timestamp?
   /// See `LastRestore.isOriginalGone`.
-  private(set) var isOriginalGone: Bool = false
+  package private(set) var isOriginalGone: Bool = false
   /// The claim to which nobody has objected before the restore. Nil if the server has not waited.
-  private(set) var claim: ServerID?
+  package private(set) var claim: ServerID?
   /// If the restore was that of a disk: the newest snapshot that the disk lacks, and the command that restores it.
   private var newerSnapshot: String = ""
   private var restoreCommand: String = ""
@@ -45,12 +45,11 @@ package struct RestoreRecord: Record {
   }
 
   /// For a server that has started with a disk from its past. The server that the disk is a copy of may still run.
-  init(id: String, time: Timestamp, lacking snapshot: LackingSnapshot, ofSuccessor: LackingSnapshot?) {
-    self.init(
-      id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false))
-    newerSnapshot = snapshot.url
-    restoreCommand = snapshot.restoreCommand
-    successorSnapshot = ofSuccessor?.url ?? ""
+  package init(id: String, time: Timestamp, newerSnapshot: String, restoreCommand: String, successorSnapshot: String) {
+    self.init(id: id, time: time, RestoreCircumstances(snapshotTime: nil, isOriginalGone: false))
+    self.newerSnapshot = newerSnapshot
+    self.restoreCommand = restoreCommand
+    self.successorSnapshot = successorSnapshot
   }
 
   package static let schema: RecordSchema<RestoreRecord> = RecordSchema("the last restore") { restore in
@@ -66,7 +65,7 @@ package struct RestoreRecord: Record {
     restore.state(\.generated, "generated")
   }
 
-  static func stored(in barrier: any LogicalStore) -> StoredRecord<RestoreRecord> {
+  package static func stored(in barrier: any LogicalStore) -> StoredRecord<RestoreRecord> {
     StoredRecord(StorageView(barrier, prefix: ""), StoragePaths.lastRestore)
   }
 

@@ -28,7 +28,7 @@ package struct SnapshotRestorer: NodePart {
     do { (contents, rootKey) = try accept(file, force: force) } catch let damage as DamagedSnapshot {
       throw EngineError.invalid(damage.description)
     }
-    var replaced = lifecycle.state?.snapshotScheduler.saveBeforeRestore() ?? ReplacedData()
+    var replaced = lifecycle.state?.backups.saveBeforeRestore() ?? ReplacedData()
     try replace(with: contents, rootKey: rootKey, leaving: remaining)
     wrapping.update()
     replaced.isSealed = lifecycle.state == nil && rootKey == nil && composition.seals.isAutomatic
@@ -83,7 +83,7 @@ package struct SnapshotRestorer: NodePart {
       // A cluster that was itself restored beside its original does not replace that one.
       let isOwn = contents.clusterID.map { $0 == state.cluster.id } ?? contents.isSealed(by: current)
       let wasOnlyOne = (try? state.lastRestore.get()).map { $0.isOriginalGone || $0.isAccepted } ?? true
-      let isOnlyOne = wasOnlyOne && !state.claims.mayBeCopy
+      let isOnlyOne = wasOnlyOne && !state.role.mayBeCopy
       lifecycle.close(state, leaving: remaining)
       do throws(StoreError) {
         _ = try composition.store.replaceAll(contents)
@@ -133,14 +133,14 @@ package struct SnapshotRestorer: NodePart {
 
   /// The same for a snapshot that was chosen by its checks. It also works while the empty node listens.
   /// - Parameter claim: one to which nobody has objected.
-  package func start(from snapshot: VerifiedSnapshot, after claim: RestoreClaim? = nil) throws {
+  package func start(from snapshot: VerifiedSnapshot, after claim: ServerID? = nil) throws {
     // Silence means something only if the original would have objected. One whose snapshots name no author would not.
     let isOriginalGone = claim != nil && snapshot.contents.author != nil
     if snapshot.rootKey == nil { warnUnverified() }
     try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw EngineError.invalid("Vault is already initialized") }
       _ = try composition.store.replaceAll(snapshot.contents)
-      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone, claim: claim?.id)
+      noteRestore(snapshot.contents, isOriginalGone: isOriginalGone, claim: claim)
     }
     log.info("started from a snapshot", [("keys", "\(snapshot.values)"), ("taken", snapshot.time?.rfc3339 ?? "")])
   }

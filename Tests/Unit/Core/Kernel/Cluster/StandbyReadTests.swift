@@ -1,4 +1,5 @@
 import AuditAPI
+import Backups
 import EngineAPI
 import JSONText
 import Primitives
@@ -96,7 +97,7 @@ private final class Pair {
     let device = standbyAudit
     let type = AuditDeviceType(name: auditType) { _ throws(AuditDeviceError) in device }
     let composition = Composition(
-      engineTypes: TestServer.engines, auditDeviceTypes: [type], seals: seals, store: leader.disk, cluster: cluster,
+      engineTypes: TestServer.engines, auditDeviceTypes: [type], seals: seals, store: leader.disk, backups: SnapshotScheduler.factory(), cluster: cluster,
       clock: leader.clock.wall, random: .seeded(5), log: .silent, metrics: MetricsRegistry())
     standby = try Node(
       composition,

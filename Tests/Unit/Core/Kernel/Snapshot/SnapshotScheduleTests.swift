@@ -5,6 +5,7 @@ import SnapshotStorageAPI
 import StorageAPI
 import Testing
 
+@testable import Backups
 @testable import Kernel
 
 private let hourly: JSONObject = ["interval": 3600, "retain": 2, "file_prefix": "snap", "storage_type": "shelf"]

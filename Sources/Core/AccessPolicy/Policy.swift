@@ -14,7 +14,7 @@ package struct Policy: Sendable {
   package let warnings: [String]
   /// Restrictions in the text that this program cannot enforce, with the path to which they apply. Their rules deny.
   package let restrictionsWithoutEffect: [(path: String, key: String)]
-  /// Earlier releases and other servers have stored such rules, so only a new policy fails with it.
+  /// A stored policy can have such rules, so only a new policy fails with it.
   private var controlGroupError: String?
   var rules: [Rule]
 

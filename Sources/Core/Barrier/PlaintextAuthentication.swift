@@ -8,12 +8,10 @@ package import StorageAPI
 /// Each write of such a record also updates a copy in the keyring, which only the root key opens. After unsealing, the
 /// node compares the stored records with these copies, and undoes changes that were made without the root key.
 extension Barrier {
-  /// Whether the keyring has copies of the plaintext records. False for data from earlier releases, until it is
-  /// upgraded.
+  /// Whether the keyring has copies of the plaintext records. False for its version 1, until that is upgraded.
   package var authenticatesPlaintext: Bool { get throws(StoreError) { try current().keyring.plaintext != nil } }
 
   /// Copies the plaintext records, as they are after `batch`, into the keyring, so that later tampering is noticed.
-  /// Earlier releases cannot unseal the data afterwards.
   package func beginAuthenticating(alongside batch: WriteBatch) throws(StoreError) {
     var batch = batch
     var records: StringMap<[UInt8]> = [:]

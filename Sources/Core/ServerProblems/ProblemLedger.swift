@@ -155,8 +155,8 @@ package struct ProblemLedger: Sendable {
       }
   }
 
-  /// Replaces an entry that an earlier release has stored for a whole group with one for each of its problems. So an
-  /// upgrade sends nothing, and the group's acceptance covers only those that had arisen at its time.
+  /// Replaces an entry that is stored for a whole group with one for each of its problems. So the change
+  /// sends nothing, and the group's acceptance covers only those that had arisen at its time.
   private mutating func splitGroups(into found: [ServerProblem], of check: ProblemCheck, now: Timestamp) {
     entries = entries.flatMap { group -> [ProblemEntry] in
       guard group.check == check, group.changed == nil, !group.hasEnded else { return [group] }

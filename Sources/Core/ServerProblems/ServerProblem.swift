@@ -42,8 +42,8 @@ package struct ServerProblem: Sendable, Equatable {
   /// Whether `other` is its own ID or that of its group.
   package func matches(id other: String) -> Bool { other.hasSameBytes(as: id) || other.hasSameBytes(as: groupID) }
 
-  /// The ID under which people can accept this problem together with all like it that exist at that time. Release 0.3.0
-  /// stored problems and acceptances under these IDs.
+  /// The ID under which people can accept this problem together with all like it that exist at that time. Stored
+  /// problems and acceptances can have these IDs.
   package var groupID: String {
     switch kind {
     case .snapshotFolder: kind.rawValue + ":" + subject.prefix { $0 != "/" }

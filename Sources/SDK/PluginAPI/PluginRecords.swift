@@ -11,7 +11,7 @@ package struct PluginSecretRecord: Sendable, Equatable {
   /// That of the request which issued the secret, below the mount.
   package let path: String
   package var internalData: JSONObject
-  /// The data of the response, in which some plugins find what to revoke. Nil if Coffer 0.5 has migrated the lease.
+  /// The data of the response, in which some plugins find what to revoke. Nil if a migration has dropped it.
   package var response: JSONObject?
 
   package init(path: String, internalData: JSONObject, response: JSONObject?) {
@@ -56,7 +56,7 @@ package struct PluginLoginRecord: Sendable, Equatable {
 
   package init(stored record: JSONObject) {
     guard let path = record["path"]?.stringValue, let own = record["internal"]?.objectValue else {
-      // A token that Coffer 0.5 has migrated has only the plugin's own data.
+      // A migrated token can have only the plugin's own data.
       self.init(path: "login", internalData: record)
       return
     }

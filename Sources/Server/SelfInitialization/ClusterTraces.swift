@@ -34,7 +34,7 @@ package struct ClusterTraces: Sendable {
     if let claims {
       earlierClusters.volumes = try api.list(Self.volume, namespace: nil, where: survives).map(\.name.name).sorted()
       do throws(KubernetesError) { earlierClusters.abandonedClaims = try abandonedClaims(beside: claims) } catch {
-        // The right to list claims is optional: a Role that was written for an earlier release lacks it.
+        // The right to list claims is optional.
         guard error.status == 403 else { throw error }
       }
     }

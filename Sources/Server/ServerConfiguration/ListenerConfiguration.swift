@@ -40,7 +40,7 @@ package struct ListenerConfiguration: Sendable, Equatable {
   package var redactClusterName = false
   package var redactVersion = false
   package var disableReplicationStatusEndpoints = false
-  /// Some older nodes allow these requests without a token by default.
+  /// Some stored data allows these requests without a token by default (`RootGenerationAccess`).
   package var disableUnauthenticatedRootGeneration = false
 
   /// Where to listen for other nodes.

@@ -177,8 +177,8 @@ package struct SealStanza: Sendable, Equatable {
   /// The type by default.
   package var name: String
   package var kind: Kind
-  /// The settings with the environment before the stanza, as Coffer 0.5.0 reads them even with several seals of one
-  /// type. Nil if they are the same as `kind`.
+  /// The settings with the environment before the stanza, even with several seals of one type
+  /// (`NamedSeal.overridden`). Nil if they are the same as `kind`.
   package var overridden: Kind?
   /// A disabled seal only unwraps the root key that it wrapped, for a migration to another seal.
   package var isDisabled = false

@@ -59,12 +59,12 @@ package struct KVTree {
     }
   }
 
-  /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or an older node.
+  /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or Vault.
   private func scan(_ path: String) throws(APIError) -> [String]? {
     let pageSize = 5000
     var names: [String] = []
     while true {
-      // An older node would take `GET` with `scan=true` for the read of a secret.
+      // Vault would take `GET` with `scan=true` for the read of a secret.
       let request = APIRequest(
         "SCAN", path, query: [("after", names.last ?? ""), ("limit", "\(pageSize)")])
       let response: Secret?

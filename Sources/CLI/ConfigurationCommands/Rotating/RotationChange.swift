@@ -47,7 +47,7 @@ struct RotationChange {
     self.rotation = rotation
     let interval = status["declared_interval"]?.stringValue ?? ""
     let digest = status["declaration"]?.stringValue ?? ""
-    // Version 0.3.0 has recorded only the interval.
+    // A status without a digest has only the interval.
     let isSame = digest.isEmpty ? interval == rotation.interval : digest == rotation.digest
     difference = interval.isEmpty ? .new : isSame ? .none : .changed
     // The secret's own interval takes precedence, and the server has counted with that.

@@ -6,9 +6,9 @@ internal import StorageAPI
 
 /// Keeps a server's standing in the storage.
 ///
-/// The key contains the server's ID. So even a snapshot that Coffer 0.4 takes after a downgrade says whose it is.
+/// The key contains the server's ID. So even a snapshot without an author in its metadata says whose it is.
 struct StoredStanding: Sendable {
-  /// Coffer 0.4 stores this for a schedule whose folder a second server uses.
+  /// Says that a second server uses the folder of a schedule. A server that finds one starts paused.
   private struct Stop: Record {
     var place: String = ""
     var restoreID: String = ""
@@ -41,7 +41,7 @@ struct StoredStanding: Sendable {
     _ = try barrier.commit(batch)
   }
 
-  /// Whether Coffer 0.4 has stopped the schedule. That does not count in another folder, or after another restore.
+  /// Whether the schedule has a `Stop`. That does not count in another folder, or after another restore.
   func isStopped(_ schedule: String, at place: String, restoreID: String) throws -> Bool {
     try stops[schedule].get().map { $0.place == place && $0.restoreID == restoreID } ?? false
   }

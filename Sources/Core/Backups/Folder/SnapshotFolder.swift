@@ -165,7 +165,7 @@ package struct SnapshotFolder {
     if let first = candidates.lastIndex(where: { $0.author?.id ?? .original != .original }),
       let tag = candidates[first].cluster
     {
-      // A later snapshot of Coffer 0.4 can be of a replaced server, or of the right one after a downgrade.
+      // A later snapshot without an author can be of a replaced server, or of the right one.
       for index in 0..<first where candidates[index].author == nil {
         let name = candidates[index].name
         let head = try? SnapshotHead(of: name, in: storage, upTo: .standing)

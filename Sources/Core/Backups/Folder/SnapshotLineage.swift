@@ -17,7 +17,7 @@ final class SnapshotLineage: Sendable {
     let status: SnapshotScheduleStatus
   }
 
-  /// File names. Those of earlier releases, of other clusters and of unreadable files are in neither set.
+  /// File names. Those without a state in their metadata, of other clusters and of unreadable files are in neither set.
   struct Comparison {
     var included: StringSet = []
     var lacking: StringSet = []

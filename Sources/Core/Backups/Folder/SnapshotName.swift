@@ -5,14 +5,14 @@ internal import Primitives
 /// The name of a scheduled snapshot, such as `coffer-snapshot-20270115T030000Z3f2a9c1e.snap`. Names sort by time.
 package struct SnapshotName: Sendable {
   package static let ending: String = ".snap"
-  /// The subfolder with the snapshots that follow changes. Coffer 0.3 does not look into it.
+  /// The subfolder with the snapshots that follow changes.
   static let recentFolder: String = "recent/"
   private static let tagLength: Int = 8
   private static let timeLength: Int = 16
 
   let prefix: String
   let time: Timestamp
-  /// The tag of the cluster that wrote the snapshot: eight hex digits. Nil in file names from Coffer 0.2.
+  /// The tag of the cluster that wrote the snapshot: eight hex digits. Nil if the name has none.
   package let cluster: String?
 
   init(prefix: String, time: Timestamp, cluster: String?) {

@@ -212,7 +212,7 @@ final class RecentSnapshots: Sendable {
       thinning.lastListing = now
     }
     guard upload.permitsDeleting(in: storage) else { return thinning }
-    // An earlier release has not noted sizes, and no snapshot can contain its own.
+    // A size can be missing, because no snapshot can contain its own.
     let own = status.recentFiles.compactMap { SnapshotName($0) }.map {
       RecentRetention.File(
         name: $0.text, time: $0.time, bytes: status.recentBytes[$0.text] ?? status.pace.last?.bytes ?? 0)

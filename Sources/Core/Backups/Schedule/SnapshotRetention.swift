@@ -40,8 +40,8 @@ struct SnapshotRetention {
     }
     own.sort { $0.time < $1.time }
     // Snapshots that the schedule's stored status does not know, as after a restore from an older one, have data that
-    // this server never had, so they are kept. The exception is the snapshot that was restored. Earlier releases did
-    // not record its time, so it is taken to be the oldest unknown one.
+    // this server never had, so they are kept. The exception is the snapshot that was restored. If its time is not
+    // recorded, it is taken to be the oldest unknown one.
     func files(after start: Timestamp, before end: Timestamp) -> [SnapshotName] {
       own.filter { $0.time > start && $0.time < end && $0.time.seconds != previous.begun?.seconds }
     }

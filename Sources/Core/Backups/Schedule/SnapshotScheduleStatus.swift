@@ -11,7 +11,7 @@ package struct SnapshotScheduleStatus: Record, Equatable {
     package var bytes: Int = 0
     /// Of the whole file, in hexadecimal.
     package var sha256: String = ""
-    /// A digest of the seal's configuration at that time. Empty for a snapshot of an earlier release.
+    /// A digest of the seal's configuration at that time. Empty if the record has none.
     var seal: String = ""
 
     package init() {}
@@ -64,9 +64,9 @@ package struct SnapshotScheduleStatus: Record, Equatable {
   /// The last restore whose newer snapshots are recorded.
   var restoreID: String = ""
   package var pace: BackupPace = BackupPace()
-  /// Nil for a schedule of an earlier release.
+  /// Nil if the record has no such time.
   var created: Timestamp?
-  /// Stored before each attempt, so that a scheduled snapshot knows its own time. Nil for an earlier release.
+  /// Stored before each attempt, so that a scheduled snapshot knows its own time. Nil if the record has none.
   var begun: Timestamp?
   /// The pause before the first of the failed attempts. A restore can have left newer snapshots in it.
   var uncheckedPause: Pause?

@@ -12,7 +12,7 @@ struct UserInfoGrant: Record {
   var entityID: String = ""
   var scopes: [String] = []
   var expires: Timestamp = Timestamp(seconds: 0)
-  /// Stands for the authorisation code. Empty in the tokens of earlier releases.
+  /// Stands for the authorisation code. Empty if the token does not name one.
   var codeID: String = ""
 
   static let schema: RecordSchema<UserInfoGrant> = RecordSchema("an access token") { grant in

@@ -21,7 +21,7 @@ package struct RootGenerationAccess: Sendable {
     isOpenByAge = configured == nil && !isProtected
   }
 
-  /// Earlier releases marked the protected nodes, and such a mark can be removed. So this marks the open ones.
+  /// Beside a keyring of version 1, protected nodes have a mark, which can be removed. So this marks the open ones.
   static func upgrade(of barrier: Barrier) throws -> WriteBatch {
     let key = StoragePaths.openRootGeneration
     return WriteBatch(writes: [

@@ -174,7 +174,7 @@ package final class InPlaceMigration: NodePart {
     ]
   }
 
-  /// The paths of the keys that an earlier release may have taken over with a wrong type, in all namespaces.
+  /// The paths of the keys that may have been converted with a wrong type, in all namespaces.
   package func misreadKeys(_ state: ActiveState) throws -> [String] {
     var paths: [String] = []
     for id in state.namespaces.ids {

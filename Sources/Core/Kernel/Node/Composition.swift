@@ -23,7 +23,7 @@ package struct Composition: Sendable {
   package var cluster: (any ClusterControl)?
   /// Nil if the storage folder has no data of another server.
   package var migrationSource: (any MigrationSource)?
-  /// Finds the keys of a mount that an earlier release may have taken over with a wrong type.
+  /// Finds the keys of a mount that may have been converted with a wrong type.
   package var misreadKeys: @Sendable (MountEntry, StorageView) throws -> [String] = { _, _ in [] }
   package var clock: WallClock
   /// A clock that nobody can set. Nil if the node takes `clock` as it is.

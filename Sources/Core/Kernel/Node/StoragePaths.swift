@@ -17,7 +17,7 @@ package enum StoragePaths {
   static let currentEpoch: String = history + "current"
   static let endedEpochs: String = history + "ended/"
   static let cluster = "core/cluster"
-  /// Has a key for each format that the data was raised to, so that a snapshot tells it without being decrypted.
+  /// Can have a key for each format of the data, so that a snapshot tells it without being decrypted.
   static let formats: String = "core/formats/"
   /// Exists from a node's own initialisation until its first configuration is applied.
   static let firstConfiguration = "core/first-configuration"
@@ -71,7 +71,7 @@ package enum StoragePaths {
   package static let snapshotStatus = "core/snapshots/status/"
   /// See `StoredStanding`.
   package static let standing: String = "core/snapshots/server/"
-  /// The schedules that Coffer 0.4 has stopped, because a second server of this cluster used their folder.
+  /// Schedules that were stopped, because a second server of this cluster used their folder. Only read and deleted.
   package static let stoppedSchedules: String = "core/snapshots/stopped/"
   static let lastRestore: String = "core/snapshots/restore"
   static let quotas = "core/quotas/rate-limit/"

@@ -5,8 +5,8 @@ package import SealAPI
 package struct NamedSeal: Sendable {
   package var name: String
   package var seal: any Seal
-  /// The seal that results if environment variables override its stanza, as they do up to Coffer 0.5.0 even with
-  /// several seals of one type. It unwraps what such a release has wrapped. Nil if it would be the same as `seal`.
+  /// The seal that results if environment variables override its stanza, even with several seals of one type. The
+  /// root key may be wrapped only for it. Nil if it would be the same as `seal`.
   package var overridden: (any Seal)?
   /// The seal with what its secret files contain now, as a restart would make it. Nil if it has no such files.
   package var afterRestart: (any Seal)?

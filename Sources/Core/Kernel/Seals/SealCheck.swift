@@ -27,8 +27,8 @@ struct SealCheck: Sendable {
   /// Why the seal could not unseal the node; nil if it could.
   private(set) var failure: SealError?
   private(set) var version: Version = .current
-  /// Whether the root key is wrapped for `NamedSeal.overridden`. Nodes of Coffer 0.5.0 know only that seal, so only a
-  /// rekey moves the root key away from it.
+  /// Whether the root key is wrapped for `NamedSeal.overridden`. Only a rekey moves it away from that seal, because a
+  /// rewrap would give it to a new seal unasked.
   private(set) var isOverridden: Bool = false
 
   init(_ named: NamedSeal, _ stored: SealedRootKey, rootKey: SecretBytes) {

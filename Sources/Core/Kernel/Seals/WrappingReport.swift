@@ -53,7 +53,7 @@ struct WrappingReport: Sendable {
         warn(
           "overridden/" + name,
           "the seal \"\(name)\" opens this node with the values of environment variables, not with those of its "
-            + "stanza: keep the variables, and run `operator rekey` when no node runs Coffer 0.5.0 or earlier")
+            + "stanza: keep the variables, and run `operator rekey`")
       }
       switch check.version {
       case .current: break

@@ -19,7 +19,7 @@ package struct SnapshotAuthor: Sendable, Equatable {
 }
 
 extension SnapshotAuthor {
-  /// Nil for a snapshot of Coffer 0.4 or earlier.
+  /// Nil if the metadata names no server.
   package init?(meta: JSONObject) {
     guard let id = meta["Server"]?.stringValue.flatMap({ ServerID($0) }) else { return nil }
     self.init(id: id, isOwner: meta["Owner"] == true)

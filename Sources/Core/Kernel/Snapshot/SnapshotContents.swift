@@ -13,9 +13,9 @@ struct SnapshotContents: StoreContents {
   private(set) var count = 0
   private(set) var format: Int = 1
   let time: Timestamp?
-  /// Nil in snapshots of Coffer 0.2.
+  /// Nil if the metadata names no cluster.
   let clusterID: String?
-  /// Nil in snapshots of Coffer 0.4 and earlier.
+  /// Nil if the metadata names no server.
   let author: SnapshotAuthor?
   /// See `DataHistory.restoreMark`.
   private let mark: [UInt8]?

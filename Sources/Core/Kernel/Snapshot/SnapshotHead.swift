@@ -74,15 +74,15 @@ package struct SnapshotHead: Sendable {
   /// keyring keeps its old keys, even after a rekey.
   package func isEncrypted(for check: CopyCheck) -> Bool { identity(check) != nil }
 
-  /// Returns the ID of the cluster that wrote the snapshot. Snapshots of Coffer 0.2 have the ID only in encrypted form,
-  /// so for them the result is nil unless `keys` open the snapshot.
+  /// Returns the ID of the cluster that wrote the snapshot. If the metadata lacks it, it is only there in encrypted
+  /// form, so the result is nil unless `keys` open the snapshot.
   /// - Throws: if a seal does not respond.
   package func clusterID(_ keys: SnapshotKeys) throws -> String? {
     if let id = meta["ClusterID"]?.stringValue { return id }
     return try check(keys).flatMap(identity).flatMap { try? ClusterIdentity(record: $0).id }
   }
 
-  /// The server that took a snapshot of Coffer 0.4, which has no author in its metadata. It needs `Extent.standing`.
+  /// The server that took a snapshot which has no author in its metadata. It needs `Extent.standing`.
   /// - Throws: if a seal does not respond.
   package func formerAuthor(_ keys: SnapshotKeys) throws -> SnapshotAuthor {
     let stored = storedServer ?? .original

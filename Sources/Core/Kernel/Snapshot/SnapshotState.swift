@@ -25,7 +25,7 @@ package struct SnapshotState: Sendable, Equatable {
 }
 
 extension SnapshotState {
-  /// Nil for a snapshot of Coffer 0.5 or earlier, and for one that no server of this cluster has taken.
+  /// Nil if the metadata has no state, or if no server of this cluster has taken the snapshot.
   package init?(meta: JSONObject, mac: MAC) throws {
     guard let author = SnapshotAuthor(meta: meta), let data = meta["State"]?.stringValue.flatMap({ DataState($0) })
     else { return nil }

@@ -65,8 +65,8 @@ extension TokenStore {
     return current
   }
 
-  /// When the login happened from which the token descends. Nil for the orphans of earlier releases and of Vault, which
-  /// have not recorded it, and for their children.
+  /// When the login happened from which the token descends. Nil for an orphan whose record lacks it, such as one
+  /// of Vault, and for its children.
   package func loginTime(of entry: TokenEntry) throws -> Timestamp? {
     try ancestor(of: entry) { $0.loginTime != nil }?.loginTime
   }

@@ -33,7 +33,7 @@ extension TokenEntry {
 }
 
 extension TokenStore {
-  /// Nil for the orphans of earlier releases and of Vault, which have not recorded it, and for their children.
+  /// Nil for an orphan whose record lacks it, such as one of Vault, and for its children.
   func originalLogin(of entry: TokenEntry) throws -> OriginalLogin? {
     try entry.originalLogin ?? ancestor(of: entry) { $0.originalLogin != nil }?.originalLogin
   }

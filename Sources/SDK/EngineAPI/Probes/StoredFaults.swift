@@ -8,7 +8,7 @@ struct StoredFaults: Sendable {
 
   let storage: StorageView
 
-  /// Each fault has a folder of its own, so 0.5.0 never takes an unconfirmed one for a failure.
+  /// The folder says which fault a record has.
   private static func folder(_ fault: Fault) -> String {
     switch fault {
     case .confirmed: "connection-failures/"

@@ -22,7 +22,7 @@ package struct VaultVolume: Sendable {
   package let program: SourceProgram
   /// Empty without Raft.
   package let members: [RaftNodeState.Member]
-  /// What releases up to 0.3.0 have taken for the position of OpenBao's files. It never changes, so it says nothing.
+  /// What a marker can have in place of the position of OpenBao's files. It never changes, so it says nothing.
   private let earlierPosition: VaultPosition?
 
   /// The position that the data had when this server began to use the converted data.

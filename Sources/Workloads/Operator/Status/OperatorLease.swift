@@ -12,7 +12,7 @@ package struct OperatorLease: Sendable, Equatable {
 
   let name: ObjectName
   let lastRenewal: Timestamp
-  /// Empty for all, as in the Lease of Coffer 0.5.0.
+  /// Empty for all, also if the Lease does not say.
   private let namespaces: [String]
   private let families: [String]
 

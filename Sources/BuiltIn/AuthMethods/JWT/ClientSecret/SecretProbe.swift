@@ -12,7 +12,7 @@ enum SecretTestCause { case person, rejectedLogin, outage }
 extension JWTMethod {
   /// Remembers that the provider refuses the client's secret.
   func brake(_ settings: JWTConfiguration) -> LoginBrake {
-    // Version 0.5.0 stored refusals without the URL. They must not match, because its test refused right secrets.
+    // A stored refusal without the URL must not match, because it can be that of a right secret.
     refused.brake(for: [settings.provider.url, settings.clientID], passwords: [settings.clientSecret])
   }
 

@@ -138,7 +138,7 @@ extension DatabaseMount {
     if replacesPassword {
       try storage.transaction { try report(ofConnection: name).set([.rotation: nil], in: &$0) }
     }
-    // A warning of 0.5.0 names no sessions, so nothing else would end it.
+    // Nothing else would end a warning that names no sessions.
     try storage.transaction { try report(ofConnection: name).set([.sessions: nil], in: &$0) }
     if try watchedSessions[name].exists() { sessionRounds.requestSoon() }
     if try savedUsers[name].exists() { saveRounds.requestSoon() }

@@ -11,13 +11,13 @@ struct LeasedUser: Record {
   var role: String = ""
   var connection: String = ""
   var revocationStatements: [String] = []
-  /// See `UserDeletion.isOwn`. Nil for leases of Vault and of releases before 0.5.0.
+  /// See `UserDeletion.isOwn`. Nil if the lease does not say, as with those of Vault.
   var isOwn: Bool?
   /// See `CreatedUser.number`.
   var number: Int64?
   /// See `CreatedUser.wasSeen`. Only for a user that is the lease's own.
   var wasSeen: Bool = false
-  /// The MongoDB database in which the user was created. Nil for leases of Vault and of releases before 0.7.0.
+  /// The MongoDB database in which the user was created. Nil if the lease does not say, as with those of Vault.
   var database: String?
 
   static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")

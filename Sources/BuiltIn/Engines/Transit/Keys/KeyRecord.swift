@@ -28,7 +28,7 @@ struct KeyRecord: Sendable, Equatable {
   var allowsDeletion = false
   var isImported = false
   var allowsRotationWhenImported = false
-  /// False for keys from Vault and from releases up to 0.6.0, whose clients may send a `context` or `associated_data`
+  /// False for keys from Vault and for records without this flag, whose clients may send a `context` or `associated_data`
   /// without effect. Refusing that would stop them from decrypting their data.
   var refusesUnusedBindings = false
   var keySize = 0

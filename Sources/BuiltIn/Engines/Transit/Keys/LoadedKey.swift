@@ -85,7 +85,7 @@ final class LoadedKey: Sendable {
   // MARK: Derived keys
 
   /// Derives `count` bytes for the context.
-  /// - Parameter counter: Vault counts from 0. Coffer 0.2 counted from 1, and its ciphertexts must still open.
+  /// - Parameter counter: Vault counts from 0. Ciphertexts whose key was derived with 1 must open, too.
   func derive(from key: SecretBytes, context: [UInt8], count: Int, counter: UInt8) throws(OperationError) -> SecretBytes
   {
     guard !context.isEmpty else { throw OperationError.missingContext }

@@ -10,7 +10,7 @@ extension Transit {
     return nil
   }
 
-  /// The paths of a mount's HMAC keys that may be XChaCha20 keys of OpenBao. Releases up to 0.3.0 have restored these
+  /// The paths of a mount's HMAC keys that may be XChaCha20 keys of OpenBao. A conversion can have stored these
   /// as HMAC keys, because the two types have the same number. Such a key still has the two secrets of a cipher.
   package static func misreadKeys(in storage: StorageView) throws -> [String] {
     try storage.list(TransitMount.folder).filter { name in

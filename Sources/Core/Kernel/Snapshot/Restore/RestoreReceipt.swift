@@ -11,7 +11,7 @@ struct RestoreReceipt {
   let sums: [UInt8]
   let sealedSums: [UInt8]
   /// The SHA-256 digest of a restored snapshot's keyring. The checksums stored for verifying that snapshot are ignored
-  /// once the keyring differs, because an earlier release leaves them in storage and may change the root key.
+  /// once the keyring differs, because a receipt can be left from before a change of the root key.
   let keyringDigest: [UInt8]
 
   var bytes: [UInt8] {

@@ -19,7 +19,7 @@ package struct RestoreRecord: Record {
 
   package private(set) var id: String = ""
   package private(set) var time: Timestamp = Timestamp(seconds: 0)
-  /// Nil for a snapshot of a release that did not record it.
+  /// Nil if the snapshot does not say.
   package private(set) var snapshotTime: Timestamp?
   /// See `LastRestore.isOriginalGone`.
   package private(set) var isOriginalGone: Bool = false

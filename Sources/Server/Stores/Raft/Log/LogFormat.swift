@@ -4,7 +4,7 @@ internal import Primitives
 /// The beginning of a segment file: 64 bytes.
 ///
 ///     0  8  "COFFERLG"
-///     8  4  version: 1, or 2 in a cluster, so that older releases do not change the data on their own
+///     8  4  version: 1, or 2 in a cluster
 ///    12  4  CRC-32C of the other 60 bytes
 ///    16  8  number of the segment
 ///    24  8  salt

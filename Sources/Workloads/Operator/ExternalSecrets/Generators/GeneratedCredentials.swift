@@ -34,8 +34,8 @@ struct GeneratedCredentials {
     guard let secret, let record = GenerationRecord(in: secret, of: resource),
       record.credentials.count == references.count
     else {
-      // The Secret has no usable annotation that describes its generated credentials, as when another operator or
-      // Coffer 0.2 wrote it.
+      // The Secret has no usable annotation that describes its generated credentials, as when another operator
+      // wrote it.
       guard isIntact, resource.refreshPolicy == .periodic else { return !isIntact }
       return try generators.hasOtherTokens(references, namespace: namespace)
     }

@@ -19,7 +19,7 @@ struct GenerationRecord {
   /// For each key of the Secret whose template reads a generated value, such as a password, the digest of everything
   /// else that it has read.
   var reads: StringMap<String> = [:]
-  /// What Coffer 0.4.0 has recorded instead: digests of these keys with a placeholder for the generated values.
+  /// What a record can have instead: digests of these keys with a placeholder for the generated values.
   private(set) var placeholderResults: StringMap<String> = [:]
 
   /// Returns the name of the annotation with an ExternalSecret's record. Each resource has its own, because several can

@@ -72,7 +72,7 @@ struct KeptValues {
       + plain.filter { recorded[$0]?.hasPrefix(RenderingInputs.templateDigest(of: fresh.source(of: $0), key)) == true }
   }
 
-  /// A key that was outdated before an upgrade from Coffer 0.4.0 must not look current after it.
+  /// A key that is outdated by `GenerationRecord.placeholderResults` must not look current in the next record.
   private func outdatedKeys(since results: StringMap<String>) -> [String] {
     var values = sources.steady
     for name in sources.irreplaceable { values[name] = SecretBytes("AAAA") }

@@ -70,7 +70,7 @@ final class ExternalSecretRestart: RestartRecord {
     let stored = state.text("data") ?? ""
     var current = digest(hash)
     if [.merge, .createOrMerge].contains(resource.target.creationPolicy) {
-      // Other resources restart the workloads for their own keys. Coffer 0.3.0 has recorded the hash of all.
+      // Other resources restart the workloads for their own keys. A stored hash can be that of all.
       guard let own = hashOfOwnKeys(in: live) else { return try restart.performIfDue() }
       let ofAllKeys = current
       current = digest(own)
@@ -82,7 +82,7 @@ final class ExternalSecretRestart: RestartRecord {
     }
     if stored == current, !attempt.hasInheritedRendering { return try restart.performIfDue() }
     state["data"] = .string(current)
-    // Coffer 0.3.0 always owes a restart for a Secret whose keys vary, because each rendering announces one.
+    // An inherited rendering can owe a restart only because its keys vary, which is no change.
     let hasChanged = !attempt.hasInheritedRendering && (key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash)
     try store(restart: hasChanged ? restart.announce(current) : nil)
   }

@@ -67,7 +67,7 @@ package struct PushSecretReconciler: Reconciler {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
       // A template with a salt or a random value would add a version at each sync.
       let last = self.synced(object)[store.statusKey]?.objectValue?.members.first?.value["metadata"]?["inputs"]
-      // Coffer 0.4.0 has left out `force-sync`.
+      // A stored digest can lack `force-sync`.
       let isSame = inputs == last || (token.isUnchanged && digest == last?.stringValue)
       let keepsValues = push.onlyIfAbsent || (inputs != nil && isSame)
       let entries = try attempt.revokingOnFailure { () throws(Interruption) in
@@ -188,7 +188,7 @@ package struct PushSecretReconciler: Reconciler {
       reference, namespace: object.name.namespace)
     let record = synced(object).members.first?.value.objectValue?.members.first?.value["metadata"]
     guard let known = record?["credential"]?.stringValue.flatMap({ try? JSONParser.parse($0) }) else {
-      // An earlier operator has pushed it. It may have a lease that ends with the login.
+      // The status names no credential. It may have a lease that ends with the login.
       _ = try attempt.logIn(request.login)
       return false
     }

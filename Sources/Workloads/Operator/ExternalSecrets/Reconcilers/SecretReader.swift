@@ -83,7 +83,7 @@ final class SecretReader {
     }
   }
 
-  /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or an older node.
+  /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or Vault.
   private func scan(_ folder: SecretPlace, _ store: StoreAccess) throws(Interruption) -> [String]? {
     let pageSize = 1000
     var found: [String] = []

@@ -24,7 +24,7 @@ package struct ChangeToken {
     let stored = object.status.text(Self.field) ?? ""
     let current = Self.token(of: object)
     let edits = Self.tokenOfEdits(object)
-    // Coffer 0.3.0 stores the token of edits. It stays, so that a downgrade generates nothing.
+    // The status can have the token of edits. It stays, because another token could make new values be generated.
     let text = stored == edits ? stored : current
     if stored == text || !Self.isOfCurrentGeneration(object) {
       isUnchanged = stored == text
@@ -54,8 +54,8 @@ package struct ChangeToken {
     object.status.text(field)?.split(separator: "-").last.map { String($0) }
   }
 
-  /// Whether the status has the token of Coffer 0.3.0, and the resource is unchanged since.
-  package static func isOfEarlierRelease(_ object: KubernetesObject) -> Bool {
+  /// Whether the status has the token of edits, and the resource is unchanged since.
+  package static func hasTokenOfEdits(_ object: KubernetesObject) -> Bool {
     object.status.text(field) == tokenOfEdits(object)
   }
 

@@ -142,9 +142,9 @@ struct ExternalSecretsTakeOver: OperatorSwitch {
     return problems + pending.map { "\($0) is not synced by the External Secrets Operator yet" }
   }
 
-  /// The External Secrets Operator takes a token of Coffer 0.3.0 for an edit, and would generate new values.
+  /// The External Secrets Operator takes the token of edits for a change, and would generate new values.
   private func convertTokens(of resources: [(type: ResourceType, object: KubernetesObject)]) throws(KubernetesError) {
-    for (type, object) in resources where ChangeToken.isOfEarlierRelease(object) {
+    for (type, object) in resources where ChangeToken.hasTokenOfEdits(object) {
       try patchStatus(type, object.name, [ChangeToken.field: .string(ChangeToken.token(of: object))])
     }
   }

@@ -29,7 +29,7 @@ struct HoldReport {
     for read in attempt.triggers.storedReads { try send("DELETE", like: read, nil) }
   }
 
-  /// Other servers and earlier releases do not have the route, and the Secret is frozen in any case.
+  /// Other servers do not have the route, and the Secret is frozen in any case.
   private func send(_ method: String, like read: ServerRequest, _ body: JSONObject?) throws(Interruption) {
     var request = ServerRequest(read.login, method, "sys/held-secrets/" + resource, body: body).inNamespace(
       read.namespace)

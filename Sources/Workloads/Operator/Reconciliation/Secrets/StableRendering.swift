@@ -50,7 +50,7 @@ package struct StableRendering {
     let values: String
     /// For each random part, a digest of its values and of what it has read.
     let parts: [String]
-    /// A digest of `RenderingInputs.forceSync`. Nil in the records of Coffer 0.4.0.
+    /// A digest of `RenderingInputs.forceSync`. Nil if the record has none.
     let forceSync: String?
 
     var text: String {
@@ -127,7 +127,7 @@ package struct StableRendering {
     return record.keys.filter { key in kept.contains(key) || !dependent.contains { $0.keys.contains(key) } }
   }
 
-  /// For a Secret of another operator or an earlier release, or after the key of the digests was lost.
+  /// For a Secret without a record, as of another operator, or after the key of the digests was lost.
   private func inheritedKeys(of parts: [Part], _ rendered: Values, _ present: Values) -> [String] {
     let varying = attempt.varyingKeys
     let isCurrent = rendered.allSatisfy {

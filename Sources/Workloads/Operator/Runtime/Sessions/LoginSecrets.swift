@@ -8,7 +8,7 @@ internal import SecretMemory
 final class LoginSecrets: Sendable {
   private struct Found: Sendable {
     let token: SecretBytes
-    /// See `LoginSettings.identity`. Coffer 0.3.0 stores none.
+    /// See `LoginSettings.identity`. Nil if the Secret has no such annotation.
     let identity: String?
   }
 

@@ -70,7 +70,7 @@ struct PKISecretSync {
   private func inspect(_ request: ServerRequest) throws(Interruption) -> SyncReason? {
     var token = ""
     if let leased = resource.object.condition(Self.leasedType) {
-      // Coffer 0.3.0 has the token only in `vaultClientMeta`.
+      // A status can have the token only in `vaultClientMeta`.
       token =
         leased.message.after(prefix: Self.leasedMessage).map { String($0) }
         ?? resource.status.object("vaultClientMeta").text("id")

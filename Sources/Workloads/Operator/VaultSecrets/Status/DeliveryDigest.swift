@@ -17,7 +17,7 @@ struct DeliveryDigest {
 
   let request: String
   let data: String
-  /// Of the SecretTransformations that the resource names. Empty if it names none, or Coffer 0.4.0 has delivered it.
+  /// Of the SecretTransformations that the resource names. Empty if it names none, or the digest lacks this part.
   var shared: String
   private let mark: String
 
@@ -30,8 +30,8 @@ struct DeliveryDigest {
     mark = key.mark
   }
 
-  /// Parses a resource's `status.secretMAC`. Returns nil before the first sync, and for the digests of other operators
-  /// and of Coffer 0.2.
+  /// Parses a resource's `status.secretMAC`. Returns nil before the first sync, and for digests of another form, such as
+  /// those of other operators.
   init?(of object: KubernetesObject, _ key: ContentDigestKey) {
     guard let rest = object.status.text("secretMAC").after(prefix: key.mark),
       [0, Self.requestLength].contains(rest.utf8.count - Self.requestLength - Self.dataLength)

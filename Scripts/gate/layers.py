@@ -1,6 +1,7 @@
-"""The rules for imports. The compiler would let a module import whatever happens to be built already."""
+"""The rules for imports and for the names of types. The compiler would let a module import whatever happens to be built already."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from gate import ROOT, package
@@ -11,6 +12,13 @@ LAYERS: list[str] = [
     *("BuiltIn", "Core", "Server", "Workloads", "CLI", "Program", "coffer"),
 ]
 IMPORT: re.Pattern[str] = re.compile(r"^(?:@\w+ |\w+ )*?import (?:\w+ )?(\w+)(?:\.\w+)*$", re.MULTILINE)
+TYPE = re.compile(r"^(?:package |public )?(?:final |indirect )?(?:struct|class|enum|protocol|typealias) (\w+)", re.M)
+# Borders within a folder: what a module must not reach, not even through another one.
+UNREACHABLE: dict[str, tuple[str, ...]] = {
+    "Kernel": ("Backups", "Schedules", "SnapshotStorageAPI"),
+    "OpenAPI": ("Kernel",),
+    "Backups": ("SystemEngine",),
+}
 
 
 def upward_dependencies(targets: Mapping[str, Target]) -> Iterator[str]:
@@ -36,11 +44,30 @@ def undeclared_imports(targets: Mapping[str, Target]) -> Iterator[str]:
             # See Sources/Base/Primitives/Strings.
             is_exempt = target.path.parts[0] != "Sources" or target.name in ("Primitives", "SecretMemory")
             if not is_exempt and "Primitives" not in imported:
-                yield f'{shown}: add "internal import Primitives", or strings are not searched and split by their bytes'
+                yield f'{shown}: add "import Primitives", or strings are not searched and split by their bytes'
+
+
+def crossed_borders() -> Iterator[str]:
+    for name, forbidden in UNREACHABLE.items():
+        for other in sorted(set(forbidden) & set(package.reachable(name))):
+            yield f"Package.swift: {name} must not depend on {other}"
+
+
+def shared_names(sources: Mapping[str, str]) -> Iterator[str]:
+    """Takes the texts of files by their paths. Private and nested types may share a name."""
+    files: defaultdict[str, list[str]] = defaultdict(list)
+    for path, text in sorted(sources.items()):
+        for name in TYPE.findall(text):
+            files[name].append(path)
+    for name, (first, *others) in files.items():
+        for path in others:
+            yield f"{path}: {first} has a type {name}, too; give one of them a name that says how they differ"
 
 
 def problems() -> list[str]:
     strays = sorted(path.name for path in (ROOT / "Sources").iterdir() if path.name not in LAYERS)
     if strays:
         return [f"Sources/{name}: not one of the layers {', '.join(LAYERS)}" for name in strays]
-    return [*upward_dependencies(package.targets()), *undeclared_imports(package.targets())]
+    sources = {str(path.relative_to(ROOT)): path.read_text() for path in (ROOT / "Sources").rglob("*.swift")}
+    targets = package.targets()
+    return [*upward_dependencies(targets), *undeclared_imports(targets), *crossed_borders(), *shared_names(sources)]

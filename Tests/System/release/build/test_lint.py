@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from gate import lint, vocabulary
+from gate import layers, lint, vocabulary
 from harness.paths import ROOT
 
 
@@ -96,3 +96,15 @@ def test_mypy_checks_new_scripts_and_no_tests():
     checked = lint.typed_scripts()
     assert "Scripts/gate/languages.py" in checked
     assert [file for file in checked if file.startswith("Tests/")] == []
+
+
+def test_two_types_must_not_share_a_name():
+    sources = {"a": "package final class Role {\n  struct Key {}\n}", "b": "struct Role {}\nenum Key {}"}
+    (problem,) = layers.shared_names(sources | {"c": "private struct Role {}"})
+    assert problem.startswith("b: a has a type Role")
+
+
+def test_a_border_also_holds_through_other_modules(monkeypatch):
+    assert list(layers.crossed_borders()) == []
+    monkeypatch.setitem(layers.UNREACHABLE, "Backups", ("Leases",))
+    assert list(layers.crossed_borders()) == ["Package.swift: Backups must not depend on Leases"]

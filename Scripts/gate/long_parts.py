@@ -12,7 +12,7 @@ from gate.summary import Summary
 STATIC_SUITES: tuple[str, ...] = ("transcripts", "engines/database", "engines/accounts", "data/raft")
 # The paths in Tests/System whose tests with the marker `long` a part runs. The longest path that fits decides.
 PATHS: dict[str, tuple[str, ...]] = {
-    "upgrade": ("data/upgrade", "kubernetes/api/test_upgrade.py", "kubernetes/pods/test_upgrade.py"),
+    "upgrade": ("data/upgrade", "data/stored", "kubernetes/api/test_upgrade.py", "kubernetes/pods/test_upgrade.py"),
     "transcripts": ("transcripts",),
     "browser": ("browser",),
     "engines": ("engines",),

@@ -175,9 +175,9 @@ class Puppet:
 
     numbers = itertools.count()
 
-    def __init__(self, site, server, kind):
+    def __init__(self, site, server, kind, name=None):
         self.site, self.root, self.kind = site, root_of(server), kind
-        self.name = f"puppet-{next(self.numbers):03}"
+        self.name = name or f"puppet-{next(self.numbers):03}"
         self.path = f"auth/{self.name}" if kind == "auth" else self.name
         self.mount_path = f"sys/{'auth' if kind == 'auth' else 'mounts'}/{self.name}"
         self.catalog_path = f"{CATALOG}/{kind}/{self.name}"

@@ -7,7 +7,7 @@ from data.migrate.server import Server, Vault, migrate
 from harness.client import Client
 from harness.ports import free_port
 from harness.program import Connection
-from harness.releases import MARKS, OVERRIDES_SEALS, program_of
+from harness.releases import MARKS
 from harness.waiting import eventually
 
 from .databases import PuppetDatabase
@@ -144,42 +144,3 @@ class TestMigration:
         database = moved.rotating[1]
         assert database.accounts["admin"] != "first password"
         eventually(lambda: database.try_to_issue().status == 200, "the connection has the password")
-
-
-class TestMigrationByAnEarlierRelease:
-    """Coffer 0.5.0 has dropped the catalog and the data of the leases' responses. The tests follow each other."""
-
-    @pytest.fixture(scope="class")
-    def moved(self, site, vault, binary):
-        moved = Installation(site, vault)
-        moved.migrate(program_of(OVERRIDES_SEALS))
-        moved.start(binary)
-        return moved
-
-    def test_the_mount_waits_for_its_plugin(self, moved):
-        error_of(moved.engine.answer("GET", "entries/a"))
-
-    def test_so_does_its_lease(self, moved):
-        error_of(revoke(root_of(moved), moved.leases["renewed"]))
-        assert has_lease(root_of(moved), moved.leases["renewed"])
-
-    def test_a_registered_plugin_adopts_the_storage(self, moved):
-        assert moved.engine.register().read("entries/a") == {"value": "of Vault"}
-
-    def test_an_auth_method_is_adopted_with_its_entities(self, moved):
-        assert moved.method.register().log_in()["entity_id"] == moved.login["entity_id"]
-
-    def test_a_revocation_warns(self, moved):
-        answer = revoke(root_of(moved), moved.leases["revoked"])
-        assert "may not have found the secret" in f"{answer.json} {answer.headers}"
-
-    def test_it_has_reached_the_plugin_with_the_path_and_the_internal_data(self, moved):
-        (report,) = moved.engine.calls("revoke", path="credentials/revoked")
-        assert report["secret"]["internal_data"] == {"account": "internal to the puppet"}
-
-    def test_it_is_a_problem(self, moved):
-        eventually(lambda: "revocation_unconfirmed" in moved.engine.problems(), "the mount has the problem")
-
-    def test_disabling_a_mount_without_its_plugin_warns_of_its_leases(self, moved):
-        answer = root_of(moved).answer("DELETE", moved.versioned.mount_path)
-        assert "were not revoked: 1 in all" in str(answer.headers)

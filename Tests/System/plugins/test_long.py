@@ -1,4 +1,4 @@
-"""Real plugins, other SDKs, long waits and failovers, and Coffer 0.5.0, which runs no plugins."""
+"""Real plugins, other SDKs, long waits and failovers."""
 
 import contextlib
 import itertools
@@ -12,7 +12,7 @@ from harness.databases import Redis
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
 from harness.program import Silence
-from harness.releases import MARKS, OVERRIDES_SEALS, program_of, replace_program
+from harness.releases import MARKS
 from harness.waiting import eventually
 
 from .failover import Load, SlowWork, leader_of
@@ -20,7 +20,6 @@ from .puppets import LateClock, await_end, error_of, has_lease, revoke, root_of
 
 # The first test of a program waits for its compiler.
 pytestmark = MARKS
-BEFORE_PLUGINS = OVERRIDES_SEALS
 
 
 class Proxy(MockHandler):
@@ -307,51 +306,3 @@ class TestSlowPlugins:
     def test_a_slow_initialisation_is_accepted(self, puppet):
         puppet.register().delays["initialize"] = 24
         assert puppet.try_to_mount().status == 204
-
-
-class TestEarlierRelease:
-    def test_registering_waits_until_no_node_runs_it(self, own_site, binary):
-        first = own_site.start()
-        earlier = own_site.prepare(node="earlier", joins=first)
-        earlier.binary = program_of(BEFORE_PLUGINS)
-        earlier.start()
-        puppet = own_site.puppet(first)
-        assert "earlier" in error_of(puppet.try_to_register())
-        replace_program(earlier, binary)
-        eventually(lambda: puppet.try_to_register().status == 204, "the plugin is registered", tolerate=Silence)
-
-    @pytest.fixture(scope="class")
-    def returned(self, site, binary):
-        """A mount that has been under that release, with leases by what it has done to them."""
-        server = site.prepare()
-        clock = LateClock(server)
-        server.start()
-        puppet = site.puppet(server).enable()
-        root = puppet.root
-        puppet.write("entries/a", value="kept")
-        puppet.leases = {name: puppet.issue(name, ttl=7200) for name in ("untouched", "revoked", "renewed")}
-        puppet.leases["expired"] = puppet.issue("expired", ttl=600)
-        server.stop()
-        clock.advance(900)
-        replace_program(server, program_of(BEFORE_PLUGINS))
-        error_of(revoke(root, puppet.leases["revoked"]))
-        error_of(root.answer("POST", "sys/leases/renew", {"lease_id": puppet.leases["renewed"]["lease_id"]}))
-        eventually(
-            lambda: root.read("sys/leases/count?type=retrying")["lease_count"] == 2, "it has rewritten both leases"
-        )
-        # This rewrites the table of mounts.
-        root.write("sys/mounts/kv", type="kv")
-        replace_program(server, binary)
-        clock.advance(900)
-        return puppet
-
-    def test_the_mount_has_its_data(self, returned):
-        assert returned.read("entries/a") == {"value": "kept"}
-
-    @pytest.mark.parametrize("name", ["untouched", "renewed", "revoked", "expired"])
-    def test_a_revocation_has_the_path_and_the_data(self, returned, name):
-        lease = returned.leases[name]
-        if name in ("untouched", "renewed"):
-            revoke(returned.root, lease)
-        report = returned.await_call("revoke", path=f"credentials/{name}", data=lease["data"])
-        assert report["secret"]["internal_data"] == {"account": "internal to the puppet"}

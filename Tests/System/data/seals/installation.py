@@ -11,12 +11,11 @@ SCHEDULES = ("hourly", "nightly")
 
 
 class Installation:
-    def __init__(self, servers, system, seal=None, variables=(), binary=None):
+    def __init__(self, servers, system, seal=None, variables=()):
         self.servers, self.system = servers, system
         self.server = servers.prepare(
             seal=seal or system.stanza(), environment={**system.environment, **dict(variables)}
         )
-        self.server.binary = binary or self.server.binary
         self.server.start()
         self.root, self.cli = Client(self.server, self.server.root), CommandLine(self.server)
         self.root.write("sys/mounts/kv", type="kv")
@@ -58,9 +57,9 @@ class Installation:
     def warnings(self):
         return " ".join(self.root.request("GET", "sys/seal-status").get("warnings") or [])
 
-    def restart(self, seal=None, binary=None):
+    def restart(self, seal=None):
         self.server.stop()
-        self.server.seal, self.server.binary = seal or self.server.seal, binary or self.server.binary
+        self.server.seal = seal or self.server.seal
         self.server.configure()
         self.server.start()
         assert self.root.read("kv/app") == {"password": "s3cret"}

@@ -20,10 +20,8 @@ def pair(system, **spare):
     return system.stanza(name="main") + system.stanza(name="spare", **spare)
 
 
-def assert_merged_seals_work_until_a_rekey(site, stanzas, earlier=None):
-    """With `earlier`, that program must still unseal whatever is stored before the rekey."""
-    binary = site.servers.binary
-    site.restart(stanzas, binary)
+def assert_merged_seals_work_until_a_rekey(site, stanzas):
+    site.restart(stanzas)
     before = site.check()
     assert [each["usable"] for each in before] == [True, True]
     assert before[0]["key_id"] == before[1]["key_id"]
@@ -37,10 +35,6 @@ def assert_merged_seals_work_until_a_rekey(site, stanzas, earlier=None):
     for begin, fields in ((path, {"secret_shares": 1, "secret_threshold": 1}), (path + "/remove", {})):
         site.root.write(path + "/approve", nonce=site.root.write(begin, **fields)["nonce"], **approval)
     assert site.check() == before
-    if earlier:
-        site.restart(binary=earlier)
-        assert [each["usable"] for each in site.check()] == [True, True]
-        site.restart(binary=binary)
 
     assert site.rekey().status == 200
     assert [each["usable"] for each in site.check()] == [True, True]

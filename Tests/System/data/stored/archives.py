@@ -2,9 +2,12 @@
 
 import difflib
 import json
+import shutil
 import tarfile
+import time
 from pathlib import Path
 
+from harness.faults import Clock
 from harness.program import Program
 
 HERE = Path(__file__).parent
@@ -54,6 +57,27 @@ api_addr      = "{self.url}"
 disable_mlock = true
 {cluster}
 """)
+
+
+class StoppedServer:
+    """An archive with the folder `server`, and with `facts.json`, which has at least its root token and its time."""
+
+    def __init__(self, name, folder):
+        self.folder = unpack(HERE / f"{name}.tar.gz", folder / "archive")
+        self.facts = json.loads((self.folder / "facts.json").read_text())
+
+    def prepare(self, servers, **options):
+        """Its clock shows two minutes after the archive's time, so that nothing has expired."""
+        server = servers.prepare(**options)
+        shutil.copytree(self.folder / "server", server.folder, dirs_exist_ok=True)
+        server.root = self.facts["root_token"]
+        Clock(server).shift(self.facts["time"] + 120 - int(time.time()))
+        return server
+
+    def start(self, servers, **options):
+        server = self.prepare(servers, **options)
+        server.start()
+        return server
 
 
 def shown(value, *names):

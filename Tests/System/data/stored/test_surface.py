@@ -13,6 +13,8 @@ from harness.client import Client
 from ..command_line import CommandLine
 from .archives import HERE
 
+# CHANGELOG.md has the step for those who use these.
+REMOVED = "^command token detach-entity|^route \\w+ /auth/token/inherited-entities"
 ENGINES = ["kv-v1", "kv-v2", "transit", "pki", "database", "rabbitmq", "kubernetes", "ldap", "aws", "ssh", "totp"]
 AUTH_METHODS = ["userpass", "approle", "kubernetes", "jwt", "cert", "ldap", "github", "aws", "azure", "gcp"]
 
@@ -59,6 +61,6 @@ def offered(module_servers):
 @pytest.mark.parametrize("surface", sorted(HERE.glob("*-surface.gz")), ids=lambda path: path.name)
 def test_no_route_field_command_or_flag_is_gone(offered, surface):
     promised = set(gzip.decompress(surface.read_bytes()).decode().splitlines())
-    gone = sorted(promised - offered)
+    gone = sorted(line for line in promised - offered if not re.search(REMOVED, line))
     assert promised
     assert not gone, "\n".join(gone)

@@ -1,4 +1,4 @@
-"""This operator goes on with the Secrets, annotations and logins that the one of a recent release has left."""
+"""This operator goes on with the Secrets, annotations and logins that the one of the latest release has left."""
 
 import contextlib
 import json
@@ -6,13 +6,13 @@ import json
 import pytest
 
 from harness.api_server import APIServer
-from harness.releases import MARKS, RECENT, program_of, replace_program
+from harness.releases import LATEST, MARKS, program_of, replace_program
 from harness.waiting import eventually
 
 from .test_causes import resource
 from .test_delivery import ESO, RESOURCES, Shop
 
-pytestmark = [*MARKS, pytest.mark.parametrize("release", RECENT)]
+pytestmark = MARKS
 
 
 def external_secret(server):
@@ -52,8 +52,8 @@ def credentials(shop):
 
 
 @pytest.fixture
-def shop(servers, postgresql, release, tmp_path):
-    servers.binary = earlier = program_of(release)
+def shop(servers, postgresql, tmp_path):
+    servers.binary = earlier = program_of(LATEST)
     with contextlib.closing(APIServer()) as cluster:
         made = Shop(earlier, cluster, servers.start(), postgresql, tmp_path)
         made.prepare_server()
@@ -67,16 +67,15 @@ def shop(servers, postgresql, release, tmp_path):
             yield made
 
 
-def test_no_workload_restarts_for_the_upgrade_or_the_way_back(shop, binary, release):
+def test_no_workload_restarts_for_the_upgrade(shop, binary):
     change_and_count_restarts(shop)
     before = credentials(shop)
     replace_program(shop.server, binary)
     change_and_count_restarts(shop)
-    for program in (binary, program_of(release)):
-        shop.binary = program
-        shop.start_operator()
-        change_and_count_restarts(shop)
-        assert credentials(shop) == before
+    shop.binary = binary
+    shop.start_operator()
+    change_and_count_restarts(shop)
+    assert credentials(shop) == before
     login = shop.secrets()["login"]
     assert shop.database.query("select 1", user=login["username"], password=login["password"]) == ["1"]
 

@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from harness.releases import PLAIN_BY_DEFAULT, files_of
+from harness.releases import LATEST, files_of
 
 from .test_chart import CHART, HERE, container_of, helm, install
 
@@ -187,7 +187,7 @@ def test_pods_without_their_stateful_set_and_the_data_of_a_reinstalled_release_k
 
 @pytest.fixture(scope="module")
 def earlier_chart(tmp_path_factory):
-    return str(files_of(PLAIN_BY_DEFAULT, tmp_path_factory.mktemp("release")) / "Deploy/Helm/coffer")
+    return str(files_of(LATEST, tmp_path_factory.mktemp("release")) / "Deploy/Helm/coffer")
 
 
 @pytest.mark.long

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 
 from harness.paths import ROOT
-from harness.releases import MARKS, PLAIN_BY_DEFAULT, files_of, program_of
+from harness.releases import LATEST, MARKS, files_of, program_of
 from harness.waiting import HANG_LIMIT
 
 from .capture import Capture
@@ -106,8 +106,8 @@ def test_a_new_release_encrypts_and_audits(cluster, image, namespace):
 def test_a_plain_release_is_upgraded_without_losing_a_request(cluster, image, namespace, tmp_path):
     # Both images can have the same version, and so the same name.
     cluster.ctr("images", "tag", image, "localhost/coffer:next")
-    source = files_of(PLAIN_BY_DEFAULT, tmp_path)
-    cluster.ctr("images", "tag", cluster.load_image(program_of(PLAIN_BY_DEFAULT), source), "localhost/coffer:plain")
+    source = files_of(LATEST, tmp_path)
+    cluster.ctr("images", "tag", cluster.load_image(program_of(LATEST), source), "localhost/coffer:plain")
     release = Release(namespace, "plain", source / "Deploy/Helm/coffer", "plain")
     coffer = release.coffer
 

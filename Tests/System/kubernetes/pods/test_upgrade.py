@@ -140,9 +140,7 @@ class Shop:
         assert restarts() == self.changes
 
 
-def test_no_workload_restarts_for_an_upgrade_of_the_preset_or_its_rollback(
-    binary, cluster, earlier_chart, tmp_path, request
-):
+def test_no_workload_restarts_for_an_upgrade_of_the_preset(binary, cluster, earlier_chart, tmp_path, request):
     database = Cluster()
     request.addfinalizer(database.remove)
     request.addfinalizer(lambda: print(cluster.describe("coffer", "shop")))  # pytest shows this if the test fails.
@@ -158,8 +156,7 @@ def test_no_workload_restarts_for_an_upgrade_of_the_preset_or_its_rollback(
     shop.change_key()
     login, pod = shop.login(), shop.agents_pod()
 
-    for step in (("current", "upgrade", "coffer", CHART), ("earlier", "rollback", "coffer")):
-        shop.release(*step)
-        shop.change_key()
-        assert (shop.login(), shop.agents_pod()) == (login, pod)
-        assert database.query("select 1", user=login["username"], password=login["password"]) == ["1"]
+    shop.release("current", "upgrade", "coffer", CHART)
+    shop.change_key()
+    assert (shop.login(), shop.agents_pod()) == (login, pod)
+    assert database.query("select 1", user=login["username"], password=login["password"]) == ["1"]

@@ -69,8 +69,8 @@ private final class TestNode {
 
   /// A connection on which this node neither reads nor writes by itself.
   func dial(_ other: TestNode) throws -> UpgradedConnection {
-    let dialer = try PeerDialer(identity, http: CurlHTTPClient(variables: [:]), timeout: .hangLimit)
-    return try #require(try dialer.dial(other.member))
+    let dialer = try PeerDialer(identity, timeout: .hangLimit)
+    return try dialer.dial(other.member)
   }
 
   func take(_ count: Int) -> [Envelope]? {

@@ -40,7 +40,8 @@ enum ConnectionAttempt {
   }
 
   /// - Returns: the server that did not respond in time. Nil if the connection is open.
-  private static func finish(_ handle: OpaquePointer, _ timeout: TimeSpan) throws(PostgreSQLError) -> PostgreSQLAddress? {
+  private static func finish(_ handle: OpaquePointer, _ timeout: TimeSpan) throws(PostgreSQLError) -> PostgreSQLAddress?
+  {
     guard PQstatus(handle) != CONNECTION_BAD else { throw PostgreSQLError(.connection, of: handle) }
     var pollingStatus = PGRES_POLLING_WRITING
     var server = PostgreSQLAddress(of: handle)

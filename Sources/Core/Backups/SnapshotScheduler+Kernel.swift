@@ -19,7 +19,9 @@ extension SnapshotScheduler: BackupService {
 extension ActiveState {
   package var snapshotScheduler: SnapshotScheduler {
     get throws {
-      guard let scheduler = backups as? SnapshotScheduler else { throw EngineError.invalid("this node has no schedules") }
+      guard let scheduler = backups as? SnapshotScheduler else {
+        throw EngineError.invalid("this node has no schedules")
+      }
       return scheduler
     }
   }

@@ -9,7 +9,9 @@ package enum ServerIdentity {
   /// - Parameter host: a name or an address without brackets.
   package static func matches(certificate: [UInt8], host: String) -> Bool {
     defer { ERR_clear_error() }
-    guard !host.isEmpty, !host.utf8.contains(0), let certificate = OpenSSLCertificate(der: certificate) else { return false }
+    guard !host.isEmpty, !host.utf8.contains(0), let certificate = OpenSSLCertificate(der: certificate) else {
+      return false
+    }
     // 1 for a match, -2 if the host is not an address.
     let address = X509_check_ip_asc(certificate.pointer, host, 0)
     if address != -2 { return address == 1 }

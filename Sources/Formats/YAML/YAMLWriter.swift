@@ -54,7 +54,8 @@ package struct YAMLWriter<Source: YAMLSource> {
     return writer.out
   }
 
-  private mutating func write(_ value: Source.Value, indentation: Int, after position: Position) throws(Source.Failure) {
+  private mutating func write(_ value: Source.Value, indentation: Int, after position: Position) throws(Source.Failure)
+  {
     let shape = try source.enter(value)
     defer { source.leave() }
     switch shape {

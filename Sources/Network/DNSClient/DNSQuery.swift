@@ -26,7 +26,9 @@ final class DNSQuery {
       var polled = sockets
       poll(&polled, nfds_t(polled.count), Int32(clamping: time.tv_sec * 1000 + time.tv_usec / 1000 + 1))
       let ready = polled.first { $0.revents != 0 }
-      func descriptor(if events: Int32) -> Int32 { ready.flatMap { Int32($0.revents) & events == 0 ? nil : $0.fd } ?? -1 }
+      func descriptor(if events: Int32) -> Int32 {
+        ready.flatMap { Int32($0.revents) & events == 0 ? nil : $0.fd } ?? -1
+      }
       // This also handles the timeouts.
       ares_process_fd(channel, descriptor(if: POLLIN | POLLERR | POLLHUP), descriptor(if: POLLOUT))
     }

@@ -103,10 +103,13 @@ private final class Acceptor: Sendable {
     }
   }
 
-  private func remove(_ connection: GRPCSessionConnection) { state.withLock { $0.connections.removeAll { $0 === connection } } }
+  private func remove(_ connection: GRPCSessionConnection) {
+    state.withLock { $0.connections.removeAll { $0 === connection } }
+  }
 
   private static func dispatch(
-    _ request: ServedRequest, of connection: GRPCSessionConnection, to handler: @escaping GRPCServer.Handler, in pool: ThreadPool
+    _ request: ServedRequest, of connection: GRPCSessionConnection, to handler: @escaping GRPCServer.Handler,
+    in pool: ThreadPool
   ) {
     let isAccepted = pool.run {
       guard connection.satisfies({ $0.isAwaited(request.id) }) else { return }

@@ -79,7 +79,8 @@ enum MigrationNode {
   static func make(_ store: any PhysicalStore, _ seals: ConfiguredSeals) throws -> Node {
     try Node(
       Composition(
-        engineTypes: Parts.engines, auditDeviceTypes: [], seals: seals, store: store, backups: SnapshotScheduler.factory(), clock: .system, random: .system,
+        engineTypes: Parts.engines, auditDeviceTypes: [], seals: seals, store: store,
+        backups: SnapshotScheduler.factory(), clock: .system, random: .system,
         log: .silent, metrics: MetricsRegistry()),
       settings: NodeSettings(version: Version.number, buildDate: Version.buildDate, storageType: "raft"))
   }

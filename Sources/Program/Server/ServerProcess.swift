@@ -59,7 +59,8 @@ struct ServerProcess {
         ? DiscardingAuditDevice.types
         : Parts.auditDevices(http: http, files: plan.auditFiles, ofDevices: plan.auditFilesOfDevices),
       seals: plan.seals,
-      store: opened.store, backups: SnapshotScheduler.factory(storages: plan.snapshotStorages), storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
+      store: opened.store, backups: SnapshotScheduler.factory(storages: plan.snapshotStorages),
+      storageStatus: opened.status, cluster: opened.cluster, clock: .system, random: .system,
       log: log, metrics: metrics, http: http, reload: { try control.reload($0) })
     // Every request reads the uptime, and a generic conversion would be slow in this unoptimised module.
     composition.uptime = { TimeSpan(nanoseconds: Int64(bitPattern: WallClock.monotonicNanoseconds())) }
@@ -209,8 +210,10 @@ final class ServerControl: Sendable {
   private let reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?
   private let attached = Locked<(server: HTTPServer, node: Node)?>(nil)
 
-  init(log: LogSink, logFile: ServerLogFile?, reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?)
-  {
+  init(
+    log: LogSink, logFile: ServerLogFile?,
+    reloadConfiguration: (@Sendable () throws -> ServerPlan.ReloadedConfiguration)?
+  ) {
     self.log = log
     self.logFile = logFile
     self.reloadConfiguration = reloadConfiguration

@@ -16,8 +16,7 @@ package struct TokenSigningKey: Sendable {
     self.pair = pair
   }
 
-  package static func generate(_ algorithm: JWSAlgorithm, random: RandomSource) throws(CryptographyError) -> Self
-  {
+  package static func generate(_ algorithm: JWSAlgorithm, random: RandomSource) throws(CryptographyError) -> Self {
     TokenSigningKey(id: random.uuid(), algorithm: algorithm, pair: try algorithm.generateKey())
   }
 

@@ -45,7 +45,8 @@ package struct NameTemplate: Sendable {
       throw NameTemplateError(error.reason)
     }
     guard templates.features(of: Self.name).isDisjoint(with: Self.refused) else {
-      throw NameTemplateError("a template for names can only use fields, texts, whole numbers, functions, variables and if")
+      throw NameTemplateError(
+        "a template for names can only use fields, texts, whole numbers, functions, variables and if")
     }
     self.templates = templates
   }

@@ -44,7 +44,9 @@ final class PeerDialer: Sendable {
       throw Failure(cause: error.description)
     }
     isReached = true
-    guard status == 101 else { throw Failure(cause: PeerNetwork.refusal(status) ?? "it responds with status \(status)") }
+    guard status == 101 else {
+      throw Failure(cause: PeerNetwork.refusal(status) ?? "it responds with status \(status)")
+    }
     return UpgradedConnection(taking: stream)
   }
 

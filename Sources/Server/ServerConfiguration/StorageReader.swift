@@ -154,7 +154,9 @@ struct StorageReader {
         "\"max_entry_size\" is the only limit",
         ["max_transaction_size", "max_mount_and_namespace_table_entry_size", "max_batch_entries", "max_batch_size"]
       ),
-    ], unsupported: [("the way back from an upgrade is the snapshot from before it, so remove this", ["protocol_version"])])
+    ],
+    unsupported: [("the way back from an upgrade is the snapshot from before it, so remove this", ["protocol_version"])]
+  )
 
   static let joinKeys = keySupport(
     used: [

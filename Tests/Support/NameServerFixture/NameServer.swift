@@ -111,7 +111,9 @@ package final class NameServer: Sendable {
         let length = Int(buffer[1])
         guard recv(connection, &buffer, length, Int32(MSG_WAITALL)) == length else { continue }
         for message in respond(Query(message: Array(buffer[..<length]), isOverTCP: true)) {
-          for piece in [[0, UInt8(message.count)], message] { send(connection, piece, piece.count, Int32(MSG_NOSIGNAL)) }
+          for piece in [[0, UInt8(message.count)], message] {
+            send(connection, piece, piece.count, Int32(MSG_NOSIGNAL))
+          }
         }
       } else {
         var peer = sockaddr_in()
@@ -130,6 +132,8 @@ package final class NameServer: Sendable {
     _ value: inout sockaddr_in, _ body: (UnsafeMutablePointer<sockaddr>, inout socklen_t) -> Result
   ) -> Result {
     var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    return withUnsafeMutablePointer(to: &value) { $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { body($0, &length) } }
+    return withUnsafeMutablePointer(to: &value) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { body($0, &length) }
+    }
   }
 }

@@ -18,7 +18,8 @@ struct RoleFieldEndpoint: Sendable {
   ///   - legacy: if a request writes the field by this name, reads show both names.
   ///   - parse: the checks and their errors differ from those of a write to the whole role.
   private init<Value, Sent>(
-    _ path: String, _ property: any WritableKeyPath<AppRoleRecord, Value> & Sendable, _ field: Field<Sent>, _ summary: String,
+    _ path: String, _ property: any WritableKeyPath<AppRoleRecord, Value> & Sendable, _ field: Field<Sent>,
+    _ summary: String,
     legacy: (field: Field<Sent>, name: TokenParameters.LegacyFieldNames)? = nil,
     parse: @escaping @Sendable (Sent) throws -> Value
   ) {

@@ -26,7 +26,9 @@ struct KubernetesMount: Engine {
   let context: MountContext
   let pod: PodEnvironment
   let creations: AccountCreations
-  var configuration: StoredRecord<KubernetesMountConfiguration> { StoredRecord(context.storage, KubernetesMountConfiguration.key) }
+  var configuration: StoredRecord<KubernetesMountConfiguration> {
+    StoredRecord(context.storage, KubernetesMountConfiguration.key)
+  }
   var roles: StoredCollection<KubernetesRoleRecord> { StoredCollection(context.storage, "roles/") }
 
   init(context: MountContext, pod: PodEnvironment = .current) {

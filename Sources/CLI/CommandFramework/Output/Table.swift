@@ -42,7 +42,8 @@ package enum Table {
       let isLayout = scalar == "\n" || scalar == "\t" || scalar == "\r" && next == "\n"
       guard scalar.isControl, !isLayout else { return String(scalar) }
       let low = UInt8(truncatingIfNeeded: scalar.value)
-      return scalar.value > 0xFF ? "\\u" + Hex.encode([UInt8(clamping: scalar.value >> 8), low]) : "\\x" + Hex.encode([low])
+      return scalar.value > 0xFF
+        ? "\\u" + Hex.encode([UInt8(clamping: scalar.value >> 8), low]) : "\\x" + Hex.encode([low])
     }.joined()
   }
 

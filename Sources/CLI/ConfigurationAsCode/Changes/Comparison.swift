@@ -180,7 +180,9 @@ package struct Comparison: Sendable {
     return change
   }
 
-  private static func isSet(_ field: ObjectField, _ object: ConfigurationObject, _ previous: ConfigurationObject) -> Bool {
+  private static func isSet(_ field: ObjectField, _ object: ConfigurationObject, _ previous: ConfigurationObject)
+    -> Bool
+  {
     guard case .secret(let mark) = field.type else { return false }
     return object.references.contains { $0.field == field.name } || previous.hasSecret(markedBy: mark)
   }

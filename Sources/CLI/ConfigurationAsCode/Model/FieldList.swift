@@ -18,7 +18,9 @@ internal import Primitives
 ///     public options.version
 enum FieldList {
   /// - Parameter path: a key of `declaredFields`, if the object has a schema.
-  static func read(_ text: String, declaredAt path: String) -> (fields: [ObjectField], disclosures: StringMap<Disclosure>) {
+  static func read(_ text: String, declaredAt path: String) -> (
+    fields: [ObjectField], disclosures: StringMap<Disclosure>
+  ) {
     let declared = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
     var fields: [ObjectField] = []
     var named: StringSet = []

@@ -135,7 +135,8 @@ struct OpenTofuAttributes {
 
   /// Nil if the field needs no attribute.
   /// - Parameter block: the address of the block that has the attribute, with a dot. Empty for the resource itself.
-  private mutating func attribute(_ field: ObjectField, _ object: ConfigurationObject, in block: String = "") -> String? {
+  private mutating func attribute(_ field: ObjectField, _ object: ConfigurationObject, in block: String = "") -> String?
+  {
     guard isWritten(field, object) else { return nil }
     let name = resource.renamed[field.name] ?? field.name
     let value = Self.exactValue(field, object)

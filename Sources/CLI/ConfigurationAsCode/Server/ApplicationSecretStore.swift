@@ -34,7 +34,9 @@ package struct ApplicationSecretStore {
   }
 
   /// Looks back as far as a KV engine keeps versions by default.
-  private func versionsWithLostValues(_ secret: ApplicationSecret, _ newest: StoredSecretKeys) throws(APIError) -> [Int64] {
+  private func versionsWithLostValues(_ secret: ApplicationSecret, _ newest: StoredSecretKeys) throws(APIError)
+    -> [Int64]
+  {
     let missing = secret.generated.map(\.key).filter { !newest.keys.contains($0) }
     guard !missing.isEmpty, newest.version > 1 else { return [] }
     var versions: [Int64] = []

@@ -9,8 +9,7 @@ struct WatchContact {
   /// How long `config apply -watch` reuses one token for its status reports to the server. A login for each report
   /// would fill the audit log, but the token should be short-lived, because it can change everything.
   private static let sessionLength: TimeSpan = .minutes(10)
-  /// How long `config apply -watch` stops reporting its status after a refusal, as for a token
-  /// without the permission.
+  /// How long `config apply -watch` stops reporting its status after a refusal, as for a token without the right.
   private static let pauseAfterRefusal: TimeSpan = .minutes(10)
 
   private let login: RoleLogin

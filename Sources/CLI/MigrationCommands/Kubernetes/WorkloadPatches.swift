@@ -52,7 +52,9 @@ struct WorkloadPatches {
     for user in users {
       let workload = PodWorkload(user)
       let isOtherUse =
-        workload.map { !$0.canReplace($0.volumes(of: secret)) || SecretReferences.isNamed(secret, in: $0.otherParts(secret)) }
+        workload.map {
+          !$0.canReplace($0.volumes(of: secret)) || SecretReferences.isNamed(secret, in: $0.otherParts(secret))
+        }
         ?? SecretReferences.isNamed(secret, in: user.json)
       if isOtherUse { return "the \(user.kind) \(user.name.name) needs more than a folder with files" }
     }

@@ -63,7 +63,9 @@ package struct ClientConfiguration: Sendable {
       if span > .zero { timeout = span }
     }
     if let text = value("VAULT_MAX_RETRIES") {
-      guard let count = Int(text), count >= 0 else { throw ClientConfigurationError("could not parse VAULT_MAX_RETRIES") }
+      guard let count = Int(text), count >= 0 else {
+        throw ClientConfigurationError("could not parse VAULT_MAX_RETRIES")
+      }
       retries.limit = count
     }
     if let text = value("VAULT_HEADERS") { headers += try Self.headers(text) }

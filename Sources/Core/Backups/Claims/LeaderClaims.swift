@@ -118,7 +118,8 @@ final class LeaderClaims: ServerRole {
       resumed.machine.resume(as: id, force: force, now: WallClock.monotonicTime())
       try store(&resumed)
       if resumed.machine.standing.id != state.machine.standing.id {
-        context.log.warn("this server is resumed, and takes over " + (force ? "from all others" : "unless another one objects"))
+        context.log.warn(
+          "this server is resumed, and takes over " + (force ? "from all others" : "unless another one objects"))
       }
       state = resumed
       publish(state)
@@ -151,13 +152,15 @@ final class LeaderClaims: ServerRole {
       }
       if let evidence = next.machine.examine(lacking, in: id, isComplete: isComplete, now: WallClock.monotonicTime()) {
         let restore = RestoreRecord(
-          id: Hex.encode(context.composition.random.bytes(8)), time: context.composition.clock.now(), newerSnapshot: evidence.url,
+          id: Hex.encode(context.composition.random.bytes(8)), time: context.composition.clock.now(),
+          newerSnapshot: evidence.url,
           restoreCommand: evidence.restoreCommand, successorSnapshot: ofSuccessor?.url ?? "")
         // The standing follows from this record, so a crash after it loses nothing.
         try RestoreRecord.stored(in: barrier).put(restore)
         next.restore = restore
         next.machine.noteRollback(restore, now: WallClock.monotonicTime())
-        context.log.warn("this disk was rolled back or cloned, which counts as a restore", [("newer_snapshot", evidence.url)])
+        context.log.warn(
+          "this disk was rolled back or cloned, which counts as a restore", [("newer_snapshot", evidence.url)])
       } else if next.machine.standing != state.machine.standing {
         try store(&next)
         context.log.error(
@@ -254,7 +257,8 @@ final class LeaderClaims: ServerRole {
         try folder.perform(action)
         state.withLock { _ = $0.authentic.insert(folder.url(of: object)) }
         guard object.kind == .objection, !isPaused else { continue }
-        context.log.warn("objected to another server that wants to replace this one", [("claim", folder.url(of: object))])
+        context.log.warn(
+          "objected to another server that wants to replace this one", [("claim", folder.url(of: object))])
       case .delete(let object):
         if state.withLock({ $0.withdrawn.insert(folder.url(of: object)).inserted }) { try? folder.perform(action) }
       }
@@ -286,7 +290,8 @@ final class LeaderClaims: ServerRole {
 
   private func announce(_ role: ServerStanding.Role, _ schedule: String) {
     if role == .paused {
-      context.log.error("this server is paused, because another one of its cluster has taken over", [("schedule", schedule)])
+      context.log.error(
+        "this server is paused, because another one of its cluster has taken over", [("schedule", schedule)])
     } else {
       context.log.info("nobody has objected to the restore, so this server has taken over", [("schedule", schedule)])
     }

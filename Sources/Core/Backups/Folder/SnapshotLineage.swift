@@ -65,7 +65,6 @@ final class SnapshotLineage: Sendable {
     self.claims = claims
   }
 
-
   /// For a schedule that was changed or deleted.
   func forget(_ schedule: String) { files.withLock { $0[schedule] = nil } }
 

@@ -119,7 +119,9 @@ package final class SnapshotScheduler: Sendable {
     recent.forget(name)
     successes.withLock { $0[name] = nil }
     looks.withLock { $0[name] = nil }
-    for gauge in Self.snapshotGauges + [Self.unsavedGauge] { context.composition.metrics.removeGauge(gauge, [("name", name)]) }
+    for gauge in Self.snapshotGauges + [Self.unsavedGauge] {
+      context.composition.metrics.removeGauge(gauge, [("name", name)])
+    }
   }
 
   func storage(_ schedule: SnapshotSchedule) throws -> any SnapshotStorage {

@@ -140,7 +140,9 @@ final class OIDCStore: Sendable {
     return ring
   }
 
-  func newKey(of key: NamedKey) throws -> TokenSigningKey { try TokenSigningKey.generate(key.algorithm, random: random) }
+  func newKey(of key: NamedKey) throws -> TokenSigningKey {
+    try TokenSigningKey.generate(key.algorithm, random: random)
+  }
 
   /// The current ring, created or rotated if necessary.
   func currentRing(_ name: String, _ key: NamedKey, now: Timestamp, _ changes: inout Changes) throws -> KeyRing {

@@ -76,7 +76,8 @@ struct PlaintextCheck: NodePart {
       log.info("the records outside the barrier are authenticated from now on")
     } catch {
       log.warn(
-        "cannot authenticate the records outside the barrier; will retry at the next unsealing", [("error", "\(error)")])
+        "cannot authenticate the records outside the barrier; will retry at the next unsealing", [("error", "\(error)")]
+      )
     }
   }
 }

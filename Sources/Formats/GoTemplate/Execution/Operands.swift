@@ -5,7 +5,9 @@ extension Evaluator {
     _ command: PipelineCommand, _ dot: Slot, piped: TemplateValue?
   ) throws(TemplateError) -> TemplateValue { try slot(command, dot, piped: piped).value }
 
-  private mutating func slot(_ command: PipelineCommand, _ dot: Slot, piped: TemplateValue?) throws(TemplateError) -> Slot {
+  private mutating func slot(_ command: PipelineCommand, _ dot: Slot, piped: TemplateValue?) throws(TemplateError)
+    -> Slot
+  {
     guard let first = command.operands.first else { return Slot(value: .missing) }
     let arguments = command.operands.dropFirst()
     switch first.kind {

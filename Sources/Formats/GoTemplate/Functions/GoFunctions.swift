@@ -45,7 +45,8 @@ enum GoFunctions {
     table.define("ne", [.any, .any]) { call throws(TemplateError) in
       .bool(try !ValueComparison.areEqual(call[0], call[1], call))
     }
-    table.define("lt", [.any, .any]) { call throws(TemplateError) in .bool(try ValueComparison.isLess(call[0], call[1])) }
+    table.define("lt", [.any, .any]) { call throws(TemplateError) in .bool(try ValueComparison.isLess(call[0], call[1]))
+    }
     table.define("gt", [.any, .any]) { call throws(TemplateError) in
       if try ValueComparison.isLess(call[0], call[1]) { return .bool(false) }
       return .bool(try !ValueComparison.areEqual(call[0], call[1], call))
@@ -54,7 +55,9 @@ enum GoFunctions {
       if try ValueComparison.isLess(call[0], call[1]) { return .bool(true) }
       return .bool(try ValueComparison.areEqual(call[0], call[1], call))
     }
-    table.define("ge", [.any, .any]) { call throws(TemplateError) in .bool(try !ValueComparison.isLess(call[0], call[1])) }
+    table.define("ge", [.any, .any]) { call throws(TemplateError) in
+      .bool(try !ValueComparison.isLess(call[0], call[1]))
+    }
   }
 
   private static func defineOutput(_ table: inout FunctionTable) {

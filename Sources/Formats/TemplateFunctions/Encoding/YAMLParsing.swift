@@ -59,7 +59,8 @@ enum YAMLParsing {
     case .text: return .string(text)
     case .bool(let flag, _): return .bool(flag)
     case .integer(let number):
-      return Int64(exactly: number).map { .int($0) } ?? unsigned ?? (number < 0 ? .float(Double(number)) : .string(text))
+      return Int64(exactly: number).map { .int($0) } ?? unsigned
+        ?? (number < 0 ? .float(Double(number)) : .string(text))
     case .fraction(let number): return unsigned ?? .float(number)
     }
   }

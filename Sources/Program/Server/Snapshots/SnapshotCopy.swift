@@ -26,7 +26,8 @@ struct SnapshotCopy {
     settings.enforcesQuotas = false
     let composition = Composition(
       engineTypes: Parts.enginesForDrills, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
-      store: MemoryStore(), backups: SnapshotScheduler.factory(), storageStatus: nil, cluster: nil, clock: .system, random: .system, log: .silent,
+      store: MemoryStore(), backups: SnapshotScheduler.factory(), storageStatus: nil, cluster: nil, clock: .system,
+      random: .system, log: .silent,
       metrics: MetricsRegistry(), http: UnavailableHTTPClient(), reload: { _ in })
     node = try Node(composition, settings: settings)
     token = try node.restorer.openCopy(of: snapshot)

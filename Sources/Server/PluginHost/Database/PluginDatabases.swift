@@ -22,7 +22,8 @@ final class PluginDatabases: ExternalDatabases {
     self.host = host
     self.entry = entry
     let log = host.log(of: context)
-    surroundings = PluginSupervisor.Surroundings(calls: context.pluginCalls, withholdsWork: context.withholdsWork, log: log)
+    surroundings = PluginSupervisor.Surroundings(
+      calls: context.pluginCalls, withholdsWork: context.withholdsWork, log: log)
     journal = RequestJournal(context, log: log)
   }
 
@@ -40,7 +41,8 @@ final class PluginDatabases: ExternalDatabases {
   }
 
   func open(_ settings: ExternalDatabaseSettings) -> any ExternalDatabase {
-    let check: PluginSupervisor.Check = { [self] () throws(PluginFailure) in try host.check(catalogEntry(of: settings)) }
+    let check: PluginSupervisor.Check = { [self] () throws(PluginFailure) in try host.check(catalogEntry(of: settings))
+    }
     let supervisor = PluginSupervisor(surroundings, check: check) { [self] watcher throws(PluginFailure) in
       let connection = try launch(settings, watcher)
       do throws(GRPCError) { _ = try initialize(connection, settings, verify: false) } catch {

@@ -36,7 +36,10 @@ struct JSONTests {
   @Test(
     arguments: [
       (Array("{\n \"a\": 1,\n  b\n}".utf8), "invalid character at line 3, column 3"),
-      (Array("{\"a\":\"caf".utf8) + [0xE9] + Array("\"}".utf8), "line 1, column 6: the text is not encoded as UTF-8; save it as UTF-8"),
+      (
+        Array("{\"a\":\"caf".utf8) + [0xE9] + Array("\"}".utf8),
+        "line 1, column 6: the text is not encoded as UTF-8; save it as UTF-8"
+      ),
       ([0xFF, 0xFE, 0x7B, 0, 0x7D, 0], "line 1, column 1: the text is not encoded as UTF-8; save it as UTF-8"),
       ([0x7B, 0, 0x7D, 0], "line 1, column 2: the text is not encoded as UTF-8; save it as UTF-8"),
     ] as [([UInt8], String)]) func errorsContainPositionAndReason(bytes: [UInt8], text: String)

@@ -84,7 +84,9 @@ import TimeFixture
     ]
     for target in targets {
       let client = ScriptedHTTPClient { _ in OutboundResponse(status: 301, headers: [("location", target)]) }
-      let dns = NameServer.Zone(addresses: ["shop.example.com": [[10, 1, 2, 3]], "inner.example.com": [[169, 254, 1, 1]]])
+      let dns = NameServer.Zone(addresses: [
+        "shop.example.com": [[10, 1, 2, 3]], "inner.example.com": [[169, 254, 1, 1]],
+      ])
       #expect(throws: ACMEProblem.self) {
         try validator(dns, http: client).check(challenge, for: name, thumbprint: "t")
       }

@@ -66,7 +66,8 @@ private final class CopiedData: MigrationSource {
 
   private func start() throws -> Node {
     var composition = Composition(
-      engineTypes: TestServer.engines, auditDeviceTypes: [], seals: TestServer.seals, store: disk, backups: SnapshotScheduler.factory(),
+      engineTypes: TestServer.engines, auditDeviceTypes: [], seals: TestServer.seals, store: disk,
+      backups: SnapshotScheduler.factory(),
       clock: old.clock.wall, random: .seeded(5), log: .silent, metrics: MetricsRegistry())
     composition.migrationSource = source
     return try Node(composition, settings: NodeSettings(version: "1", buildDate: "", storageType: "inmem"))

@@ -91,7 +91,8 @@ final class TestServer {
     let type = AuditDeviceType(name: "tape") { _ throws(AuditDeviceError) in auditDevice }
     let settings = NodeSettings(version: "1.21.0", buildDate: "2026-01-01T00:00:00Z", storageType: "inmem")
     var composition = Composition(
-      engineTypes: engines, auditDeviceTypes: [type], seals: seals, store: disk, backups: SnapshotScheduler.factory(storages: snapshotStorages), clock: clock.wall, random: random,
+      engineTypes: engines, auditDeviceTypes: [type], seals: seals, store: disk,
+      backups: SnapshotScheduler.factory(storages: snapshotStorages), clock: clock.wall, random: random,
       log: .silent, metrics: MetricsRegistry())
     if !snapshotStorages.isEmpty {
       composition.storageStatus = { StorageStatus(committedIndex: 1, appliedIndex: 1, term: 1, nodeID: "one") }

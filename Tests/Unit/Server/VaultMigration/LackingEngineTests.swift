@@ -45,7 +45,8 @@ import VaultData
     }
     let node = try Node(
       Composition(
-        engineTypes: engines, auditDeviceTypes: [], seals: seals, store: MemoryStore(), backups: SnapshotScheduler.factory(), clock: .system,
+        engineTypes: engines, auditDeviceTypes: [], seals: seals, store: MemoryStore(),
+        backups: SnapshotScheduler.factory(), clock: .system,
         random: .system, log: .silent, metrics: MetricsRegistry()),
       settings: NodeSettings(version: "1", buildDate: "", storageType: "inmem"))
     let keys = Migration.Keys.shares(key, ShareConfiguration(shares: 3, threshold: 2))

@@ -29,7 +29,8 @@ struct SignedIdentityRequest {
   ///   - url: in base64, as `body` and `headers`.
   ///   - headers: a JSON object in base64. Its values are texts or lists of one text.
   init(
-    method: String, url: String, body: String, headers: String, _ configuration: AWSClientConfiguration, endpoint: String
+    method: String, url: String, body: String, headers: String, _ configuration: AWSClientConfiguration,
+    endpoint: String
   ) throws(EngineError) {
     guard method == "POST" else {
       throw .invalid("invalid iam_http_request_method; currently only 'POST' is supported")

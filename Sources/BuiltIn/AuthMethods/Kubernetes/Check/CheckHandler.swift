@@ -36,7 +36,8 @@ extension KubernetesMethod {
     if findings.contains(where: { $0.result == .failed }) { context.probes.request() }
     if let role, !text.isEmpty {
       if let token = try? ServiceAccountToken(text) {
-        findings += AccountTokenCheck(token: token, role: role, configuration: configuration.value, now: call.now).findings()
+        findings += AccountTokenCheck(token: token, role: role, configuration: configuration.value, now: call.now)
+          .findings()
         findings.append(validation(token, role, configuration, server, now: call.now))
       } else {
         findings.append(Finding("token", .failed, expected: "of a ServiceAccount", found: "another text"))

@@ -6,7 +6,8 @@ internal import Primitives
 internal import SecretMemory
 
 extension KubernetesLoginConfiguration {
-  static let schema: RecordSchema<KubernetesLoginConfiguration> = RecordSchema("the Kubernetes configuration") { config in
+  static let schema: RecordSchema<KubernetesLoginConfiguration> = RecordSchema("the Kubernetes configuration") {
+    config in
     config.field(\.host, "kubernetes_host", "The URL of the API server, for example https://kubernetes.default.svc.")
       .required("no host provided").checked("no host provided") { !$0.trimmingWhitespace().isEmpty }
       .checked("kubernetes_host must be a URL such as https://10.0.0.1:6443") { ClusterAccess.serverURL($0) != nil }

@@ -46,6 +46,8 @@ extension KubernetesMethod {
     Route(
       "config", summary: "The connection to the cluster's API server",
       help: "Only kubernetes_host is required. A write replaces the whole configuration."
-    ).storing(one: { StoredRecord<KubernetesLoginConfiguration>($0.storage, configurationKey) }, [.read, .update], writes: .whole)
+    ).storing(
+      one: { StoredRecord<KubernetesLoginConfiguration>($0.storage, configurationKey) }, [.read, .update],
+      writes: .whole)
   ]
 }

@@ -19,7 +19,8 @@ extension DatabaseMount {
 
   /// Nothing can clean up after an interrupted creation, because the user's name is known only afterwards.
   func issue(
-    _ call: Call, role: DatabaseRoleRecord, in connection: ConnectionRecord, by plugin: ExternalPlugin, until end: Timestamp
+    _ call: Call, role: DatabaseRoleRecord, in connection: ConnectionRecord, by plugin: ExternalPlugin,
+    until end: Timestamp
   ) throws -> Reply {
     guard case .password(let policy) = role.credential else { throw CredentialType.unsupported(role.credential.type) }
     let password = try newPassword(policy: policy, connection: connection)

@@ -22,7 +22,8 @@ struct KubernetesMountConfiguration: Record {
   static let hostField: Field<String> = .string(
     "kubernetes_host", "The URL of the API server. Default: that of the cluster in which the server runs.")
 
-  static let schema: RecordSchema<KubernetesMountConfiguration> = RecordSchema("the connection to Kubernetes") { config in
+  static let schema: RecordSchema<KubernetesMountConfiguration> = RecordSchema("the connection to Kubernetes") {
+    config in
     config.field(\.host, hostField).freeText().essential().adjusted { $0.trimmingWhitespace() }
       .checked("kubernetes_host must be a URL such as https://10.0.0.1:6443") {
         $0.isEmpty || ClusterAccess.serverURL($0) != nil

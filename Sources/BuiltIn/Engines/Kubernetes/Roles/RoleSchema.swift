@@ -2,7 +2,8 @@ internal import EngineAPI
 internal import Primitives
 
 extension KubernetesRoleRecord {
-  static let schema: RecordSchema<KubernetesRoleRecord> = RecordSchema("a Kubernetes role", durations: .seconds) { role in
+  static let schema: RecordSchema<KubernetesRoleRecord> = RecordSchema("a Kubernetes role", durations: .seconds) {
+    role in
     role.field(
       \.namespaces, "allowed_kubernetes_namespaces", "The namespaces in which the role issues tokens. * for all."
     )

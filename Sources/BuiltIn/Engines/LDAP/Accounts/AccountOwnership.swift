@@ -55,7 +55,8 @@ extension LDAPMount {
   /// Looks up and stores the identity of the engine's bind account. Returns nil if the entry of `binddn` cannot be
   /// found, for example because it is in another domain.
   @discardableResult
-  func identifyEngine(_ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws -> EntryIdentity? {
+  func identifyEngine(_ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws -> EntryIdentity?
+  {
     guard let own = configuration.directory.account else { return nil }
     let identity: EntryIdentity
     do throws(LDAPError) { identity = try EntryIdentity(session.entry(of: own), in: session) } catch {

@@ -20,7 +20,8 @@ extension AccountError {
 extension LDAPMount {
   /// Runs `body` in a session of the configured account.
   /// - Throws: `AccountError`. Its effect is `none` if the session did not begin.
-  func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R) throws -> R
+  func withSession<R>(isBackground: Bool = false, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R)
+    throws -> R
   {
     do {
       let result = try inSession(isBackground: isBackground, body)
@@ -41,7 +42,9 @@ extension LDAPMount {
     }
   }
 
-  private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R) throws -> R {
+  private func inSession<R>(isBackground: Bool, _ body: (any DirectorySession, LDAPMountConfiguration) throws -> R)
+    throws -> R
+  {
     guard let configuration = try configuration(), let account = configuration.directory.account else {
       throw Self.notConfigured
     }
@@ -60,7 +63,9 @@ extension LDAPMount {
   }
 
   /// The name of the only entry with this username.
-  func find(_ username: String, _ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws -> String {
+  func find(_ username: String, _ session: any DirectorySession, _ configuration: LDAPMountConfiguration) throws
+    -> String
+  {
     let directory = configuration.directory
     let attribute = directory.userAttribute.isEmpty ? "cn" : directory.userAttribute
     var filter = "(\(attribute)=\(SearchFilter.escape(username)))"

@@ -38,7 +38,8 @@ extension PKIMount {
 
   /// Signs a leaf certificate within the limits of the role, and stores it unless the role forbids that.
   func issue(
-    _ request: LeafRequest, publicKey: [UInt8], role: PKIRole, signer: Signer, _ lifetime: Lifetime.Request, now: Timestamp
+    _ request: LeafRequest, publicKey: [UInt8], role: PKIRole, signer: Signer, _ lifetime: Lifetime.Request,
+    now: Timestamp
   ) throws -> IssuedCertificate {
     let constraints = try LeafConstraints(request, role: role)
     var lifetime = try Lifetime(lifetime, limits(of: role), now: now)

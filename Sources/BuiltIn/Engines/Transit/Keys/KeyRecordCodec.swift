@@ -137,7 +137,9 @@ extension ByteWriter {
 
 extension ByteReader {
   fileprivate mutating func text() throws(Damaged) -> [UInt8] { Array(try take(Int(clamping: try int64()))) }
-  fileprivate mutating func secret() throws(Damaged) -> SecretBytes { SecretBytes(copying: try take(Int(clamping: try int64()))) }
+  fileprivate mutating func secret() throws(Damaged) -> SecretBytes {
+    SecretBytes(copying: try take(Int(clamping: try int64())))
+  }
   fileprivate mutating func optional() throws(Damaged) -> SecretBytes? { try byte() == 0 ? nil : try secret() }
 
   fileprivate mutating func event() throws(Damaged) -> KeyRecord.BackupEvent {

@@ -82,7 +82,9 @@ struct LocalFileSystem: FileSystem {
   }
 
   func remove(_ path: String) throws(StorageFileError) {
-    guard unlink(path) == 0 || errno == ENOENT else { throw StorageFileError(operation: "removing \(path)", code: errno) }
+    guard unlink(path) == 0 || errno == ENOENT else {
+      throw StorageFileError(operation: "removing \(path)", code: errno)
+    }
   }
 
   func syncFolder(_ path: String) throws(StorageFileError) {
@@ -105,7 +107,8 @@ struct LocalFileSystem: FileSystem {
   }
 
   /// Returns fewer bytes than `count` only at the end of the file.
-  static func read(_ descriptor: Int32, _ path: String, at offset: Int, count: Int) throws(StorageFileError) -> [UInt8] {
+  static func read(_ descriptor: Int32, _ path: String, at offset: Int, count: Int) throws(StorageFileError) -> [UInt8]
+  {
     var code: Int32 = 0
     let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
       while filled < count, let base = buffer.baseAddress {

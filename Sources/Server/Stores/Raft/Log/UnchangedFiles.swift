@@ -8,7 +8,9 @@ struct UnchangedFiles: FileSystem {
 
     init(_ file: any StoredFile) { self.file = file }
     func size() throws(StorageFileError) -> Int { try file.size() }
-    func read(at offset: Int, count: Int) throws(StorageFileError) -> [UInt8] { try file.read(at: offset, count: count) }
+    func read(at offset: Int, count: Int) throws(StorageFileError) -> [UInt8] {
+      try file.read(at: offset, count: count)
+    }
     func write(_ bytes: [UInt8], at offset: Int) {}
     func sync() {}
   }

@@ -50,8 +50,8 @@ package struct TakeOver {
     plan.warnings = try original.warnings()
     // Before the plan, so that a resource which is created meanwhile is not missed there.
     var existing: [ResourceReport] = []
-    for type in ResourceKind.types(.watched, of: family) where type.deliversSecrets || MovableSource.types.contains(type)
-    {
+    for type in ResourceKind.types(.watched, of: family)
+    where type.deliversSecrets || MovableSource.types.contains(type) {
       existing += try api.objects(type, namespace: original.request.namespace)
         .filter { $0.isWorking && !$0.isBeingDeleted }.map { ResourceReport(type, $0.name) }
     }

@@ -93,7 +93,9 @@ package final class Attempt {
     }
     defer { performer = nil }
     let outcome: AttemptOutcome
-    do throws(Interruption) { outcome = try reconcile(self) } catch { outcome = AttemptOutcome(.retry(error.description)) }
+    do throws(Interruption) { outcome = try reconcile(self) } catch {
+      outcome = AttemptOutcome(.retry(error.description))
+    }
     return stopReason.map { AttemptOutcome(.retry($0)) } ?? outcome
   }
 

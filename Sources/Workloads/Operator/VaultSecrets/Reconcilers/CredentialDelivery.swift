@@ -107,7 +107,9 @@ struct CredentialDelivery {
   /// - Returns: the outcome with which to end the attempt, or nil if the cached resource is up to date.
   func outcomeIfOutdated(_ member: String) throws(Interruption) -> AttemptOutcome? {
     let object = resource.object
-    guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return AttemptOutcome(.never) }
+    guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else {
+      return AttemptOutcome(.never)
+    }
     let isSame: Bool = [member, "secretMAC"].allSatisfy { live.status[$0] == object.status[$0] }
     return isSame && live.generation == object.generation ? nil : .outdated
   }

@@ -124,7 +124,9 @@ final class SyncedResource {
   private func fail(_ error: Interruption, status: JSONObject) throws(Interruption) -> AttemptOutcome {
     if case .kubernetes(let failure) = error, failure.isConflict { return .outdated }
     // Nothing can be created in a namespace that is being deleted.
-    if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") { return AttemptOutcome(.never) }
+    if case .kubernetes(let failure) = error, failure.causes.contains("NamespaceTerminating") {
+      return AttemptOutcome(.never)
+    }
     let message = error.description
     try attempt.report(ObjectEvent(isWarning: true, reason: Self.reason(error), message: message))
     if Self.reason(error) == Self.loginReason { try reportAtAuth(message) }

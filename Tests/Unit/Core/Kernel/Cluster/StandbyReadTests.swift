@@ -97,7 +97,8 @@ private final class Pair {
     let device = standbyAudit
     let type = AuditDeviceType(name: auditType) { _ throws(AuditDeviceError) in device }
     let composition = Composition(
-      engineTypes: TestServer.engines, auditDeviceTypes: [type], seals: seals, store: leader.disk, backups: SnapshotScheduler.factory(), cluster: cluster,
+      engineTypes: TestServer.engines, auditDeviceTypes: [type], seals: seals, store: leader.disk,
+      backups: SnapshotScheduler.factory(), cluster: cluster,
       clock: leader.clock.wall, random: .seeded(5), log: .silent, metrics: MetricsRegistry())
     standby = try Node(
       composition,

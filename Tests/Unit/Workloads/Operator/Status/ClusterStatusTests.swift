@@ -27,7 +27,9 @@ import WorkloadStatus
   }
 
   private func users(_ path: String) throws -> [String] {
-    try ClusterWorkloads(cluster, namespace: nil).users(of: path).map { "\($0.workload) \($0.source) \($0.path ?? "?")" }
+    try ClusterWorkloads(cluster, namespace: nil).users(of: path).map {
+      "\($0.workload) \($0.source) \($0.path ?? "?")"
+    }
   }
 
   @Test(arguments: [

@@ -50,7 +50,9 @@ struct RevocationStatements {
   /// The membership must not let statements drop data that they could not drop without it. Their text cannot tell that,
   /// so their effect decides, before the commit. They run in a block, in which PostgreSQL refuses a COMMIT of their own.
   /// - Returns: false if nothing has changed, and the statements have to run without the membership.
-  private func runWithMembership(in role: RevokedRole, _ connection: PostgreSQLConnection) throws(PostgreSQLError) -> Bool {
+  private func runWithMembership(in role: RevokedRole, _ connection: PostgreSQLConnection) throws(PostgreSQLError)
+    -> Bool
+  {
     guard let grant = role.grant, case .success = try connection.attempt(grant) else { return false }
     let block = "BEGIN " + statements.map { "EXECUTE \(PostgreSQLText.literal($0)); " }.joined() + "END"
     if case .failure(let error) = try connection.attempt("DO " + PostgreSQLText.literal(block)) {
@@ -74,7 +76,8 @@ struct RevocationStatements {
       END
       """
     let result = try connection.attempt(
-      PostgreSQLConnection.safeSearchPath + "SET LOCAL ROLE \(role.engine); DO \(PostgreSQLText.literal(ending)); COMMIT")
+      PostgreSQLConnection.safeSearchPath
+        + "SET LOCAL ROLE \(role.engine); DO \(PostgreSQLText.literal(ending)); COMMIT")
     return (try? result.get()) != nil
   }
 }

@@ -1,4 +1,4 @@
-# Builds Coffer from source with nothing but Docker or Podman. docs/start/build.md has the commands and their times.
+# Builds Coffer from source with nothing but Docker or Podman. docs/start/build-from-source.md has the commands and their times.
 
 # Debian 13, with the Python that packs the result and runs the tests.
 ARG BASE=docker.io/library/python:3.15-slim-trixie

@@ -38,7 +38,7 @@ audit_files {
   delete_after = "8760h"
 }
 
-# Tells you of each new and each ended problem. docs/operate/problems.md shows the URLs of some services.
+# Tells you of each new and each ended problem. docs/operate/monitor.md shows the URLs of some services.
 #
 #   notifications {
 #     url           = "https://ntfy.sh/YOUR-TOPIC"

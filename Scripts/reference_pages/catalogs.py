@@ -39,7 +39,7 @@ def write(program: Program, pages: Pages) -> None:
         "Metrics",
         "For Prometheus, dots and dashes in names become underscores: `vault_core_unsealed`. A summary has the number\n"
         "of events and their duration in milliseconds. Many metrics appear with their first event.\n"
-        "[Monitoring](../operate/monitoring.md#collect-metrics) explains how to collect them.",
+        "[Monitoring](../operate/monitor.md#collect-metrics) explains how to collect them.",
     )
     for title, metrics in reference["metrics"].items():
         page.add(f"## {title}")

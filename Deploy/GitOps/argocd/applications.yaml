@@ -1,4 +1,4 @@
-# The workloads, with the output of `coffer app manifests` (docs/start/gitops.md). Change `repoURL` and the path.
+# The workloads, with the output of `coffer app manifests` (docs/start/install-in-kubernetes.md#install-from-git-gitops). Change `repoURL` and the path.
 apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata:

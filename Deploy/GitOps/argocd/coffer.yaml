@@ -1,4 +1,4 @@
-# Coffer under Argo CD (docs/start/gitops.md). Change `repoURL` and the paths.
+# Coffer under Argo CD (docs/start/install-in-kubernetes.md#install-from-git-gitops). Change `repoURL` and the paths.
 apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata:

@@ -1,4 +1,4 @@
-# Coffer under Flux (docs/start/gitops.md). Change the image, and put this file into the folder `coffer`.
+# Coffer under Flux (docs/start/install-in-kubernetes.md#install-from-git-gitops). Change the image, and put this file into the folder `coffer`.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,4 +1,4 @@
-# Applies Coffer first, and then the workloads with the output of `coffer app manifests` (docs/start/gitops.md).
+# Applies Coffer first, and then the workloads with the output of `coffer app manifests` (docs/start/install-in-kubernetes.md#install-from-git-gitops).
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata:

@@ -1,4 +1,4 @@
-# Coffer under the Helm controller of k3s (docs/start/gitops.md). Change `chart` and the image.
+# Coffer under the Helm controller of k3s (docs/start/install-in-kubernetes.md#install-from-git-gitops). Change `chart` and the image.
 apiVersion: helm.cattle.io/v1
 kind: HelmChart
 metadata:

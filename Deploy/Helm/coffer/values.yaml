@@ -1,4 +1,4 @@
-# Names and meanings are those of Vault's chart, where it has the same setting. docs/start/helm.md explains the important
+# Names and meanings are those of Vault's chart, where it has the same setting. docs/start/install-in-kubernetes.md explains the important
 # ones.
 
 nameOverride: ""
@@ -43,14 +43,14 @@ preset:
     retain: 14
     # Also saves a snapshot after each change, and keeps these snapshots for up to two days. A new secret is normally
     # saved within seconds. Once the upload budget (follow_max_bytes_per_day in `limits`, by default 1 GB) is spent,
-    # changes can wait for minutes, or over an hour in a large store: see docs/operate/backup.md.
+    # changes can wait for minutes, or over an hour in a large store: see docs/operate/back-up-and-restore.md.
     followChanges: true
     # Do that even if the bucket has Object Lock, which keeps each of these files until its lock ends.
     followChangesIfLocked: false
     # The schedule's follow_max_bytes_per_day, follow_max_time_percent, follow_retain_files and follow_retain_bytes.
     limits: {}
 
-# Tells you of each new and each ended problem (docs/operate/problems.md).
+# Tells you of each new and each ended problem (docs/operate/monitor.md).
 notifications:
   # Of ntfy, Discord or Slack.
   url: ""
@@ -160,7 +160,7 @@ server:
   updateStrategyType: "-"
   # true: upgrade although a node is down, or although fewer pods drop members of the cluster.
   upgradeWithoutMajority: false
-  # A Job checks each installation and upgrade with the new image, before a pod is changed (docs/operate/upgrading.md).
+  # A Job checks each installation and upgrade with the new image, before a pod is changed (docs/operate/upgrade.md).
   upgradeCheck:
     # false: do not check the server's settings and configuration.files.
     settings: true
@@ -219,7 +219,7 @@ server:
     accessMode: ReadWriteOnce
     annotations: {}
     labels: {}
-  # An audit device that writes to the volume below, or without it, to the pod's log (docs/operate/audit.md).
+  # An audit device that writes to the volume below, or without it, to the pod's log (docs/operate/audit-logs.md).
   # "-": with the preset, and in new installations.
   auditDevice: "-"
   # For the files of audit devices. A volume cannot be added to an existing installation without extra steps.

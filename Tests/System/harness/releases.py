@@ -17,7 +17,7 @@ OVERRIDES_SEALS = "9ea345a9"
 LATEST = OVERRIDES_SEALS
 # Coffer 0.6.0, the last whose chart serves plain HTTP by default.
 PLAIN_BY_DEFAULT = "98e6e4b3"
-# The protocol versions of the recent releases, which docs/operate/upgrading.md lists.
+# The protocol versions of the recent releases, which docs/operate/upgrade.md lists.
 PROTOCOLS = {LATEST: 6, WITH_MARKER: 6, BEFORE_MARKER: 5}
 RECENT = list(PROTOCOLS)
 RELEASES = [*RECENT, "e5b7f8f2", BEFORE_NAMESPACES]

@@ -21,7 +21,7 @@
 {{- end }}
 
 {{- define "coffer.adviceForOpenBao" -}}
-To replace OpenBao, keep its chart and your values, and set server.image to Coffer's image. The page "Move from OpenBao" (docs/start/openbao.md) has the steps.
+To replace OpenBao, keep its chart and your values, and set server.image to Coffer's image. The page "Move from OpenBao" (docs/start/move-from-vault.md#move-from-openbao) has the steps.
 {{- end }}
 
 {{- define "coffer.checkOpenBaoValues" -}}

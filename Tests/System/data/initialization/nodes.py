@@ -13,7 +13,7 @@ from harness.paths import ROOT
 from harness.program import Silence
 from harness.waiting import eventually
 
-PAGE = ROOT / "docs/operate/self-initialization.md"
+PAGE = ROOT / "docs/operate/seals-and-keys.md"
 FILES = """
 mount "secret" { type = "kv-v2" }
 policy "admin" {

@@ -1,6 +1,6 @@
 """Wrong values reach the preset, through Helm and through rendered manifests with hooks, as Argo CD applies them.
 
-The repairs are those of docs/start/gitops.md.
+The repairs are those of docs/start/install-in-kubernetes.md.
 """
 
 import contextlib

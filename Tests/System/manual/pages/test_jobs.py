@@ -9,9 +9,10 @@ import pytest
 import yaml
 
 from harness.client import Client
+from harness.issuer import Issuer
 from harness.waiting import HANG_LIMIT
 
-from .settings import PAGES, Issuer
+from .settings import PAGES
 
 
 def scripts(node):

@@ -15,9 +15,10 @@ import pytest
 from harness.console import Shell, commands, difference, matches, squeezed
 from harness.paths import ROOT
 
+from . import access, delivery, first_steps, operation, secrets_engines
 from .k3s import K3s
 from .real_plugin import RealPlugin
-from .settings import PAGES, SETTINGS
+from .settings import PAGES
 
 pytestmark = pytest.mark.independent
 
@@ -25,6 +26,7 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.S | re.M)
 # The shell reports a failure anywhere in a pipeline. It is none if `head` ends before the writer has written the rest.
 SUCCESS = (0, 128 + signal.SIGPIPE)
 LONG = [pytest.mark.long, pytest.mark.timeout(1800)]
+SETTINGS = first_steps.SETTINGS | operation.SETTINGS | delivery.SETTINGS | access.SETTINGS | secrets_engines.SETTINGS
 LONG_SETTINGS = {"k3s": K3s, "plugins": RealPlugin}
 ALL_SETTINGS = SETTINGS | LONG_SETTINGS
 
@@ -59,7 +61,7 @@ def test_page(name, binary):
                 run_page(page, setting, shell)
 
 
-@pytest.mark.parametrize("name", ["audit", "recipes"])
+@pytest.mark.parametrize("name", ["audit-logs", "recipes"])
 def test_the_machine_can_run_all_commands(name):
     """`test_page` leaves out the few commands for which the machine lacks something. This shows that as a skip."""
     SETTINGS[name].require_everything()

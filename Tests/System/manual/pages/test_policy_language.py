@@ -1,4 +1,4 @@
-"""What docs/concepts/policy-language.md and the reference for policies say about their examples."""
+"""What docs/concepts/policies.md and the reference for policies say about their examples."""
 
 import re
 

@@ -14,7 +14,8 @@ from harness.console import Shell, commands
 from harness.faults import Clock
 from harness.programs import find
 
-from .settings import PAGES, Development, Directory, Forge, SignedTokens
+from .access import Forge
+from .settings import PAGES, Development, Directory, SignedTokens
 from .test_pages import BLOCK, check
 
 HOUR = 3600

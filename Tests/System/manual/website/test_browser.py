@@ -81,6 +81,6 @@ def test_wide_tables_and_examples_do_not_widen_the_page_on_a_phone(site, browser
 
 def test_a_phone_shows_all_columns_of_the_reference(site, browser):
     browser.show_as(360)
-    browser.open((site / "docs/reference/subjects/kubernetes-method.html").as_uri())
+    browser.open((site / "docs/reference/subjects/kubernetes-auth-method.html").as_uri())
     edges = browser.run("return [...document.querySelectorAll('td')].map(cell => cell.getBoundingClientRect().right)")
     assert 0 < max(edges) <= 360

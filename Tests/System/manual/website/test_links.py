@@ -2,14 +2,11 @@
 
 import os
 import re
-import tomllib
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from harness.paths import ROOT
-
-MOVED = tomllib.loads((ROOT / "Site/book.toml").read_text())["output"]["html"]["redirect"]
 
 
 class Page(HTMLParser):
@@ -63,17 +60,7 @@ def test_the_menu_names_each_page(site):
     pages = [path.relative_to(ROOT) for path in (ROOT / "docs").rglob("*.md")]
     menu = set(re.findall(r'href="([^"]+)"', (site / "toc.html").read_text()))
     absent = {str(page.with_suffix(".html")) for page in pages} - menu
-    assert absent == {old[1:] for old in MOVED if "#" not in old}
-
-
-def test_a_moved_page_leads_to_its_new_place(site):
-    for old, new in MOVED.items():
-        page, anchor = urlsplit(new).path, urlsplit(new).fragment
-        folder = (site / old[1:]).parent
-        assert new in (site / urlsplit(old).path[1:]).read_text()
-        assert not anchor or anchor in Page((folder / page).read_text()).anchors
-        stub = (ROOT / urlsplit(old).path[1:]).with_suffix(".md").read_text()
-        assert f"({new.replace('.html', '.md')})" in stub
+    assert absent == set()
 
 
 def test_the_pages_that_messages_and_comments_name_exist(site):

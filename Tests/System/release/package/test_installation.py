@@ -26,7 +26,7 @@ INSTALLATIONS = {
     """,
 }
 
-# What the unit and docs/start/installation.md do.
+# What the unit and docs/start/one-machine.md do.
 FOLDERS = """
     install -d -o coffer -g coffer -m 0700 /var/lib/coffer
     install -d -o coffer -g coffer -m 0750 /var/log/coffer

@@ -1,4 +1,4 @@
-"""The names in lists and scans a second time, from "List filters" in docs/reference/subjects/acl-policies.md."""
+"""The names in lists and scans a second time, from "List filters" in docs/reference/subjects/policies.md."""
 
 from dataclasses import dataclass
 

@@ -83,7 +83,7 @@ def test_a_program_for_a_snapshot_cannot_reach_the_real_server(servers, run, nam
 
 
 def test_the_drop_in_of_the_manual_starts_a_server_that_reads_them(servers):
-    page = (ROOT / "docs/start/openbao.md").read_text()
+    page = (ROOT / "docs/start/move-from-vault.md").read_text()
     name = re.search(r"ExecStart=@/usr/bin/coffer (\S+) server -config=", page)[1]
     server = servers.prepare(seal="# in the environment")
     server.prefix = ["bash", "-c", f'exec -a {name} "$@"', "bash"]

@@ -22,7 +22,7 @@ from harness.waiting import HANG_LIMIT, eventually
 
 pytestmark = pytest.mark.independent
 
-PAGE = (ROOT / "docs/operate/notifications.md").read_text()
+PAGE = (ROOT / "docs/operate/events.md").read_text()
 GAP = "forward/gap"
 
 

@@ -1,4 +1,4 @@
-"""What the server does to other systems without a request, by their own logs. docs/operate/unasked.md lists it."""
+"""What the server does to other systems without a request, by their own logs. docs/operate/monitor.md lists it."""
 
 import re
 import socket

@@ -2,13 +2,11 @@
 
 import json
 import os
-import re
 import shutil
 
 from harness.paths import ROOT
-from harness.ports import free_port
 
-from .settings import PAGES, Development, Installation
+from .settings import Development, Installation, file_block
 
 
 class Package(Installation):
@@ -16,19 +14,18 @@ class Package(Installation):
 
     def prepare(self):
         super().prepare()
-        self.replaced = [("127.0.0.1:8200", f"127.0.0.1:{free_port()}"), ("/usr/bin/coffer", "/usr/local/bin/coffer")]
+        self.replaced = [("127.0.0.1:8200", "coffer.example.com:8200"), *self.replaced]
+        self.replaced.append(("/usr/bin/coffer", "/usr/local/bin/coffer"))
         for name, folder in (("coffer.hcl", "etc/coffer"), ("coffer.service", "etc/systemd/system")):
             self.put(f"{folder}/{name}", self.placed((ROOT / "Deploy/Package" / name).read_text()))
-        self.environment["VAULT_ADDR"] = self.placed("http://127.0.0.1:8200")
 
 
 class Migration(Installation):
-    """The machine of installation.md before the first start, with a snapshot of a Vault and its unseal keys."""
+    """The machine of one-machine.md before the first start, with a snapshot of a Vault and its unseal keys."""
 
     def prepare(self):
         super().prepare()
-        for block in re.findall(r"^```(?:hcl|ini)\n(.*?)^```$", PAGES["installation"].read_text(), re.S | re.M):
-            self.write(block)
+        self.write(file_block("one-machine", "/etc/coffer/coffer.hcl"))
         data = ROOT / "Tests/System/data/migrate"
         shutil.copy(os.path.join(data, "vault-2.0.1.snap"), self.path("home/vault.snap"))
         with open(os.path.join(data, "facts.json")) as file:

@@ -31,6 +31,12 @@ OFFLINE_AWS = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "AKIAEX
 SYSTEM_FOLDERS = ["etc/coffer/tls", "etc/systemd/system", "etc/ssh", "var/lib/coffer", "var/log/coffer", "usr/local/bin", "home/.ssh"]
 
 
+def file_block(page, path):
+    """The block of a page that is this file."""
+    [block] = re.findall(rf"^```\w+\n(# {re.escape(path)}\n.*?)^```$", PAGES[page].read_text(), re.S | re.M)
+    return block
+
+
 class Setting(contextlib.ExitStack):
     """A folder with the program on PATH, and nothing else running. `prepare` makes it, and the end of `with` removes it."""
 
@@ -162,6 +168,7 @@ esac
         port = free_port()
         self.replaced = [("coffer.example.com:8200", f"127.0.0.1:{port}"), ("0.0.0.0:8200", f"127.0.0.1:{port}")]
         self.put("usr/local/bin/systemctl", self.SYSTEMCTL.replace("FOLDER", self.folder), 0o755)
+        self.write(file_block("subjects/packages", "/etc/systemd/system/coffer.service"))
         self.watch("server.log")
         certificate, key = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key")
         subprocess.run(
@@ -176,7 +183,7 @@ esac
 
 
 class Installed(Installation):
-    """The server of one-machine.md."""
+    """The server of one-machine.md, before its numbered steps: it still has the root token and init.txt."""
 
     previous_pages = ["one-machine"]
 

@@ -67,7 +67,8 @@ def test_the_copy_button_leaves_out_prompts_and_output(site, browser):
         "visibility: visible; transition: none",
     )
     browser.click("#initialize-and-unseal + pre .clip-button")
-    assert [line.split()[0] for line in browser.run("return window.copied").splitlines()] == ["(umask", "sed", "export"]
+    first_words = [line.split()[0] for line in browser.run("return window.copied").splitlines()]
+    assert first_words == ["(umask", "export", "unseal_key()", "for", "coffer"]
 
 
 def test_wide_tables_and_examples_do_not_widen_the_page_on_a_phone(site, browser):

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts Coffer the way the images of Vault and OpenBao start their programs, so that charts, Compose files and scripts
 # for them work unchanged.
-# docs/start/install-in-kubernetes.md#container-image-and-kubernetes lists the arguments and variables.
+# docs/reference/subjects/packages.md#entrypoint-arguments-and-variables lists the arguments and variables.
 set -eu
 
 is_root() { [ "$(id -u)" = 0 ]; }

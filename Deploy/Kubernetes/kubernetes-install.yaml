@@ -1,4 +1,4 @@
-# One Coffer server in Kubernetes. docs/start/install-in-kubernetes.md#container-image-and-kubernetes says what has to be there before.
+# One Coffer server in Kubernetes. docs/reference/subjects/helm-chart.md#without-helm says what has to be there before.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -51,7 +51,7 @@ def start_server(namespace):
 
 
 def test_the_manifest_of_the_docs_works_in_a_restricted_namespace(namespace):
-    """It is the one of docs/start/install-in-kubernetes.md."""
+    """It is the one of docs/reference/subjects/helm-chart.md."""
     coffer = namespace("install")
     coffer.create_certificate("coffer")
     coffer.restrict()

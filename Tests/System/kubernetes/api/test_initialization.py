@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from data.initialization.nodes import (
-    PAGE,
     SEAL_IN_SECRET,
     administrator,
     await_ready,
@@ -18,7 +17,10 @@ from data.initialization.nodes import (
     stanza,
     status,
 )
+from harness.paths import ROOT
 from harness.waiting import eventually
+
+PAGE = ROOT / "docs/reference/subjects/seals.md"
 
 
 def install(api_server, servers, namespace, folder):

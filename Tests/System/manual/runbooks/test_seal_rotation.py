@@ -1,4 +1,4 @@
-"""Follows the runbook "Rotate the seal's key" step by step."""
+"""Follows "Rotate the seal's key" of docs/operate/seals-and-keys.md step by step."""
 
 import re
 

@@ -1,4 +1,7 @@
-"""What the server does to other systems without a request, by their own logs. docs/operate/monitor.md lists it."""
+"""What the server does to other systems without a request, by their own logs.
+
+docs/reference/subjects/problems.md lists it.
+"""
 
 import re
 import socket

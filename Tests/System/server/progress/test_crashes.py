@@ -44,6 +44,7 @@ def test_the_addresses_name_the_programs_functions(servers):
     crash(server, signal.SIGILL)
     addresses = re.search(r'the stack of the crash: version="[^"]+" addresses="([^"]+)"', server.log_tail(1))[1]
     find("addr2line")
-    command = re.search(r"^ +(addr2line .*?) \S+\.debug ", Path(ROOT, "docs/operate/runbooks.md").read_text(), re.M)[1]
+    page = Path(ROOT, "docs/reference/subjects/diagnostics.md").read_text()
+    command = re.search(r"^ +(addr2line .*?) \S+\.debug ", page, re.M)[1]
     frames = subprocess.check_output([*command.split(), server.binary, *addresses.split()], text=True)
     assert "ServerProcess" in frames

@@ -10,12 +10,7 @@ from harness.kms import KMS
 from harness.ports import free_port
 from harness.waiting import HANG_LIMIT, eventually
 
-from .settings import (
-    OFFLINE_AWS,
-    Development,
-    Installed,
-    Setting,
-)
+from .settings import OFFLINE_AWS, Development, Installed, Setting
 
 
 class Runbooks(Installed):
@@ -24,7 +19,8 @@ class Runbooks(Installed):
     def command(self, command):
         if command.endswith("| grep data:"):
             # The runbooks after that for damaged data need the server again.
-            command += " && systemctl start coffer && for n in 1 2 3; do unseal_key $n | coffer operator unseal; done > /dev/null"
+            command += " && systemctl start coffer"
+            command += " && for n in 1 2 3; do unseal_key $n | coffer operator unseal; done > /dev/null"
         return super().command(command)
 
 
@@ -51,7 +47,7 @@ class Snapshots(Installed):
 
 
 class Events(Development):
-    """The page gives a subscriber two seconds to connect. On a busy machine, the write after that may have to wait longer."""
+    """The page gives a subscriber two seconds to connect. On a busy machine, the next write may have to wait longer."""
 
     def command(self, command):
         if command.startswith("coffer kv put "):
@@ -64,8 +60,8 @@ class Events(Development):
 
 
 class ThreeNodes(Setting):
-    """Three nodes that are not initialised, and unseal themselves. `ssh` is a program here, which runs commands with the
-    folders of the node; `systemctl` starts and stops its server."""
+    """Three nodes that are not initialised, and unseal themselves. `ssh` is a program here, which runs commands with
+    the folders of the node; `systemctl` starts and stops its server."""
 
     SSH = r"""#!/bin/bash
 node=${1%%.*}; shift
@@ -76,7 +72,8 @@ case $command in
 "systemctl start coffer")
   FOLDER/usr/local/bin/coffer server -config="$home/server.hcl" >> FOLDER/server.log 2>&1 < /dev/null &
   echo $! > "$home/pid"
-  until curl -s -o /dev/null "$(sed -n 's/^ *api_addr = "\(.*\)"/\1/p' "$home/server.hcl")/v1/sys/health"; do sleep 0.05; done ;;
+  address=$(sed -n 's/^ *api_addr = "\(.*\)"/\1/p' "$home/server.hcl")
+  until curl -s -o /dev/null "$address/v1/sys/health"; do sleep 0.05; done ;;
 "systemctl stop coffer")
   pid=$(cat "$home/pid")
   kill "$pid" 2> /dev/null
@@ -100,7 +97,7 @@ esac
         ] + [("https://127", "http://127")]
         joins = "".join(f'retry_join {{ leader_api_addr = "http://127.0.0.1:{api}" }}\n' for api, _ in ports.values())
         self.nodes = [f"node{number}" for number in ports]
-        for node, (api, peers) in zip(self.nodes, ports.values()):
+        for node, (api, peers) in zip(self.nodes, ports.values(), strict=True):
             os.makedirs(self.path(f"{node}/var/lib/coffer"))
             self.put(
                 f"{node}/server.hcl",

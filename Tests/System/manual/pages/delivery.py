@@ -22,13 +22,13 @@ class Shapes(Kubernetes):
 
     def prepare(self):
         super().prepare()
-        address = self.environment["VAULT_ADDR"]
-        self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
+        # As the chart sets them.
+        addresses = [f"-{flag}={self.environment['VAULT_ADDR']}" for flag in ("address", "default-address")]
         self.allow_token_reviews()
         self.watch("operator.log")
         with open(self.path("operator.log"), "w") as log:
             self.start(
-                ["coffer", "kubernetes", "operator", "-install-crds", f"-address={address}"],
+                ["coffer", "kubernetes", "operator", "-install-crds", *addresses],
                 cwd=self.home,
                 stdout=log,
                 stderr=log,
@@ -63,9 +63,9 @@ class Shapes(Kubernetes):
                 "audience=vault",
                 "token_policies=shop",
             )
-        for page, count in (("kubernetes-operator", 2), ("external-secrets", 1)):
-            objects = re.search(r"^```yaml\n(.*?)^```$", PAGES[page].read_text(), re.S | re.M)[1].split("---\n")
-            self.cluster.kubectl("apply", "-f", "-", input=self.placed("---\n".join(objects[:count])))
+        for page in ("kubernetes-operator", "external-secrets"):
+            login = re.search(r"^```yaml\n(apiVersion: .*?)^---$", PAGES[page].read_text(), re.S | re.M)[1]
+            self.cluster.kubectl("apply", "-f", "-", input=self.placed(login))
 
     def log(self):
         with open(self.path("operator.log")) as file:
@@ -122,7 +122,7 @@ SETTINGS = {
     "applications": Applications,
     "configuration-as-code": DeclaredApplication,
     "diagnose-delivery": SignedTokens,
-    "injector": Development,
     "kubernetes-operator": Shapes,
     "recipes": Recipes,
+    "subjects/kubernetes-operator": Kubernetes,
 }

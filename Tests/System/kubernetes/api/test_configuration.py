@@ -20,7 +20,7 @@ app "billing" {
 }
 """
 POLICY = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
-# As in docs/start/configuration-as-code.md.
+# As in docs/reference/subjects/configuration-as-code.md.
 RIGHTS = [
     {"apiGroups": [""], "resources": ["configmaps"], "resourceNames": ["files"], "verbs": ["get"]},
     {"apiGroups": [""], "resources": ["events"], "verbs": ["create", "patch"]},

@@ -13,6 +13,7 @@ from harness.http_mock import MockHandler, MockServer
 from harness.ports import free_port
 from harness.program import Program
 from harness.programs import Missing
+from harness.waiting import HANG_LIMIT
 
 from .settings import (
     Development,
@@ -23,8 +24,70 @@ from .settings import (
 )
 
 
+def given(setting, script, *variables):
+    """Runs what a page takes for granted. The page's shell gets these variables of the script."""
+    report = "".join(f'\necho "${name}" >> .given' for name in variables)
+    done = subprocess.run(
+        ["bash", "-ec", f": > .given\n{setting.placed(script)}{report}"],
+        cwd=setting.home,
+        env=setting.environment,
+        capture_output=True,
+        text=True,
+        timeout=HANG_LIMIT,
+    )
+    assert done.returncode == 0, done.stderr
+    with open(setting.path("home/.given")) as file:
+        setting.environment.update(zip(variables, file.read().splitlines(), strict=True))
+
+
+PEOPLE = """
+coffer auth enable userpass
+log_in() {
+  coffer write auth/userpass/users/$1 password=correct-horse "${@:2}" > /dev/null
+  coffer login -token-only -method=userpass username=$1 password=correct-horse
+}
+entity() { VAULT_TOKEN=$1 coffer read -field=entity_id auth/token/lookup-self; }
+"""
+
+
 class Lockout(Development):
     any_status = ("for n in 1 2; do coffer login",)
+
+
+class Team(Development):
+    """Ann is in the group `research`."""
+
+    GIVEN = """
+ANN=$(log_in ann)
+coffer write identity/group name=research member_entity_ids=$(entity $ANN)
+"""
+
+    def prepare(self):
+        super().prepare()
+        given(self, PEOPLE + self.GIVEN, "ANN")
+
+
+class Colleagues(Development):
+    """Ann and Bob are in the group `on-call`. Bob looks up the accessor of her request."""
+
+    GIVEN = """
+ANN=$(log_in ann)
+BOB=$(log_in bob)
+coffer write identity/group name=on-call member_entity_ids=$(entity $ANN),$(entity $BOB)
+coffer kv put secret/database password=hunter2
+coffer kv put secret/signing key=one
+"""
+    AWAIT_REQUEST = """
+oldest() { VAULT_TOKEN=$BOB coffer approval list -format=json | jq -er 'keys_unsorted[0]'; }
+until ACCESSOR=$(oldest 2> /dev/null); do sleep 0.2; done
+"""
+
+    def prepare(self):
+        super().prepare()
+        given(self, PEOPLE + self.GIVEN, "ANN", "BOB")
+
+    def command(self, command):
+        return (self.AWAIT_REQUEST if "approval show" in command else "") + super().command(command)
 
 
 class Posts(MockHandler):
@@ -93,7 +156,17 @@ while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
 
 
 class Emergencies(Audit):
-    """An administrator without a root token creates the break-glass code."""
+    """A secret has been read. An administrator without a root token creates the break-glass code."""
+
+    GIVEN = """
+coffer audit enable file file_path=/var/log/coffer/audit.log
+coffer kv put secret/stripe key=leaked
+coffer kv get secret/stripe
+"""
+
+    def prepare(self):
+        super().prepare()
+        given(self, self.GIVEN)
 
     def command(self, command):
         if "emergency create" not in command:
@@ -104,16 +177,20 @@ class Emergencies(Audit):
 
 
 class AuditDevices(Audit):
-    previous_pages = ["audit"]
+    previous_pages = ["audit-logs"]
 
 
 class SecondFactor(Development):
-    """Where the page says 123456, the passcode of the time is meant; each counts once, and those of the periods beside the present one count, too."""
+    """Ann has an entity. Where the page says 123456, her current passcode is meant.
+
+    Each passcode counts once, and those of the periods beside the present one count, too.
+    """
 
     PERIOD = 30
 
     def prepare(self):
         super().prepare()
+        given(self, PEOPLE + "coffer write identity/entity/id/$(entity $(log_in ann)) name=ann")
         self.used = None
 
     def command(self, command):
@@ -150,6 +227,7 @@ class Policies(Development):
         written = connection.request("POST", "/v1/secret/data/team/db", {"data": {"a": "b"}})
         assert written.status == 200, written
         assert connection.request("GET", "/v1/secret/data/team/db").status == 200
+        assert connection.request("GET", "/v1/secret/data/other").status == 403
 
 
 class Forge(Development):
@@ -176,15 +254,33 @@ class Forge(Development):
 
 
 class Provider(Development):
-    """Services reach the server under another name than its `api_addr`."""
+    """Ada is in the group `staff`. Services reach the server under another name than its `api_addr`."""
+
+    GIVEN = """
+echo 'path "identity/oidc/token/*" { capabilities = ["read"] }' | coffer policy write own-tokens -
+ADA=$(log_in ada token_policies=own-tokens)
+coffer write identity/entity/id/$(entity $ADA) name=ada metadata=mail=ada@example.com
+coffer write identity/group name=staff member_entity_ids=$(entity $ADA)
+"""
 
     def prepare(self):
         super().prepare()
+        given(self, PEOPLE + self.GIVEN, "ADA")
         self.replaced = [("https://coffer.example.com", f"http://localhost:{self.program.port}")]
 
 
 class ClientCertificates(Setting):
-    """A server with a second listener, which uses TLS."""
+    """A server with a second listener, which uses TLS. A CA has issued a client certificate, and revoked it."""
+
+    GIVEN = r"""
+openssl req -x509 -newkey ed25519 -noenc -keyout ca.key -out ca.pem -days 30 -subj '/CN=Shop CA'
+openssl req -x509 -newkey ed25519 -noenc -keyout web.key -out web.pem -days 30 -subj '/O=Shop/CN=web-1' \
+  -CA ca.pem -CAkey ca.key -addext basicConstraints=critical,CA:false -addext extendedKeyUsage=clientAuth
+printf '[ca]\ndefault_ca=c\n[c]\ndatabase=index\ndefault_md=default\ndefault_crl_days=7\n' > ca.cnf
+touch index
+openssl ca -config ca.cnf -cert ca.pem -keyfile ca.key -revoke web.pem
+openssl ca -config ca.cnf -cert ca.pem -keyfile ca.key -gencrl -out crl.pem
+"""
 
     def prepare(self):
         super().prepare()
@@ -232,13 +328,14 @@ class ClientCertificates(Setting):
             VAULT_TOKEN=self.program.root,
             ROOT_TOKEN=self.program.root,
         )
+        given(self, self.GIVEN)
 
     def log(self):
         return self.program.log_tail(5)
 
 
 SETTINGS = {
-    "approvals": Development,
+    "approvals": Colleagues,
     "audit-logs": Audit,
     "certificate-auth": ClientCertificates,
     "cloud-logins": Forge,
@@ -249,7 +346,7 @@ SETTINGS = {
     "ldap-auth": Directory,
     "limits": Lockout,
     "mfa": SecondFactor,
-    "namespaces": Development,
+    "namespaces": Team,
     "oidc-provider": Provider,
     "policies": Policies,
     "subjects/audit-devices": AuditDevices,

@@ -6,8 +6,8 @@ import pytest
 
 from .settings import PAGES, Development
 
-PAGE = PAGES["policy-language"].read_text()
-RULES = PAGES["acl-policies"].read_text()
+PAGE = PAGES["policies"].read_text()
+RULES = PAGES["subjects/policies"].read_text()
 
 
 @pytest.fixture(scope="module")
@@ -24,7 +24,7 @@ def client_with(server, policy):
 
 
 def example(name):
-    return re.search(rf"```hcl\n# {name}.hcl\n(.*?)```", PAGE, re.S)[1]
+    return re.search(rf"```hcl\n# {name}.hcl\n(.*?)```", PAGE + RULES, re.S)[1]
 
 
 def test_wildcards_match_as_the_table_shows(server):

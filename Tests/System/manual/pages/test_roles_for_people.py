@@ -60,13 +60,13 @@ class SingleSignOn(Development):
 
 
 def commands_of_the_page(setting):
-    run(setting, "jwt", "auth enable oidc", "user_claim=sub groups_claim", "identity/group-alias")
+    run(setting, "jwt-and-oidc", "auth enable oidc", "identity/group-alias")
     return "vault-admins", "admin"
 
 
 def without_a_browser(setting):
     granted = commands_of_the_page(setting)
-    run(setting, "jwt", "callback_mode=direct")
+    run(setting, "jwt-and-oidc", "callback_mode=direct")
     request = {"redirect_uri": "http://localhost:8250/oidc/callback", "client_nonce": "n"}
     begun = Client(setting.program).write("auth/oidc/oidc/auth_url", **request)
     assert begun["user_code"] and Authentik.REDIRECT_URI in urllib.parse.unquote(begun["auth_url"])
@@ -117,7 +117,7 @@ def test_ldap(binary):
     with prepared(DirectoryWithOutsider, binary) as setting:
         anybody, password = Client(setting.program), {"password": "correct-horse"}
         for text in ("auth enable ldap", "employeeType=guest"):
-            run(setting, "ldap", text)
+            run(setting, "ldap-auth", text)
             anybody.is_refused("POST", "auth/ldap/login/mallory", password, 400, "invalid credentials")
             eve = anybody.login("auth/ldap/login/eve", **password)
             assert_ends_within_a_day(eve)
@@ -129,7 +129,7 @@ def test_ldap(binary):
 
 def test_github(binary, monkeypatch):
     with prepared(Forge, binary) as setting:
-        run(setting, "github", "auth enable github")
+        run(setting, "cloud-logins", "auth enable github")
         anybody = Client(setting.program)
         eve = anybody.login("auth/github/login", token="t0ken")
         assert_ends_within_a_day(eve)
@@ -151,7 +151,7 @@ def test_every_user_with_a_password_has_a_maximum_lifetime():
 
 def test_the_role_of_a_pipeline_refuses_a_person_of_the_same_issuer(binary):
     with prepared(SignedTokens, binary) as setting:
-        run(setting, "jwt", "auth enable jwt", "user_claim=repository")
+        run(setting, "jwt-and-oidc", "auth enable jwt", "user_claim=repository")
         jwt = setting.issuer.token(sub="1", aud="https://vault.example.com", preferred_username="mallory")
         login = {"role": "shop-pipeline", "jwt": jwt}
         Client(setting.program).is_refused("POST", "auth/jwt/login", login, 400, "is missing")

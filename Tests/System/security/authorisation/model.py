@@ -1,4 +1,4 @@
-"""Authorisation a second time, from policy-language.md, identity.md and tokens.md in docs/concepts, and their rules.
+"""Authorisation a second time, from the guides in docs/concepts, and their rules in docs/reference/subjects.
 
 It is slow and plain on purpose. Change it when those pages change, and never just to agree with the program.
 """

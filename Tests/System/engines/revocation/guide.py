@@ -4,12 +4,19 @@ import re
 
 from harness.paths import ROOT
 
+HEADINGS = {
+    "postgresql": "Get started",
+    "mysql": "MySQL and MariaDB",
+    "redis": "Redis and Valkey",
+    "mongodb": "MongoDB",
+}
 
-def passage(page, pattern):
-    """The first group of the first match, without the prompts of continued lines."""
-    text = (ROOT / f"docs/secrets/{page}.md").read_text().replace("\n> ", "\n")
-    return re.search(pattern, text, re.S)[1]
+
+def passage(database, pattern):
+    """The first group of the first match below the database's heading, without the prompts of continued lines."""
+    page = (ROOT / "docs/secrets/databases.md").read_text().replace("\n> ", "\n")
+    return re.search(pattern, page[page.index(f"\n## {HEADINGS[database]}\n") :], re.S)[1]
 
 
-def first_script(page):
-    return passage(page, r"<<'END'\n(.*?)\nEND")
+def first_script(database):
+    return passage(database, r"<<'END'\n(.*?)\nEND")

@@ -19,7 +19,7 @@ from .sessions import Shell
 
 CREATE = "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' IN ROLE shop_reader;"
 DROP = 'DROP OWNED BY "{{name}}"; DROP ROLE "{{name}}"'
-REASSIGN = passage("database", r"```sql\n(REASSIGN.*?)\n```")
+REASSIGN = passage("postgresql", r"```sql\n(REASSIGN.*?)\n```")
 numbers = itertools.count()
 
 
@@ -27,7 +27,7 @@ numbers = itertools.count()
 def database(request):
     database = PostgreSQL(request.param)
     request.addfinalizer(database.remove)
-    database.query(first_script("database"))
+    database.query(first_script("postgresql"))
     database.query("""
         create role shop_owner; grant shop_owner to coffer with admin option;
         alter database postgres owner to shop_owner;

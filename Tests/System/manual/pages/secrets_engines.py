@@ -19,56 +19,51 @@ class Transit(Development):
         self.put("home/artifact", "a release, as it was built")
 
 
-class MySQLUsers(Development):
-    """MariaDB, and its client as the administrator."""
+class Databases(Database):
+    """PostgreSQL, MariaDB, Redis and MongoDB, each with a client that logs in as its administrator."""
 
-    def prepare(self):
-        super().prepare()
-        self.database = MariaDB()
-        self.callback(self.database.remove)
-        self.replaced = [("127.0.0.1:3306", f"127.0.0.1:{self.database.port}")]
-        self.put(
-            "home/.my.cnf",
-            f"[client]\nhost=127.0.0.1\nport={self.database.port}\nprotocol=tcp\nuser=root\npassword=rootpw\n",
-        )
-
-
-class RedisUsers(Development):
-    """Redis, and redis-cli as its administrator."""
-
-    def prepare(self):
-        super().prepare()
-        self.database = Redis()
-        self.callback(self.database.remove)
-        self.replaced = [("port=6379", f"port={self.database.port}")]
-        self.put(
-            "usr/local/bin/redis-cli",
-            f"""#!/bin/sh
-exec {find("redis-cli")} -e -p {self.database.port} --user admin --pass admin-pw --no-auth-warning "$@"
-""",
-            0o755,
-        )
-
-
-class MongoDBUsers(Development):
-    """MongoDB, and a stand-in for its shell, which Debian does not have. It creates users."""
-
-    SHELL = """#!/usr/bin/env python3
+    # Debian does not have MongoDB's shell. This stand-in creates users.
+    MONGOSH = """#!/usr/bin/env python3
 import json, re, subprocess, sys
 user = json.loads(re.sub(r"(\\w+): ", r'"\\1": ', re.search(r"createUser[(](.*)[)]", sys.argv[-1]).group(1)))
 command = {"createUser": user.pop("user"), **user}
-subprocess.run(["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(command)], check=True, stdout=subprocess.DEVNULL)
+ask = ["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(command)]
+subprocess.run(ask, check=True, stdout=subprocess.DEVNULL)
 """
 
     def prepare(self):
         super().prepare()
-        self.database = MongoDB()
-        self.callback(self.database.remove)
-        self.replaced = [("127.0.0.1:27017", f"127.0.0.1:{self.database.port}")]
-        script = self.SHELL.replace("SCRIPT", os.path.abspath(self.database.script("ask"))).replace(
-            "PORT", str(self.database.port)
+        self.start_mariadb()
+        self.start_redis()
+        self.start_mongodb()
+
+    def start_mariadb(self):
+        database = MariaDB()
+        self.callback(database.remove)
+        self.replaced.append(("127.0.0.1:3306", f"127.0.0.1:{database.port}"))
+        self.put(
+            "home/.my.cnf",
+            f"[client]\nhost=127.0.0.1\nport={database.port}\nprotocol=tcp\nuser=root\npassword=rootpw\n",
         )
-        self.put("usr/local/bin/mongosh", script, 0o755)
+
+    def start_redis(self):
+        database = Redis()
+        self.callback(database.remove)
+        self.replaced.append(("port=6379", f"port={database.port}"))
+        self.put(
+            "usr/local/bin/redis-cli",
+            f"""#!/bin/sh
+exec {find("redis-cli")} -e -p {database.port} --user admin --pass admin-pw --no-auth-warning "$@"
+""",
+            0o755,
+        )
+
+    def start_mongodb(self):
+        database = MongoDB()
+        self.callback(database.remove)
+        self.replaced.append(("127.0.0.1:27017", f"127.0.0.1:{database.port}"))
+        script = self.MONGOSH.replace("PORT", str(database.port))
+        self.put("usr/local/bin/mongosh", script.replace("SCRIPT", os.path.abspath(database.script("ask"))), 0o755)
 
 
 class SSH(Development):
@@ -130,7 +125,7 @@ until [ -s {self.path("sshd.pid")} ]; do sleep 0.02; done
         )
         self.put("sshd.log", "")
         self.callback(self.stop_sshd)
-        # The machine with one-time passwords is not there; its PAM module is asked for on the page itself.
+        # The machine with one-time passwords is not there; test_engine_variants.py sends its PAM module's request.
         self.put(
             "usr/local/bin/ssh",
             f"""#!/bin/sh
@@ -204,7 +199,7 @@ class MessageBroker(Development):
 SETTINGS = {
     "acme": Development,
     "aws": AWSAccount,
-    "databases": Database,
+    "databases": Databases,
     "kubernetes-secrets": Kubernetes,
     "kv": Development,
     "ldap-secrets": DirectoryAccounts,

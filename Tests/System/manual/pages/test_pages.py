@@ -19,6 +19,7 @@ from . import access, delivery, first_steps, operation, secrets_engines
 from .k3s import K3s
 from .real_plugin import RealPlugin
 from .settings import PAGES
+from .terraform import Terraform
 
 pytestmark = pytest.mark.independent
 
@@ -27,6 +28,7 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.S | re.M)
 SUCCESS = (0, 128 + signal.SIGPIPE)
 LONG = [pytest.mark.long, pytest.mark.timeout(1800)]
 SETTINGS = first_steps.SETTINGS | operation.SETTINGS | delivery.SETTINGS | access.SETTINGS | secrets_engines.SETTINGS
+SETTINGS["terraform"] = Terraform
 LONG_SETTINGS = {"k3s": K3s, "plugins": RealPlugin}
 ALL_SETTINGS = SETTINGS | LONG_SETTINGS
 

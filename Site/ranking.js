@@ -4,8 +4,7 @@
 (function () {
   const WEIGHTS = [
     [/^docs\/reference\/(subjects|commands|resources)\b/, 0.75],
-    [/^docs\/reference\/compatibility/, 0.4],
-    [/^(docs\/internals|Tests|CONTRIBUTING)/, 0.4],
+    [/^docs\/reference\/differences-from-vault/, 0.4],
   ];
   // What people type, and the manual's words for it.
   const SYNONYMS = new Map([

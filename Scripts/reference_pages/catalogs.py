@@ -22,7 +22,7 @@ def write(program: Program, pages: Pages) -> None:
 
     page = pages.new(
         "annotations.md",
-        "Pod annotations",
+        "Annotations: for pods",
         "The annotations that the [injector](../workloads/injector.md) reads. All names begin with\n"
         "`vault.hashicorp.com/`. `X` is a name of your choice, which becomes the name of the file. The flags of\n"
         "`coffer kubernetes injector` change defaults for all pods.",

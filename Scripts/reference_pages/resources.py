@@ -13,7 +13,7 @@ Schema = dict[str, Any]
 def write(program: Program, pages: Pages) -> None:
     index = pages.new(
         "resources.md",
-        "Kubernetes resources",
+        "Resources: for Kubernetes",
         "The custom resources that the [operator](../workloads/kubernetes-operator.md) defines. In a cluster,\n"
         "`kubectl explain` shows the same descriptions.",
     )

@@ -56,7 +56,7 @@ def write(program: Program, pages: Pages, subjects: list[Subject]) -> dict[Path,
     subjects = sorted(subjects, key=lambda subject: subject.title.casefold())
     index = pages.new("subjects.md", "Subjects", "Each page has the routes, fields, examples and rules of one subject.")
     index.add("\n".join(f"- [{subject.title}]({subject.name})" for subject in subjects))
-    pages.new("api.md", "HTTP API", api.INTRODUCTION).table(
+    pages.new("api.md", "API: requests over HTTP", api.INTRODUCTION).table(
         ["paths that begin with", "subject"],
         sorted(
             [code(subject.prefixes), f"[{subject.title}]({subject.name})"] for subject in subjects if subject.prefixes

@@ -10,31 +10,32 @@ FIRST_RESULTS = "return [...document.querySelectorAll('#mdbook-searchresults a')
 SEARCHES = {
     "check-and-set": "secrets/kv",
     "failover": "operate/cluster",
-    "auth method": "auth/methods",
-    "secrets engine": "secrets/engines",
-    "Git hosting": "start/import",
-    "policy wildcard": "concepts/policy-language",
-    "permission denied": "operate/errors",
-    "lost root token": "operate/keys",
-    "missing client token": "operate/errors",
+    "auth method": "auth/auth-methods",
+    "secrets engine": "secrets/secrets-engines",
+    "Git hosting": "start/import-secrets",
+    "policy wildcard": "concepts/policies",
+    "permission denied": "operate/troubleshooting",
+    "lost root token": "operate/seals-and-keys",
+    "missing client token": "operate/troubleshooting",
     "raft join sealed": "operate/cluster",
     "TTL would result in notAfter beyond the expiration of the CA certificate": "secrets/pki",
-    "oidc google groups": "auth/jwt",
-    "unable to revoke postgres role": "secrets/database",
+    "oidc google groups": "auth/jwt-and-oidc",
+    "unable to revoke postgres role": "secrets/databases",
     "rename folder": "secrets/kv",
-    "secret_id_ttl 32 days": "auth/logins",
-    "revoke all tokens of a user": "concepts/tokens",
-    "helm pods pending": "start/helm",
+    "secret_id_ttl 32 days": "auth/userpass-and-approle",
+    "revoke all tokens of a user": "concepts/tokens-and-leases",
+    "helm pods pending": "start/install-in-kubernetes",
     "name is not a listed principal": "secrets/ssh",
     "renew intermediate CA": "secrets/pki",
-    "ldap restrict login to group": "auth/ldap",
-    "VaultStaticSecret no status no events": "workloads/troubleshooting",
-    "SecretSyncedError": "workloads/troubleshooting",
+    "ldap restrict login to group": "auth/ldap-auth",
+    "VaultStaticSecret no status no events": "workloads/diagnose-delivery",
+    "SecretSyncedError": "workloads/diagnose-delivery",
     "injected token file permission denied": "workloads/injector",
     "service mesh": "workloads/injector",
-    "reverse proxy base path": "operate/errors",
+    "reverse proxy base path": "operate/troubleshooting",
     "snapshot size growing": "operate/runbooks",
-    "validate snapshot before restore": "operate/backup",
+    "validate snapshot before restore": "operate/back-up-and-restore",
+    "terraform provider": "start/terraform",
 }
 
 
@@ -47,6 +48,7 @@ def browser():
 def test_usual_searches_find_their_page(site, browser):
     browser.open((site / "index.html").as_uri())
     browser.click("#mdbook-search-toggle")
+    misses = []
     for words, page in SEARCHES.items():
         browser.run(
             "const field = document.querySelector('#mdbook-searchbar');"
@@ -55,7 +57,9 @@ def test_usual_searches_find_their_page(site, browser):
         )
         browser.await_text(f"for '{words}'")
         results = browser.run(FIRST_RESULTS)
-        assert any(f"/docs/{page}.html" in link for link in results), (words, results)
+        if not any(f"/docs/{page}.html" in link for link in results):
+            misses.append(f"{words}: {[link.partition('/docs/')[2] for link in results]}")
+    assert not misses, "\n".join(misses)
 
 
 def test_the_copy_button_leaves_out_prompts_and_output(site, browser):
@@ -72,7 +76,7 @@ def test_the_copy_button_leaves_out_prompts_and_output(site, browser):
 
 def test_wide_tables_and_examples_do_not_widen_the_page_on_a_phone(site, browser):
     browser.show_as(360)
-    for page in ("index", "docs/workloads/choose", "docs/reference/compatibility"):
+    for page in ("index", "docs/workloads/deliver-secrets", "docs/reference/differences-from-vault"):
         browser.open((site / f"{page}.html").as_uri())
         assert (
             browser.run("const text = document.querySelector('main'); return text.scrollWidth - text.clientWidth") == 0

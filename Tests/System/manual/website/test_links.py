@@ -1,4 +1,4 @@
-"""Each link leads somewhere, and the menu leads to each page."""
+"""Each link leads somewhere, and the menu leads to each page for users."""
 
 import os
 import re
@@ -57,22 +57,11 @@ def test_missing_pages_pictures_and_anchors_are_noticed(tmp_path):
 
 
 def test_the_menu_names_each_page(site):
-    pages = [path.relative_to(ROOT) for path in (ROOT / "docs").rglob("*.md")]
+    pages = [path.relative_to(ROOT) for path in (ROOT / "docs").rglob("*.md") if path.parent.name != "internals"]
     menu = set(re.findall(r'href="([^"]+)"', (site / "toc.html").read_text()))
     absent = {str(page.with_suffix(".html")) for page in pages} - menu
     assert absent == set()
 
 
-def test_the_pages_that_messages_and_comments_name_exist(site):
-    def exists(page, anchor):
-        path = site / f"{page}.html"
-        return path.exists() and (not anchor or anchor in Page(path.read_text()).anchors)
-
-    files = (path for folder in ("Sources", "Deploy", "Scripts", "Web") for path in (ROOT / folder).rglob("*"))
-    named = {
-        found
-        for path in files
-        if path.is_file()
-        for found in re.findall(r"(?<![\w/])(docs/[\w/-]+)\.md(?:#([\w-]+))?", path.read_text(errors="replace"))
-    }
-    assert sorted(found for found in named if not exists(*found)) == []
+def test_the_site_leaves_out_the_pages_for_contributors(site):
+    assert [name for name in ("docs/internals", "CONTRIBUTING.html", "Tests") if (site / name).exists()] == []

@@ -1,7 +1,8 @@
 internal import EngineAPI
 package import Primitives
 
-/// The ways to make a token, and what the token inherits in each of them. `docs/concepts/tokens-and-leases.md` has the same table.
+/// The ways to make a token, and what the token inherits in each of them.
+/// `docs/reference/subjects/tokens.md` has the same table.
 ///
 /// | | `server` | `login` | `child` | `orphan` | either, with a role |
 /// |---|---|---|---|---|---|

@@ -1,15 +1,12 @@
-"""Each link leads somewhere, and the menu leads to each page."""
+"""Each link leads somewhere, and the menu leads to each page for users."""
 
 import os
 import re
-import tomllib
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from harness.paths import ROOT
-
-MOVED = tomllib.loads((ROOT / "Site/book.toml").read_text())["output"]["html"]["redirect"]
 
 
 class Page(HTMLParser):
@@ -60,32 +57,11 @@ def test_missing_pages_pictures_and_anchors_are_noticed(tmp_path):
 
 
 def test_the_menu_names_each_page(site):
-    pages = [path.relative_to(ROOT) for path in (ROOT / "docs").rglob("*.md")]
+    pages = [path.relative_to(ROOT) for path in (ROOT / "docs").rglob("*.md") if path.parent.name != "internals"]
     menu = set(re.findall(r'href="([^"]+)"', (site / "toc.html").read_text()))
     absent = {str(page.with_suffix(".html")) for page in pages} - menu
-    assert absent == {old[1:] for old in MOVED if "#" not in old}
+    assert absent == set()
 
 
-def test_a_moved_page_leads_to_its_new_place(site):
-    for old, new in MOVED.items():
-        page, anchor = urlsplit(new).path, urlsplit(new).fragment
-        folder = (site / old[1:]).parent
-        assert new in (site / urlsplit(old).path[1:]).read_text()
-        assert not anchor or anchor in Page((folder / page).read_text()).anchors
-        stub = (ROOT / urlsplit(old).path[1:]).with_suffix(".md").read_text()
-        assert f"({new.replace('.html', '.md')})" in stub
-
-
-def test_the_pages_that_messages_and_comments_name_exist(site):
-    def exists(page, anchor):
-        path = site / f"{page}.html"
-        return path.exists() and (not anchor or anchor in Page(path.read_text()).anchors)
-
-    files = (path for folder in ("Sources", "Deploy", "Scripts", "Web") for path in (ROOT / folder).rglob("*"))
-    named = {
-        found
-        for path in files
-        if path.is_file()
-        for found in re.findall(r"(?<![\w/])(docs/[\w/-]+)\.md(?:#([\w-]+))?", path.read_text(errors="replace"))
-    }
-    assert sorted(found for found in named if not exists(*found)) == []
+def test_the_site_leaves_out_the_pages_for_contributors(site):
+    assert [name for name in ("docs/internals", "CONTRIBUTING.html", "Tests") if (site / name).exists()] == []

@@ -622,7 +622,7 @@ if let wanted = Context.environment["COFFER_TEST_TARGET"]?.split(separator: ",")
 struct Folder {
   let targets: [Target]
 
-  /// - Parameter tests: gives the whole folder one test target, with these further dependencies. Folders with built-in parts,
+  /// - Parameter tests: gives the whole folder one test target, with these further dependencies. Folders with engines,
   ///   or with tests that use them, have a test target for each module. A change in one plugin then compiles less.
   init(_ name: String, _ modules: [Module], tests: [String]? = nil) {
     let implied = name == "Base" ? [] : essentials()

@@ -1,4 +1,4 @@
-"""The rules for imports and for the names of types. The compiler would let a module import whatever happens to be built already."""
+"""The rules for imports, which the compiler does not check if a module is built already, and for names of types."""
 
 import re
 from collections import defaultdict

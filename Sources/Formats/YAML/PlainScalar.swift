@@ -1,8 +1,8 @@
 internal import JSONText
 internal import Primitives
 
-/// What a text without quotes means to kubectl and Go programs, which follow YAML 1.1: `on` is true, and `010` is 8. Dates and `1:30`
-/// are texts.
+/// What a text without quotes means in YAML 1.1, as Go programs read it: `on` is true, and `010` is 8. Dates and
+/// `1:30` are texts.
 package enum PlainScalar {
   case null, text
   /// `isWord` for those such as `yes`, which are texts in YAML 1.2.

@@ -1,3 +1,5 @@
+import Primitives
+
 /// The version of what the nodes tell each other.
 enum ProtocolVersion {
   /// It differs from `oldest` only in that a node counts the uses of secrets (`UseRecorder`).

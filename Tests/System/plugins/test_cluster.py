@@ -6,7 +6,7 @@ from harness.client import Client
 from harness.waiting import eventually
 
 from .failover import Load, leader_of
-from .puppets import await_end, error_of, is_running, root_of, status_of
+from .puppets import await_end, is_running, root_of, status_of
 
 
 @pytest.fixture(scope="module")

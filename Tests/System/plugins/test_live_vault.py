@@ -11,7 +11,7 @@ from harness.releases import MARKS
 from harness.waiting import eventually
 
 from .databases import PuppetDatabase
-from .puppets import error_of, has_lease, revoke, root_of
+from .puppets import revoke, root_of
 
 pytestmark = MARKS
 vault = test_live_vault.vault

@@ -11,12 +11,10 @@ from harness.client import Client
 from harness.databases import Redis
 from harness.http_mock import MockHandler, MockServer
 from harness.issuer import Issuer
-from harness.program import Silence
 from harness.releases import MARKS
-from harness.waiting import eventually
 
 from .failover import Load, SlowWork, leader_of
-from .puppets import LateClock, await_end, error_of, has_lease, revoke, root_of
+from .puppets import await_end, error_of, has_lease, revoke, root_of
 
 # The first test of a program waits for its compiler.
 pytestmark = MARKS

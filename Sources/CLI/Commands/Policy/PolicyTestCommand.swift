@@ -11,7 +11,7 @@ struct PolicyTestCommand: Command {
   let details = """
     The file contains policies, or the names of policy files next to it, and cases that say what
     should be allowed or denied. The format is HCL, YAML (.yaml, .yml) or JSON (.json);
-    docs/concepts/policies.md#explain-and-test-policies describes it. No server is needed. With -server, the command reads policies
+    docs/concepts/policies.md describes it. No server is needed. With -server, the command reads policies
     that are not in the file from the server.
 
         policy "team" { file = "team.hcl" }

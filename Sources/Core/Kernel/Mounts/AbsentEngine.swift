@@ -1,7 +1,7 @@
 internal import EngineAPI
 import Primitives
 
-/// Replaces an engine that this program does not contain, such as a plugin that is not registered. The mount keeps its path and
+/// Replaces an engine that this program does not contain. The mount keeps its path and
 /// data, returns an error for all requests, and can be disabled.
 struct AbsentEngine: Engine {
   static let names: NameForm = .exact

@@ -1,8 +1,6 @@
 """Two servers of one cluster: claims in the bucket, and the pause of the server that has lost."""
 
 import contextlib
-import itertools
-import json
 import re
 import signal
 import threading

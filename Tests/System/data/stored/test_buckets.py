@@ -29,7 +29,9 @@ def bucket():
 
 def fill(bucket, folder):
     """Returns the variables with which a server finds the bucket."""
-    bucket.objects |= {f"/{file.relative_to(folder)}": file.read_bytes() for file in folder.rglob("*") if file.is_file()}
+    bucket.objects |= {
+        f"/{file.relative_to(folder)}": file.read_bytes() for file in folder.rglob("*") if file.is_file()
+    }
     return {
         "AWS_ENDPOINT_URL_S3": bucket.address,
         "AWS_EC2_METADATA_DISABLED": "true",

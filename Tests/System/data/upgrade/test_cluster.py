@@ -6,8 +6,6 @@ import shutil
 import threading
 import time
 
-import pytest
-
 from harness.client import Client
 from harness.program import Silence
 from harness.releases import LATEST, MARKS, program_of, replace_program

@@ -49,7 +49,7 @@ package struct RecoveryKeyCreation: NodePart {
     if !recipients.isEmpty {
       // The response may get lost, and there is no second one.
       let backup = ShareBackup(nonce: random.uuid(), recipients, delivered)
-      batch.put(StoragePaths.shareBackup(.recovery), JSONText(backup.json).bytes)
+      batch.put(StoragePaths.recoveryShareBackup, JSONText(backup.json).bytes)
     }
     do throws(StoreError) { _ = try state.barrier.commit(batch) } catch {
       guard error == .conflict else { throw error }

@@ -7,6 +7,8 @@ package enum RekeyTarget: Sendable, Hashable {
   /// The unseal key. If the node has an automatic seal, only the root key is replaced.
   case barrier
   case recovery
+
+  var backupKey: String { self == .barrier ? StoragePaths.unsealShareBackup : StoragePaths.recoveryShareBackup }
 }
 
 /// Replaces a key with the approval of its current shares. When enough shares are there, a new key is generated. It

@@ -154,7 +154,7 @@ package struct RekeyCeremony: NodePart {
     var backup = WriteBatch()
     if rekey.plan.backup {
       let shares = ShareBackup(nonce: rekey.nonce, rekey.plan.recipients, deliveredShares)
-      backup.put(StoragePaths.shareBackup(target), JSONText(shares.json).bytes)
+      backup.put(target.backupKey, JSONText(shares.json).bytes)
     }
     if rekey.plan.requiresVerification {
       let verifying = try ceremonies.withLock { ceremonies throws(EngineError) in

@@ -42,13 +42,13 @@ package struct ShareBackup: Sendable, Equatable {
 
 extension ActiveState {
   package func shareBackup(_ target: RekeyTarget) throws -> ShareBackup? {
-    guard let stored = try barrier.get(StoragePaths.shareBackup(target)) else { return nil }
+    guard let stored = try barrier.get(target.backupKey) else { return nil }
     return ShareBackup(try JSONParser.parse(stored.bytes))
   }
 
   package func deleteShareBackup(_ target: RekeyTarget) throws {
     var batch = WriteBatch()
-    batch.delete(StoragePaths.shareBackup(target))
+    batch.delete(target.backupKey)
     _ = try barrier.commit(batch)
   }
 }

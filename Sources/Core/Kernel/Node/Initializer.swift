@@ -62,7 +62,7 @@ package final class Initializer: NodePart {
         batch.put(StoragePaths.firstConfiguration, Array("due".utf8))
         if !recipients.isEmpty {
           let backup = ShareBackup(nonce: random.uuid(), recipients, recoveryShares)
-          batch.put(StoragePaths.shareBackup(.recovery), JSONText(backup.json).bytes)
+          batch.put(StoragePaths.recoveryShareBackup, JSONText(backup.json).bytes)
         }
       } else {
         rootToken = try state.tokens.issueRoot(id: request.rootTokenID, now: composition.clock.now())

@@ -28,9 +28,8 @@ package enum StoragePaths {
   /// Used to check single shares of the first set of unseal keys, or of the recovery key.
   static let shareTags = "core/share-tags"
   /// Key shares that are encrypted for PGP keys.
-  static func shareBackup(_ target: RekeyTarget) -> String {
-    target == .barrier ? "core/share-backup/unseal" : "core/share-backup/recovery"
-  }
+  static let unsealShareBackup = "core/share-backup/unseal"
+  static let recoveryShareBackup = "core/share-backup/recovery"
   /// When people last verified seals and keys.
   static let keyVerification = "core/key-verification"
   /// When somebody last showed a copy of the static seal's key.

@@ -78,7 +78,7 @@ Next, log in as an administrator. There is no root token.
     coffer kubernetes login -release={{ $namespace }}/{{ .Release.Name }}
 {{- if and .Release.IsInstall (not .Values.preset.recoveryKeys.pgpKeys) (not (.Values.server.restore).url) }}
 
-Then create recovery keys, which let you in if logins from Kubernetes fail:
+Then create recovery keys, which let you in if logins from Kubernetes fail. A restored server has them already.
 
     coffer operator recovery-keys create
 {{- end }}

@@ -62,7 +62,7 @@ struct CheckUpgradeCommand: Command {
         call.environment.sleep(.seconds(1))
       }
     }
-    call.print("There is no server yet.")
+    call.print("No server runs, so there is no majority to check.")
   }
 
   private func checkScheme(_ call: Invocation) throws(CommandFailure) {

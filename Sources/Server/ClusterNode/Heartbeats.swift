@@ -150,7 +150,7 @@ extension ClusterNode {
     noteClocks(in: report, of: member.id)
     let now = clock.now()
     var next = ClusterView.Report(report)
-    let refusal = ProtocolVersion.refusal(of: next.protocolVersion)
+    next.refusal = ProtocolVersion.refusal(of: next.protocolVersion)
     heartbeats.reports.withLock { reports in
       next.received = now
       next.clockSkew = Timestamp(nanoseconds: report["time"]?.int64Value ?? now.nanoseconds) - now
@@ -158,7 +158,7 @@ extension ClusterNode {
       let isContinued = last?.received.map { now - $0 < Heartbeats.timeout } == true && last?.isSealed == next.isSealed
       next.since = isContinued ? last?.since ?? now : now
       reports[member.id] = next
-      if let refusal, last?.protocolVersion != next.protocolVersion {
+      if let refusal = next.refusal, last?.protocolVersion != next.protocolVersion {
         log.error("a node is refused", [("node", member.name), ("cause", refusal)])
       }
       // A leader with another time ends tokens and leases too early or too late.
@@ -171,7 +171,7 @@ extension ClusterNode {
           [("node", member.name), ("difference", next.clockSkew.goDescription)])
       }
     }
-    return refusal == nil ? HTTPResponse(status: 200, body: .bytes(heartbeat)) : HTTPResponse(status: 426)
+    return next.refusal == nil ? HTTPResponse(status: 200, body: .bytes(heartbeat)) : HTTPResponse(status: 426)
   }
 
   package var status: ClusterView {

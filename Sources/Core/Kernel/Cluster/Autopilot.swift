@@ -32,7 +32,7 @@ package struct AutopilotState: Sendable {
       let isBehind = last > known && last - known > UInt64(clamping: settings.trailingLogs)
       // A sealed node may vote, but cannot take over.
       let isUnsealed = member.report?.isSealed == false
-      let hasFailure = member.report?.problems.contains(where: \.kind.makesUnhealthy) == true
+      let hasFailure = member.report?.hasFailure == true
       return Server(
         member: member, silence: silence,
         isHealthy: isUnsealed && silence <= settings.lastContact && !isBehind && !hasFailure)
@@ -65,6 +65,9 @@ package struct AutopilotState: Sendable {
       if condition == .unreachable || condition == .behind {
         let cause = "the node \(name) is \(condition == .behind ? "behind the leader" : "silent")"
         return [ServerProblem(.nodeUnhealthy, cause, of: name)]
+      }
+      if let refusal = server.member.report?.refusal {
+        return [ServerProblem(.nodeUnhealthy, "the node \(name) is refused, because \(refusal)", of: name)]
       }
       if condition == .sealed { problems.append(ServerProblem(.sealed, "the node is sealed")) }
       for index in problems.indices { problems[index].node = name }
@@ -110,6 +113,6 @@ package struct AutopilotState: Sendable {
       return (.unreachable, report.received.flatMap { $0 >= leaderSince ? $0 : nil })
     }
     if report.isSealed { return (.sealed, report.since > leaderSince + Self.firstReports ? report.since : nil) }
-    return (report.problems.contains(where: \.kind.makesUnhealthy) ? .failing : .behind, nil)
+    return (report.hasFailure ? .failing : .behind, nil)
   }
 }

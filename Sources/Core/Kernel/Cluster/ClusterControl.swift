@@ -134,9 +134,13 @@ package struct ClusterView: Sendable {
     package var duration = TimeSpan.zero
     /// The newest version of the protocol between the nodes that this one knows.
     package var protocolVersion = 1
+    /// Why the leader does not work with this node.
+    package var refusal: String?
     package var problems: [ServerProblem] = []
 
     package init() {}
+
+    var hasFailure: Bool { refusal != nil || problems.contains(where: \.kind.makesUnhealthy) }
   }
 
   /// A standby's contact to the leader.

@@ -115,6 +115,7 @@ class TestOlderProtocol:
         upgrade(nodes[2])
         self.await_advice(nodes[2])
         assert call(nodes[2], "GET", "sys/health?standbyok=true").status != 200
+        until(lambda: self.ADVICE in CommandLine(nodes[2]).run("doctor").stdout, "doctor names the cause")
         assert call(nodes[0], "PUT", "kv/a", {"value": "kept"}).status == 204
 
         upgrade(nodes[1])
@@ -122,6 +123,9 @@ class TestOlderProtocol:
         until(lambda: call(nodes[1], "PUT", "kv/b", {"value": "new"}).status == 204, "the new nodes lead")
         nodes[0].start(wait=False)
         until(lambda: any("a node is refused" in node.log_tail(200) for node in nodes[1:]), "the leader refuses it")
+        until(lambda: self.ADVICE in CommandLine(nodes[1]).run("doctor").stdout, "doctor names the way forward")
+        state = call(nodes[1], "GET", "sys/storage/raft/autopilot/state").json["data"]
+        assert not state["healthy"] and state["servers"][nodes[0].node]["condition"] == "failing"
 
         upgrade(nodes[0])
         for node in nodes:

@@ -73,9 +73,15 @@ struct TemplateRenderer: Sendable {
     switch text.source {
     case .contents(let contents): source = contents
     case .file(let path):
-      do throws(LocalFileError) { source = String(decoding: try AgentFile.read(path), as: UTF8.self) } catch {
+      let bytes: [UInt8]
+      do { bytes = try AgentFile.read(path) } catch {
         return Result(outcome: .failed(error.description), requests: RenderContext.Requests())
       }
+      do { _ = try InputText.read(bytes) } catch {
+        return Result(outcome: .failed("\(path): \(error)"), requests: RenderContext.Requests())
+      }
+      // A byte order mark stays, as in Vault's agent: some programs need one in the rendered file.
+      source = String(decoding: bytes, as: UTF8.self)
     }
     let unchanged = last.flatMap { isCurrent($0, source, secrets) ? $0 : nil }
     if let unchanged, unchanged.requests.systemOutputs.isEmpty { return unchanged }

@@ -21,9 +21,10 @@ package struct ChildProgram: Sendable {
     package var description: String {
       switch self {
       case .notStarted(ENOENT): "the program is not installed"
-      case .notStarted(let code): "the program cannot be started (error \(code))"
+      case .notStarted(let code): "the program cannot be started: \(SystemError.goText(code))"
       case .timeout: "the program did not end in time"
       case .tooLong: "the program printed too much"
+      case .exit(let status, _) where status < 0: "the program was ended by signal \(-status)"
       case .exit(let status, _): "the program ended with status \(status)"
       }
     }

@@ -97,10 +97,9 @@ struct ExecCommand: Command, ForwardsFlags {
     let fields = try call[Self.variables].map { (text) throws(ExecError) in try VariableSource(text) }
     var files = FileVariables(environment: call.environment.inheritedVariables, fields: fields)
     for path in call[Self.files] {
+      let bytes = try call.environment.files.read(path).mapError { ExecError($0.description) }.get()
       let text: String
-      do throws(FileError) { text = try TextFile.text(try call.environment.files.read(path).get()) } catch {
-        throw ExecError(error.description)
-      }
+      do { text = try TextFile.text(bytes) } catch { throw ExecError("\(path): \(error)") }
       for warning in try files.add(file: path, text: text) { call.warn(warning) }
     }
     variables.add(files)

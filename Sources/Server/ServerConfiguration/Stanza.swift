@@ -186,7 +186,7 @@ package struct Stanza: Sendable {
       case .withoutEffect(let reason):
         if isSet(item.key) { warnings.append("\(location)\"\(item.key)\" has no effect: \(reason)") }
       case .unsupported(let reason):
-        if isSet(item.key) { throw error("\"\(item.key)\" is not supported yet: \(reason)", at: item.key) }
+        if isSet(item.key) { throw error("\"\(item.key)\" is not supported: \(reason)", at: item.key) }
       }
     }
     return warnings

@@ -521,7 +521,7 @@ struct InvalidConfigurationTests {
       "cannot provide both"
     ),
     ("storage \"raft\" {\n path = \"/d\"\n retry_join {}\n}", 3, "\"leader_api_addr\" is required"),
-    (completeConfiguration("ha_storage \"raft\" {}"), 3, "not supported yet"),
+    (completeConfiguration("ha_storage \"raft\" {}"), 3, "not supported: there is only one storage"),
     (completeConfiguration("\naudit \"file\" { options { file_path = \"/a\" } }"), 4, "needs 2 labels"),
     (completeConfiguration("audit \"tape\" \"f\" {}"), 3, "\"syslog\""),
     (completeConfiguration("audit \"file\" \"/\" {}"), 3, "must be a path"),
@@ -577,8 +577,8 @@ struct InvalidConfigurationTests {
     (listener("tls_disable = true\naddress = \"a:65535\""), 4, "no port after 65535"),
     (listener("tls_disable = true\nmax_json_depth = -1"), 4, "at least 0"),
     (listener("tls_disable = true\nhttp_idle_timeout = \"-1s\""), 4, "negative"),
-    (listener("tls_disable = true\nproxy_protocol_behavior = \"use_always\""), 4, "not supported yet"),
-    (listener("tls_disable = true\nchroot_namespace = \"a\""), 4, "not supported yet"),
+    (listener("tls_disable = true\nproxy_protocol_behavior = \"use_always\""), 4, "is not supported: "),
+    (listener("tls_disable = true\nchroot_namespace = \"a\""), 4, "is not supported: "),
     (
       listener("tls_disable = true\npublic_pki_only = true\ntelemetry { metrics_only = true }"), 5, "exclude each other"
     ),

@@ -32,7 +32,7 @@ package struct DoctorCommand: Command {
     "config",
     "Configuration file or folder of the server. By default \(DoctorCommand.defaultConfiguration), if it exists.")
   private let all = Flag<Bool>("all", "Show passed checks, too.")
-  private let quick: Flag<Bool> = Flag("quick", "Leave out the checks that read each certificate, token or entity.")
+  private let quick: Flag<Bool> = Flag("quick", "Leave out the checks that read each certificate, role or entity.")
   package var flags: [any AnyFlag] { [config, all, quick] }
 
   private static let defaultConfiguration = "/etc/coffer/coffer.hcl"

@@ -5,7 +5,7 @@ internal import Primitives
 internal import Tokens
 
 private enum Fields {
-  static let quick: Field<Bool> = .bool("quick", "Leave out the checks that read each certificate, token or entity.")
+  static let quick: Field<Bool> = .bool("quick", "Leave out the checks that read each certificate, role or entity.")
   static let path: Field<String> = .string("path", "The API path of a secret that the caller may read.")
 }
 

@@ -74,7 +74,7 @@ def test_good_settings_cause_no_warning(servers):
         ("0", "", "plugins cannot start: Landlock is not available"),
         ("0", "plugin_allow_without_landlock = true", "plugins can read and change all files"),
         ("fatal", "", "to SystemCallFilter="),
-        ("1", 'plugin_file_uid = "nobody"', "plugins cannot start"),
+        ("1", "plugin_file_uid = 4711", "plugins cannot start"),
     ],
 )
 def test_the_server_starts_with_a_warning(servers, version, settings, expected):

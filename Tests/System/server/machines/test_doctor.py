@@ -35,9 +35,9 @@ def test_the_route_has_the_findings_of_the_command(binary, root):
     assert (worst["result"], worst["mount"]) == ("failure", "hidden/") and worst["details"]
 
 
-def test_quick_checks_read_neither_certificates_nor_tokens(root):
+def test_quick_checks_read_neither_certificates_nor_entities(root):
     whole, quick = (str(root.read(f"sys/doctor?quick={value}")) for value in ("false", "true"))
-    for check in ("root_issued_leaves", "orphan"):
+    for check in ("root_issued_leaves", "all rules mean what they say"):
         assert check in whole and check not in quick
     assert "ca_validity_period" in quick
 

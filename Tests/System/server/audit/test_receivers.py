@@ -107,7 +107,7 @@ def deaf_socket(audited):
 
 
 def test_a_receiver_that_never_reads_makes_no_request_hang(audited, deaf_socket):
-    """Beside a file it stops no request. Alone, it makes them fail."""
+    """Beside a file it stops no request. Alone, it makes them fail, and the health check says so."""
     audited.start(stanza("file", "file", file_path=audited.folder / "audit.log"))
     options = {"address": deaf_socket, "socket_type": "unix", "write_timeout": "0"}
     audited.write("sys/audit/deaf", type="socket", options=options)
@@ -122,7 +122,9 @@ def test_a_receiver_that_never_reads_makes_no_request_hang(audited, deaf_socket)
         audited.read("secret/0")
     audited.reload()
     assert audited.answer("GET", "secret/0").status == 500
-    assert audited.answer("GET", "sys/health").status == 200
+    # The node looks at its devices once a second.
+    eventually(lambda: audited.answer("GET", "sys/health").status == 503, "the node is not ready")
+    assert "audit_blocked" in audited.answer("GET", "sys/health").json["problems"]
 
 
 class HangingPosts(Posts):

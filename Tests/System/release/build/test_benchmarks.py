@@ -1,0 +1,14 @@
+"""No suite runs the benchmarks, so a change of the modules that they share with the tests could break them unnoticed."""
+
+import sys
+
+from harness.paths import ROOT
+
+from ..commands import output_of
+
+
+def test_each_benchmark_starts():
+    scripts = sorted(ROOT.glob("Benchmarks/*/run"))
+    assert scripts
+    for script in scripts:
+        assert "usage:" in output_of(sys.executable, script, "--help"), script

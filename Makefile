@@ -100,6 +100,7 @@ bench: build ## throughput beside nginx, latency and memory of a server. VAULT=B
 	@Benchmarks/Counts/run .build/release/coffer $(AGAINST)
 	@Benchmarks/Operator/run && Benchmarks/Operator/run --pods 10 && Benchmarks/Operator/run --namespaces 1000
 	@$(if $(VAULT),Benchmarks/Vault/run .build/release/coffer "$(VAULT)" --chart docs/pictures/beside-vault.svg)
+	@Benchmarks/Features/run .build/release/coffer $(if $(VAULT),"$(VAULT)")
 	@Benchmarks/Plugins/run .build/release/coffer $(if $(VAULT),"$(VAULT)")
 	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/Release/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \

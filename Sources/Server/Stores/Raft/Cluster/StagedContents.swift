@@ -61,9 +61,9 @@ enum StagedContents {
     in view: LayeredView, _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Void
   ) throws(StoreError) {
     let prefix = Array(folder.utf8)
-    var keys = OrderedKeys(view)
+    var keys = OrderedKeys(view, prefix: prefix)
     var next = try keys.first(from: prefix)
-    while let key = next, key.starts(with: prefix) {
+    while let key = next {
       guard let value = try view.value(key), let part = BatchCodec.decode(value.bytes) else {
         throw .damaged("a part of a restored snapshot is damaged. Empty the data folder and join the node again.")
       }

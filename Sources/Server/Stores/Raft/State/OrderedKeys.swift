@@ -5,6 +5,7 @@ internal import StorageAPI
 /// keys in the range that a caller reads.
 struct OrderedKeys {
   private let view: LayeredView
+  private let prefix: [UInt8]
   /// For each layer, and then for the state below them.
   private var heads: [Head]
 
@@ -17,12 +18,14 @@ struct OrderedKeys {
   /// `isLive` is false if the layer deletes the key.
   private typealias Entry = (key: [UInt8], isLive: Bool)
 
-  init(_ view: LayeredView) {
+  /// - Parameter prefix: the search ends behind the keys with it, so deletions elsewhere cost nothing.
+  init(_ view: LayeredView, prefix: [UInt8] = []) {
     self.view = view
+    self.prefix = prefix
     heads = Array(repeating: .unknown, count: view.layers.count + 1)
   }
 
-  /// The first key at or after `start`, which must not be smaller than in earlier calls.
+  /// The first key at or after `start`, which must not be smaller than the prefix, or than in earlier calls.
   mutating func first(from start: [UInt8]) throws(StoreError) -> [UInt8]? {
     var position = start
     while true {
@@ -61,7 +64,7 @@ struct OrderedKeys {
       } else {
         candidate = try view.state.firstKey(from: position).map { ($0, true) }
       }
-      guard let candidate else { return nil }
+      guard let candidate, KeyOrder.isPrefix(prefix, of: candidate.key) else { return nil }
       var deletedPrefix: [UInt8]?
       for layer in layers[..<min(level, layers.count)] where deletedPrefix == nil {
         deletedPrefix = layer.deletedPrefix(covering: candidate.key)

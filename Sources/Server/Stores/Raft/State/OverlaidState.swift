@@ -183,7 +183,7 @@ final class OverlaidState: Sendable {
       return view
     }
     defer { view.state.end() }
-    var keys = OrderedKeys(view)
+    var keys = OrderedKeys(view, prefix: Array(prefix.utf8))
     return try FolderListing.names(below: prefix, after: after, limit: limit) { key throws(StoreError) in
       try keys.first(from: key)
     }

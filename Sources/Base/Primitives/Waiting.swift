@@ -36,8 +36,9 @@ public final class ConditionLocked<Value>: @unchecked Sendable {
   public func update<R, E: Error>(_ body: (inout Value) throws(E) -> R) throws(E) -> R {
     Mutex.lock(mutex)
     defer {
-      pthread_cond_broadcast(condition)
+      // In this order, because a thread that woke up first would go to sleep again, on the mutex.
       Mutex.unlock(mutex)
+      withExtendedLifetime(self) { _ = pthread_cond_broadcast(condition) }
     }
     return try body(&value)
   }

@@ -37,7 +37,8 @@ final class SocketDeadline: Sendable {
   /// Runs `body`, during which the socket is shut down at `end`.
   func limit<R>(until end: Deadline, _ body: () -> R) -> R {
     state.update { $0.end = end }
-    defer { state.update { $0.end = nil } }
+    // The thread finds this change when it wakes up by itself.
+    defer { state.withLock { $0.end = nil } }
     return body()
   }
 

@@ -24,9 +24,11 @@ enum ProcessMemory {
   /// Keeps the allocator from hoarding memory (mallopt(3)). By default, each of many threads has an arena, which keeps
   /// the free memory of the largest burst that it has seen, and takes 64 MiB of a limited address space (`ulimit -v`).
   /// Call this before starting threads.
-  static func limitArenas() {
+  /// - Parameter isTrimmed: whether the process calls `trim` regularly. It can then keep the memory of one large request
+  ///   for the next, which would otherwise spend a third of its time on page faults.
+  static func limitArenas(isTrimmed: Bool = false) {
     mallopt(Int32(M_ARENA_MAX), 2)
-    mallopt(Int32(M_TRIM_THRESHOLD), 1 << 20)
+    mallopt(Int32(M_TRIM_THRESHOLD), Int32(isTrimmed ? keptBytes : 1 << 20))
     mallopt(Int32(M_MMAP_THRESHOLD), 4 << 20)
   }
 

@@ -38,7 +38,7 @@ struct ServerProcess {
     let blockedSignals = Signals()
     // A write beyond the limit for files then fails as on a full disk.
     signal(SIGXFSZ, SIG_IGN)
-    ProcessMemory.limitArenas()
+    ProcessMemory.limitArenas(isTrimmed: true)
     ProcessMemory.forbidDumps()
     ProcessMemory.zeroWhenFreed()
     let logFile = try plan.log.file.map { try ServerLogFile(path: $0, rotation: plan.log.rotation, clock: .system) }

@@ -8,6 +8,8 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
   let damaged: StoreError
   let contradictions: [ContradictionDeclaration<R>]
   private let parts: [SchemaPart<R>]
+  /// By the names of their fields.
+  private let declaringParts: StringMap<SchemaPart<R>>
 
   /// - Parameters:
   ///   - subject: such as `a role`, for the error about a damaged record.
@@ -23,6 +25,9 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
     parts = builder.parts
     contradictions = builder.contradictions
     fields = parts.flatMap { $0.fields?() ?? [] }
+    declaringParts = StringMap(parts.flatMap { part in (part.fields?() ?? []).map { ($0.name, part) } }) { first, _ in
+      first
+    }
     damaged = .damaged("the record of \(subject) cannot be read: restore a snapshot")
     assert(StringSet(fields.map(\.name)).count == fields.count, "\(subject) has two fields with the same name")
   }
@@ -44,7 +49,9 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
 
   /// The value of a field, for comparisons. For a secret, only whether there is one.
   func value(_ name: String, of record: R) -> JSONValue? {
-    parts.lazy.compactMap { $0.value?(record, name) }.first
+    if let value = declaringParts[name]?.value?(record, name) { return value }
+    for part in parts { if let value = part.value?(record, name) { return value } }
+    return .none
   }
 
   package func shown(_ record: R) -> JSONObject {

@@ -599,10 +599,8 @@ if Context.environment["COFFER_QUICK_BUILD"] == nil {
     "Handover", "KubernetesCommands", "ManifestCheck", "MigrationCommands", "WorkloadStatus",
     // The start of a server.
     "PodCertificates", "Program", "SelfInitialization", "ServerConfiguration", "ServiceRegistration",
-    // Plugins that call another system.
-    "AWSEngine", "AWSKMSSeal", "AWSMethod", "AzureKeyVaultSeal", "AzureMethod", "DatabaseEngine", "DirectoryAccess",
-    "GCPCKMSSeal", "GCPMethod", "GitHubMethod", "KubernetesEngine", "LDAPEngine", "LDAPMethod", "RabbitMQEngine",
-    "TransitSeal",
+    // Seals that call another system.
+    "AWSKMSSeal", "AzureKeyVaultSeal", "GCPCKMSSeal", "TransitSeal",
   ]
   // In Swift 6.0, that pass ends the compiler when it meets a specialisation from one of the modules above.
   let flags = ["-Onone", "-assert-config", "Release", "-Xllvm", "-sil-disable-pass=use-prespecialized"]

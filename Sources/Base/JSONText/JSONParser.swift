@@ -239,26 +239,26 @@ struct JSONReader {
       at += 1
       return text
     }
-    var out = Array(input[from..<at])
+    var out = ByteBuffer(reserving: 2 * (at - from) + 64)
+    var run = from
     while true {
-      guard at < input.count else { throw JSONError(code: .endOfInput, offset: at) }
+      out.append(UnsafeBufferPointer(rebasing: input[run..<at]))
       if out.count > limits.stringBytes { throw JSONError(code: .stringTooLong, offset: start) }
-      let c = input[at]
-      at += 1
-      switch c {
-      case UInt8(ascii: "\""):
-        guard let text = out.withUnsafeBufferPointer({ String(utf8Bytes: $0) }) else {
+      guard at < input.count else { throw JSONError(code: .endOfInput, offset: at) }
+      if consume(UInt8(ascii: "\"")) {
+        guard let text = out.withBytes({ String(utf8Bytes: $0) }) else {
           throw JSONError(code: .notUTF8, offset: start)
         }
         return text
-      case UInt8(ascii: "\\"): try escape(into: &out)
-      case 0..<0x20: throw JSONError(code: .invalidString, offset: at - 1)
-      default: out.append(c)
       }
+      guard consume(UInt8(ascii: "\\")) else { throw JSONError(code: .invalidString, offset: at) }
+      try escape(into: &out)
+      run = at
+      at += UnescapedRun.inString(input, from: at)
     }
   }
 
-  private mutating func escape(into out: inout [UInt8]) throws(JSONError) {
+  private mutating func escape(into out: inout ByteBuffer) throws(JSONError) {
     guard at < input.count else { throw JSONError(code: .endOfInput, offset: at) }
     let c = input[at]
     at += 1
@@ -281,7 +281,7 @@ struct JSONReader {
         code = 0x10000 + (code & 0x3FF) << 10 + low & 0x3FF
       }
       guard let scalar = Unicode.Scalar(code) else { throw JSONError(code: .invalidString, offset: start) }
-      out.append(contentsOf: String(Character(scalar)).utf8)
+      out.append(scalar: scalar)
     default: throw JSONError(code: .invalidString, offset: at - 1)
     }
   }
@@ -290,14 +290,7 @@ struct JSONReader {
     guard at + 4 <= input.count else { throw JSONError(code: .endOfInput, offset: input.count) }
     var value: UInt16 = 0
     for _ in 0..<4 {
-      let c = input[at]
-      let digit: UInt8
-      switch c {
-      case UInt8(ascii: "0")...UInt8(ascii: "9"): digit = c - UInt8(ascii: "0")
-      case UInt8(ascii: "a")...UInt8(ascii: "f"): digit = c - UInt8(ascii: "a") + 10
-      case UInt8(ascii: "A")...UInt8(ascii: "F"): digit = c - UInt8(ascii: "A") + 10
-      default: throw JSONError(code: .invalidString, offset: at)
-      }
+      guard let digit = Hex.value(input[at]) else { throw JSONError(code: .invalidString, offset: at) }
       value = value << 4 | UInt16(digit)
       at += 1
     }

@@ -64,7 +64,9 @@ package struct JSONObject: Sendable, Equatable {
 
   /// The order of the members does not matter.
   package static func == (a: JSONObject, b: JSONObject) -> Bool {
-    a.count == b.count && a.members.allSatisfy { b[$0.name] == $0.value }
+    guard a.count == b.count else { return false }
+    let haveSameOrder = a.members.elementsEqual(b.members) { $0.name == $1.name }
+    return haveSameOrder ? a.members == b.members : a.sorted.members == b.sorted.members
   }
 
   /// The members sorted by the bytes of their names. Nested objects are not sorted.

@@ -20,6 +20,9 @@ public struct ByteBuffer: ~Copyable, @unchecked Sendable {
   /// A copy of the content.
   public var bytes: [UInt8] { Array(UnsafeBufferPointer(start: base, count: used)) }
 
+  /// The content as text.
+  public var string: String { String(decoding: UnsafeBufferPointer(start: base, count: used), as: UTF8.self) }
+
   public func withBytes<R, E: Error>(_ body: (UnsafeBufferPointer<UInt8>) throws(E) -> R) throws(E) -> R {
     try body(UnsafeBufferPointer(start: base, count: used))
   }
@@ -57,6 +60,9 @@ public struct ByteBuffer: ~Copyable, @unchecked Sendable {
       for byte in text.utf8 { append(byte) }
     }
   }
+
+  @inlinable
+  public mutating func append(scalar: Unicode.Scalar) { UTF8.encode(scalar) { append($0) } }
 
   /// Calls `body` with space for `count` bytes. `body` returns how many it wrote.
   @inlinable

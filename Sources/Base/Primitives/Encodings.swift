@@ -77,28 +77,31 @@ package enum Base64 {
   package static func encode(_ bytes: [UInt8], alphabet: Alphabet = .standard, padded: Bool = true) -> String {
     let letters = alphabet == .standard ? standardAlphabet : url
     return String(unsafeUninitializedCapacity: (bytes.count + 2) / 3 * 4) { out in
-      var at = 0
-      var filled = 0
-      func put(_ group: UInt32, _ letterCount: Int) {
-        for place in 0..<letterCount {
-          out[filled] = letters[Int(group >> UInt32(18 &- 6 &* place) & 63)]
-          filled &+= 1
-        }
+      bytes.withUnsafeBufferPointer { bytes in
+        letters.withUnsafeBufferPointer { write(bytes, letters: $0, padded: padded, to: out) }
       }
-      while at &+ 2 < bytes.count {
-        put(UInt32(bytes[at]) << 16 | UInt32(bytes[at &+ 1]) << 8 | UInt32(bytes[at &+ 2]), 4)
-        at &+= 3
-      }
-      let pending = bytes.count &- at
-      if pending == 0 { return filled }
-      put(UInt32(bytes[at]) << 16 | (pending == 2 ? UInt32(bytes[at &+ 1]) << 8 : 0), pending &+ 1)
-      guard padded else { return filled }
-      for _ in pending..<3 {
-        out[filled] = UInt8(ascii: "=")
-        filled &+= 1
-      }
-      return filled
     }
+  }
+
+  /// Returns the length of the text.
+  private static func write(
+    _ bytes: UnsafeBufferPointer<UInt8>, letters: UnsafeBufferPointer<UInt8>, padded: Bool,
+    to out: UnsafeMutableBufferPointer<UInt8>
+  ) -> Int {
+    func put(_ a: UInt8, _ b: UInt8, _ c: UInt8, at place: Int) {
+      let group = Int(a) &<< 16 | Int(b) &<< 8 | Int(c)
+      out[place] = letters[group &>> 18]
+      out[place &+ 1] = letters[group &>> 12 & 63]
+      out[place &+ 2] = letters[group &>> 6 & 63]
+      out[place &+ 3] = letters[group & 63]
+    }
+    let (groups, rest) = bytes.count.quotientAndRemainder(dividingBy: 3)
+    for group in 0..<groups { put(bytes[3 &* group], bytes[3 &* group &+ 1], bytes[3 &* group &+ 2], at: 4 &* group) }
+    if rest == 0 { return 4 * groups }
+    put(bytes[3 * groups], rest == 2 ? bytes[3 * groups + 1] : 0, 0, at: 4 * groups)
+    let end = 4 * groups + rest + 1
+    for place in end..<4 * groups + 4 { out[place] = UInt8(ascii: "=") }
+    return padded ? 4 * groups + 4 : end
   }
 
   /// The offset of the first invalid character in bytes. Error messages contain it, and clients know it from there.
@@ -110,8 +113,16 @@ package enum Base64 {
     _ text: String, alphabet: Alphabet = .standard, padded: Bool = true, strayBits: Bool = false
   ) throws(Corrupt) -> [UInt8] {
     let values = alphabet == .standard ? standardAlphabetValues : urlValues
-    let input = Array(text.utf8)
-    var out = leadingGroups(input, values)
+    var text = text
+    return try text.withUTF8 { input in
+      Result { () throws(Corrupt) in try decode(input, values, padded: padded, strayBits: strayBits) }
+    }.get()
+  }
+
+  private static func decode(
+    _ input: UnsafeBufferPointer<UInt8>, _ values: [UInt8], padded: Bool, strayBits: Bool
+  ) throws(Corrupt) -> [UInt8] {
+    var out = values.withUnsafeBufferPointer { leadingGroups(input, $0) }
     var group: UInt32 = 0
     var pending = 0
     var at = out.count / 3 * 4
@@ -161,19 +172,24 @@ package enum Base64 {
   }
 
   /// Decodes groups of four letters, up to the first group that has another character. Most texts have no other.
-  private static func leadingGroups(_ input: [UInt8], _ values: [UInt8]) -> [UInt8] {
+  private static func leadingGroups(_ input: UnsafeBufferPointer<UInt8>, _ values: UnsafeBufferPointer<UInt8>)
+    -> [UInt8]
+  {
     [UInt8](unsafeUninitializedCapacity: input.count / 4 * 3 + 2) { out, count in
-      for at in stride(from: 0, to: input.count - 3, by: 4) {
-        let a = values[Int(input[at])]
-        let b = values[Int(input[at + 1])]
-        let c = values[Int(input[at + 2])]
-        let d = values[Int(input[at + 3])]
-        if a | b | c | d > 63 { return }
-        out[count] = a << 2 | b >> 4
-        out[count + 1] = b << 4 | c >> 2
-        out[count + 2] = c << 6 | d
-        count += 3
+      let out = out
+      var group = 0
+      while group < input.count / 4 {
+        let a = values[Int(input[4 &* group])]
+        let b = values[Int(input[4 &* group &+ 1])]
+        let c = values[Int(input[4 &* group &+ 2])]
+        let d = values[Int(input[4 &* group &+ 3])]
+        if a | b | c | d > 63 { break }
+        out[3 &* group] = a << 2 | b >> 4
+        out[3 &* group &+ 1] = b << 4 | c >> 2
+        out[3 &* group &+ 2] = c << 6 | d
+        group &+= 1
       }
+      count = 3 * group
     }
   }
 

@@ -9,12 +9,15 @@ package enum PEM {
 
   /// Lines have 64 characters, and the text ends with a line feed.
   package static func encode(_ label: String, _ bytes: some Collection<UInt8>) -> String {
-    var out = "-----BEGIN \(label)-----\n"
-    let body = Array(Base64.encode(bytes).utf8)
-    for start in stride(from: 0, to: body.count, by: 64) {
-      out += String(decoding: body[start..<min(start + 64, body.count)], as: UTF8.self) + "\n"
+    var body = Base64.encode(bytes)
+    var text = ByteBuffer(reserving: 2 * body.utf8.count)
+    body.withUTF8 { body in
+      for start in stride(from: 0, to: body.count, by: 64) {
+        text.append(UnsafeBufferPointer(rebasing: body[start...].prefix(64)))
+        text.append(UInt8(ascii: "\n"))
+      }
     }
-    return out + "-----END \(label)-----\n"
+    return "-----BEGIN \(label)-----\n\(text.string)-----END \(label)-----\n"
   }
 
   /// The first block, with any text before it; nil if there is none. Headers in a block are not supported.

@@ -68,6 +68,12 @@ package struct SerialNumber: Sendable, Hashable, CustomStringConvertible {
 extension Hex {
   /// Pairs of digits with a separator between them; `00` for no bytes.
   package static func pairs(_ bytes: [UInt8], separator: String) -> String {
-    (bytes.isEmpty ? [0] : bytes).map { encode([$0]) }.joined(separator: separator)
+    var text = ByteBuffer(reserving: 3 * bytes.count)
+    for byte in bytes.isEmpty ? [0] : bytes {
+      if text.count > 0 { text.append(separator) }
+      text.append(digit(byte >> 4))
+      text.append(digit(byte & 15))
+    }
+    return text.string
   }
 }

@@ -149,11 +149,7 @@ struct HCLScanner {
     }
   }
 
-  private func text(_ range: Range<Int>) -> String {
-    var view = String.UnicodeScalarView()
-    view.append(contentsOf: input[range])
-    return String(view)
-  }
+  private func text(_ range: Range<Int>) -> String { String(scalars: input[range]) }
 
   private func error(_ message: String) -> HCLError {
     HCLError(message: message, line: position.line, column: position.column)
@@ -241,21 +237,20 @@ struct HCLScanner {
   /// Reads a string after its opening quote. Text inside `${…}` is not unescaped and can contain quotes and line
   /// breaks.
   private mutating func string() throws(HCLError) -> String {
-    var out = String.UnicodeScalarView()
+    var out = ByteBuffer(reserving: 64)
     var braces = 0
     while true {
       guard let c = read() else { throw error("literal not terminated") }
       if braces == 0 {
         switch c {
-        case "\"": return String(out)
+        case "\"": return out.string
         case "\n": throw error("literal not terminated")
         case "\\":
-          out.append(try escape())
+          out.append(scalar: try escape())
           continue
         case "$" where peek() == "{":
           _ = read()
-          out.append("$")
-          out.append("{")
+          out.append("${" as StaticString)
           braces = 1
           continue
         default: break
@@ -265,7 +260,7 @@ struct HCLScanner {
       } else if c == "}" {
         braces -= 1
       }
-      out.append(c)
+      out.append(scalar: c)
     }
   }
 
@@ -334,12 +329,7 @@ struct HCLScanner {
         if isIndented, lines.allSatisfy({ $0.starts(with: blank) }) {
           lines = lines.map { $0.dropFirst(blank.count) }
         }
-        var out = String.UnicodeScalarView()
-        for line in lines {
-          out.append(contentsOf: line)
-          out.append("\n")
-        }
-        return String(out)
+        return String(scalars: lines.flatMap { $0 + ["\n"] })
       }
       if !hasLineEnd {
         _ = read()

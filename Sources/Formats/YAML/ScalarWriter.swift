@@ -55,8 +55,9 @@ struct ScalarWriter {
   private static func analyze(_ scalars: [UnicodeScalar]) -> Analysis {
     var analysis = Analysis()
     guard let first = scalars.first, let last = scalars.last else { return analysis }
-    let text = String(String.UnicodeScalarView(scalars))
-    if text.hasPrefix("---") || text.hasPrefix("...") { analysis.allowsPlain = false }
+    if scalars.starts(with: "---".unicodeScalars) || scalars.starts(with: "...".unicodeScalars) {
+      analysis.allowsPlain = false
+    }
     if "#,[]{}&*!|>'\"%@`".unicodeScalars.contains(first) { analysis.allowsPlain = false }
     if first == " " || first == "\n" || last == " " || last == "\n" { analysis.allowsPlain = false }
     if last == " " { analysis.allowsBlock = false }

@@ -56,6 +56,17 @@ extension String {
   }
 }
 
+extension String.UTF8View {
+  /// The same as the generic function, which compares one byte at a time.
+  public func lexicographicallyPrecedes(_ other: String.UTF8View) -> Bool {
+    String.withBytes(String(self), String(other)) { a, b in
+      guard let first = a.baseAddress, let second = b.baseAddress else { return a.count < b.count }
+      let order = memcmp(first, second, Swift.min(a.count, b.count))
+      return order == 0 ? a.count < b.count : order < 0
+    }
+  }
+}
+
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 extension StringProtocol {
   @inlinable

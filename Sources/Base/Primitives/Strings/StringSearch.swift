@@ -1,19 +1,14 @@
+internal import Glibc
+
 // Searches and splits strings by bytes. Swift's own functions treat a character with its accent, and "\r\n", as one
 // `Character`, so they would not find a "/" or a line end there. The text after an index from these functions begins at
 // `text.utf8.index(after:)`.
 
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 extension Substring {
-  @inlinable
   public func firstRange(of text: String) -> Range<Index>? {
-    guard let first = text.utf8.first else { return startIndex..<startIndex }
-    var rest = utf8[...]
-    while let start = rest.firstIndex(of: first) {
-      rest = rest[start...]
-      if rest.starts(with: text.utf8) { return start..<utf8.index(start, offsetBy: text.utf8.count) }
-      rest = rest.dropFirst()
-    }
-    return nil
+    let offset = searching(text) { $0.firstOffset(of: $1, from: 0) }
+    return offset.map { range(ofBytes: $0..<$0 + text.utf8.count) }
   }
 
   @inlinable
@@ -26,18 +21,19 @@ extension Substring {
     utf8.indices.last { utf8[$0...].starts(with: character.utf8) }
   }
 
-  @inlinable
   public func split(
     separator: String, maxSplits: Int = .max, omittingEmptySubsequences: Bool = true
   ) -> [Substring] {
-    var parts: [Substring] = []
-    var rest = self
-    while parts.count < maxSplits, !separator.isEmpty, let found = rest.firstRange(of: separator) {
-      if found.lowerBound > rest.startIndex || !omittingEmptySubsequences { parts.append(rest[..<found.lowerBound]) }
-      rest = rest[found.upperBound...]
+    searching(separator) { bytes, separator in
+      var parts: [Substring] = []
+      var start = 0
+      while parts.count < maxSplits, !separator.isEmpty, let end = bytes.firstOffset(of: separator, from: start) {
+        if end > start || !omittingEmptySubsequences { parts.append(self[range(ofBytes: start..<end)]) }
+        start = end + separator.count
+      }
+      if start < bytes.count || !omittingEmptySubsequences { parts.append(self[range(ofBytes: start..<bytes.count)]) }
+      return parts
     }
-    if !rest.isEmpty || !omittingEmptySubsequences { parts.append(rest) }
-    return parts
   }
 
   /// Drops scalars, so an accent after a prefix that was found by bytes remains.
@@ -45,6 +41,32 @@ extension Substring {
   public func dropFirst(_ count: Int = 1) -> Substring { Substring(unicodeScalars.dropFirst(count)) }
   @inlinable
   public func dropLast(_ count: Int = 1) -> Substring { Substring(unicodeScalars.dropLast(count)) }
+
+  private func range(ofBytes bytes: Range<Int>) -> Range<Index> {
+    utf8.index(startIndex, offsetBy: bytes.lowerBound)..<utf8.index(startIndex, offsetBy: bytes.upperBound)
+  }
+
+  fileprivate func searching<R>(
+    _ text: String, _ body: (_ bytes: UnsafeBufferPointer<UInt8>, _ text: UnsafeBufferPointer<UInt8>) -> R
+  ) -> R {
+    var whole = self
+    var text = text
+    return whole.withUTF8 { bytes in text.withUTF8 { body(bytes, $0) } }
+  }
+}
+
+extension UnsafeBufferPointer<UInt8> {
+  fileprivate func firstOffset(of text: Self, from start: Int) -> Int? {
+    guard let first = text.first, let wanted = text.baseAddress else { return start }
+    guard let base = UnsafeRawPointer(baseAddress) else { return nil }
+    var at = start
+    while count - at >= text.count, let found = memchr(base + at, Int32(first), count - at - text.count + 1) {
+      at = UnsafeRawPointer(found) - base
+      if memcmp(found, wanted, text.count) == 0 { return at }
+      at += 1
+    }
+    return nil
+  }
 }
 
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
@@ -75,9 +97,19 @@ extension String {
       separator: separator, maxSplits: maxSplits, omittingEmptySubsequences: omittingEmptySubsequences)
   }
 
-  @inlinable
   public func replacing(_ text: String, with replacement: String) -> String {
-    split(separator: text, omittingEmptySubsequences: false).joined(separator: replacement)
+    self[...].searching(text) { bytes, text in
+      if text.isEmpty || bytes.firstOffset(of: text, from: 0) == nil { return self }
+      var result = ByteBuffer(reserving: bytes.count)
+      var start = 0
+      while let end = bytes.firstOffset(of: text, from: start) {
+        result.append(UnsafeBufferPointer(rebasing: bytes[start..<end]))
+        result.append(replacement)
+        start = end + text.count
+      }
+      result.append(UnsafeBufferPointer(rebasing: bytes[start...]))
+      return result.string
+    }
   }
 }
 

@@ -6,7 +6,7 @@ extension Unicode.Scalar {
 extension String {
   /// Has U+FFFD in place of all control characters except tabs.
   package var withControlsReplaced: String {
-    String(UnicodeScalarView(unicodeScalars.map { $0.isControl && $0 != "\t" ? "\u{FFFD}" : $0 }))
+    String(scalars: unicodeScalars.map { $0.isControl && $0 != "\t" ? "\u{FFFD}" : $0 })
   }
 
   /// As one word for a shell, in quotes if it needs them.

@@ -11,6 +11,14 @@ extension String {
     }
   }
 
+  /// The same as `String(UnicodeScalarView(scalars))`, which is not specialised and so is slow.
+  @inlinable
+  public init(scalars: some Sequence<Unicode.Scalar>) {
+    var bytes = ByteBuffer(reserving: scalars.underestimatedCount)
+    for scalar in scalars { bytes.append(scalar: scalar) }
+    self = bytes.string
+  }
+
   /// The text that a C function has written to a buffer.
   package init(nullTerminated buffer: [CChar]) {
     self.init(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)

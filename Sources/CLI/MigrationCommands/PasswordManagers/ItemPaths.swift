@@ -38,7 +38,7 @@ enum ItemPaths {
     }
     while let last = kept.last, last == "-" || last == "." { kept.removeLast() }
     let rest = kept.drop { $0 == "-" || $0 == "." }
-    return rest.isEmpty ? "unnamed" : String(String.UnicodeScalarView(rest))
+    return rest.isEmpty ? "unnamed" : String(scalars: rest)
   }
 
   private static func isKept(_ scalar: Unicode.Scalar) -> Bool {

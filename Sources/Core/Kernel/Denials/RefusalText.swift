@@ -90,6 +90,6 @@ enum RefusalText {
       scalar.isControl || [.format, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
         ? " " : scalar
     }
-    return String(String.UnicodeScalarView(scalars))
+    return String(scalars: scalars)
   }
 }

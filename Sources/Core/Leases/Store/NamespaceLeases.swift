@@ -26,7 +26,9 @@ package struct NamespaceLeases: Sendable {
     let folder = LeaseStore.folder(path)
     let ofEngines = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: limit)
     let ofTokens = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder, limit: limit)
-    return StringSet(ofEngines).union(ofTokens).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    // Both lists are sorted, or nearly, which makes sorting them fast. A set would shuffle them.
+    let known = StringSet(ofEngines)
+    return (ofEngines + ofTokens.filter { !known.contains($0) }).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 
   package func failed(_ state: FailureState, limit: Int = .max) throws -> [FailedLease] {

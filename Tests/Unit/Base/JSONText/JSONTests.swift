@@ -10,6 +10,25 @@ struct JSONTests {
     #expect(object.count == count && object.members[1] == JSONObject.Member(name: "n1", value: "last"))
   }
 
+  /// With quadratic time, this would not end.
+  @Test func largeObjectsAreComparedInAnyOrder() {
+    let members = (0..<100_000).map { ("n\($0)", JSONValue.int($0)) }
+    #expect(
+      [JSONObject(members) == JSONObject(members), JSONObject(members) == JSONObject(members.reversed())] == [
+        true, true,
+      ])
+    #expect(JSONObject(members.prefix(2)) != ["n1": 0, "n0": 1])
+  }
+
+  @Test func textsWithEscapesComeBack() throws {
+    let random = RandomSource.seeded(1)
+    let pieces = ["a", "some longer run", "\"", "\\", "\n", "\u{1}", "<", "é", "\u{2028}", "😀"]
+    for _ in 0..<500 {
+      let value = JSONValue.string((0..<random.below(30)).map { _ in pieces[Int(random.below(10))] }.joined())
+      #expect(try JSONText(value).parsed() == value)
+    }
+  }
+
   @Test(arguments: [
     "null", "true", "0", "-0", "1.5e-3", "\"\"", "[]", "{}", " [1, 2 , {\"a\":null}] ", "\"\\u00e9\\ud83d\\ude00\"",
   ])
@@ -58,6 +77,7 @@ struct JSONTests {
     #expect(code("[[[]]]") == nil)
     #expect(code("[[[[]]]]") == .tooDeep)
     #expect(code("\"abcde\"") == .stringTooLong)
+    #expect(code(#""ab\ncd""#) == .stringTooLong && code(#""ab\nc""#) == nil)
     #expect(code("[1,2,3]") == .tooManyElements)
     #expect(code("{\"a\":1,\"b\":1,\"c\":1}") == .tooManyEntries)
   }

@@ -39,7 +39,7 @@ extension LDAPMethod {
         || [0x1806, 0xFFFC].contains(scalar.value)
       return isInvisible || accents.contains(scalar.value) ? nil : scalar
     }
-    return scalars.split(separator: " ").map { String(String.UnicodeScalarView($0)) }.joined(separator: " ")
+    return scalars.split(separator: " ").map { String(scalars: $0) }.joined(separator: " ")
   }
 
   private static let accents: ClosedRange<UInt32> = 0x300...0x36F

@@ -57,7 +57,7 @@ struct RedisDriver: BuiltInDatabaseDriver, VolatileDatabasePlugin {
   /// Redis refuses whitespace in names.
   private static func withoutSpaces(_ name: String) -> String {
     let scalars = UsernameTemplate.withoutQuotes(name).unicodeScalars.map { $0.properties.isWhitespace ? "_" : $0 }
-    return String(String.UnicodeScalarView(scalars))
+    return String(scalars: scalars)
   }
 
   func verify() throws(DatabaseError) {

@@ -30,7 +30,7 @@ struct NewAccount: Sendable {
     let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
       scalar.value < 0x20 || scalar.value == 0x7F || ",=+<>#;\"\\".unicodeScalars.contains(scalar) ? "_" : scalar
     }
-    return String(String.UnicodeScalarView(scalars))
+    return String(scalars: scalars)
   }
 }
 

@@ -122,7 +122,7 @@ extension PKIMount {
       throw .invalid(
         "cannot parse requested SKID value as hex: encoding/hex: invalid byte: U+\(padded) '\(invalid)'")
     }
-    guard let bytes = Hex.decode(String(String.UnicodeScalarView(digits))), bytes.count <= 64 else {
+    guard let bytes = Hex.decode(String(scalars: digits)), bytes.count <= 64 else {
       throw .invalid("cannot parse requested SKID value as hex: its length is invalid")
     }
     return bytes

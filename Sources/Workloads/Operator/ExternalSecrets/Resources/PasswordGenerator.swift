@@ -68,7 +68,7 @@ struct PasswordGenerator {
         chosen.insert(character, at: Int(random.below(UInt64(chosen.count + 1))))
       }
     }
-    let text = String(String.UnicodeScalarView(chosen))
+    let text = String(scalars: chosen)
     let encoded =
       switch encoding {
       case .raw: text

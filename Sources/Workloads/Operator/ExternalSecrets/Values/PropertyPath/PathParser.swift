@@ -47,7 +47,7 @@ struct PathParser {
   private mutating func modifier() throws(SyncFailure) -> PathModifier {
     let name = text[(at + 1)...].prefix { !Self.isSeparator($0) }
     at += 1 + name.count
-    let known = String(String.UnicodeScalarView(name))
+    let known = String(scalars: name)
     guard let modifier = PathModifier(rawValue: known) else {
       throw failure("uses the modifier @\(known), which is not supported")
     }
@@ -155,6 +155,6 @@ struct PathParser {
   private static func isSeparator(_ scalar: Unicode.Scalar) -> Bool { scalar == "." || scalar == "|" }
 
   private func failure(_ problem: String) -> SyncFailure {
-    SyncFailure("the property \"\(String(String.UnicodeScalarView(text)))\" \(problem)")
+    SyncFailure("the property \"\(String(scalars: text))\" \(problem)")
   }
 }

@@ -30,8 +30,17 @@ extension DoctorFinding {
         .map(String.init)
       findings.append(finding)
     }
-    if report == nil || !checks(with: .insufficientPermissions).isEmpty {
+    if report == nil {
       findings.append(DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice))
+    }
+    let skipped = (report?.results ?? []).filter { $0.findings.contains(where: \.isSkipped) }
+    if !skipped.isEmpty {
+      let names = skipped.map(\.name).joined(separator: ", ")
+      var finding = DoctorFinding(
+        .skipped, mount, "the certificate authority was not checked for \(names)", advice: advice)
+      finding.details = skipped.flatMap(\.findings).filter(\.isSkipped).map { "\($0.message) (\($0.endpoint))" }
+        .withoutDuplicates()
+      findings.append(finding)
     }
     if findings.isEmpty { findings.append(DoctorFinding(.ok, mount, "the certificate authority is healthy")) }
     if (critical + warnings).contains(tidyCheck) {

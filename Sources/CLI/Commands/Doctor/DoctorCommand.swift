@@ -84,7 +84,9 @@ package struct DoctorCommand: Command {
   private func configuration(_ call: Invocation, isRunning: Bool) -> [DoctorFinding] {
     var paths = call[config]
     if paths.isEmpty {
-      guard case .success = call.environment.files.read(Self.defaultConfiguration) else { return [] }
+      if case .failure(let error) = call.environment.files.read(Self.defaultConfiguration) {
+        return error.isNotFound ? [] : [DoctorFinding(.skipped, "configuration", error.description)]
+      }
       paths = [Self.defaultConfiguration]
     }
     let result = diagnose(paths, call)

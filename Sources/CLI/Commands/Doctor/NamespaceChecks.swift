@@ -11,7 +11,7 @@ struct NamespaceChecks {
 
   private static let check: String = "namespaces"
 
-  /// None if there are no namespaces, or if the token may not list them.
+  /// None if there are no namespaces.
   func findings() -> [DoctorFinding] {
     var findings: [DoctorFinding] = []
     var walk = NamespaceWalk(from: client.configuration.namespace)
@@ -26,7 +26,10 @@ struct NamespaceChecks {
           findings.append(problem)
           return false
         }
-      } catch { refused += 1 }
+      } catch {
+        if found == 0, error.status == 403 { return [DoctorFinding(unread: "sys/namespaces", for: Self.check, error)] }
+        refused += 1
+      }
     }
     if found == 0 { return [] }
     let unlisted = walk.remainingCount + refused

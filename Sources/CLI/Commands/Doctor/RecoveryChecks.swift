@@ -32,7 +32,11 @@ struct RecoveryChecks {
     var leased: StringSet = []
     var candidates: [(mount: String, connection: String, users: [String])] = []
     for mount in mounts {
-      let connections = (try? client.list(mount + "config"))?.data?["keys"]?.arrayValue ?? []
+      let connections: [JSONValue]
+      do throws(APIError) { connections = try client.list(mount + "config")?.data?["keys"]?.arrayValue ?? [] } catch {
+        findings.append(DoctorFinding(unread: mount + "config", for: mount, error).about(mount: mount))
+        continue
+      }
       for connection in connections.compactMap(\.stringValue) {
         do throws(APIError) {
           let users = try client.read(mount + "users/" + connection)?.data

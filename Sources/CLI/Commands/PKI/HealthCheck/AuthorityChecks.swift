@@ -13,7 +13,7 @@ extension HealthCheck {
           "intermediate_expiry_informational": "180d",
         ], validity), HealthCheck("issuer_outlives_roles", ["reserve": "30d"], lifeForRoles),
       HealthCheck("complete_chain", [:], completeChain), HealthCheck("default_issuer_is_newest", [:], newestDefault),
-      HealthCheck("root_issued_leaves", ["certs_to_fetch": 100], leavesOfRoots),
+      HealthCheck("root_issued_leaves", [:], leavesOfRoots),
     ]
   }
 
@@ -107,9 +107,11 @@ extension HealthCheck {
   {
     let roots = try mount.issuers().filter(\.certificate.isSelfIssued)
     if roots.isEmpty { return [HealthFinding(.notApplicable, mount.endpoint("issuers"), "The mount has no root.")] }
-    for serial in try mount.names("certs").prefix(limits.number("certs_to_fetch")) {
+    // The list has only the common names of the issuers, so the certificate itself decides.
+    let names = StringSet(roots.map(\.certificate.subject.commonName))
+    for serial in try mount.certificates().filter({ !$0.isAuthority && names.contains($0.issuer) }).map(\.serial) {
       let text = try mount.read("cert/" + serial)["certificate"]?.stringValue ?? ""
-      guard let leaf = try? Certificate.all(pem: text).first, !leaf.isAuthority else { continue }
+      guard let leaf = try? Certificate.all(pem: text).first else { continue }
       if let root = roots.first(where: { leaf.issuer.der == $0.certificate.subject.der }) {
         return [
           HealthFinding(

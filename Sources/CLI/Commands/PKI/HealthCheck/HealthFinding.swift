@@ -30,11 +30,14 @@ struct HealthFinding {
   /// The path that the message is about, with the mount.
   let endpoint: String
   let message: String
+  /// Whether the check could not look at everything.
+  let isSkipped: Bool
 
-  init(_ status: Status, _ endpoint: String, _ message: String) {
+  init(_ status: Status, _ endpoint: String, _ message: String, isSkipped: Bool = false) {
     self.status = status
     self.endpoint = endpoint
     self.message = message
+    self.isSkipped = isSkipped || status == .insufficientPermissions || status == .invalidVersion
   }
 
   var members: JSONObject {

@@ -24,7 +24,7 @@ extension HealthReport {
     var values = check.defaults
     for member in settings[check.name]?.objectValue?.members ?? [] { values[member.name] = member.value }
     do throws(MountSurvey.Denied) { return try check.run(survey, HealthCheck.Limits(values: values)) } catch {
-      return [HealthFinding(.insufficientPermissions, error.path, "The token may not read this path.")]
+      return [HealthFinding(error.status, error.path, error.reason)]
     }
   }
 }

@@ -1,4 +1,5 @@
 internal import Client
+internal import CommandFramework
 internal import JSONText
 internal import Primitives
 internal import X509
@@ -6,12 +7,17 @@ internal import X509
 /// Reads what the health checks need from the server, each path once.
 final class MountSurvey {
   /// Why a path could not be read.
-  struct Denied: Error { let path: String }
+  struct Denied: Error {
+    let path: String
+    var status: HealthFinding.Status = .insufficientPermissions
+    var reason = "The token may not read this path."
+  }
 
   let mount: String
   let now: Timestamp
   private let client: APIClient
   private var responses: StringMap<JSONObject> = [:]
+  private var stored: [StoredCertificate]?
 
   init(_ client: APIClient, mount: String, now: Timestamp) {
     self.client = client
@@ -42,12 +48,43 @@ final class MountSurvey {
     return policies
   }
 
+  /// All stored certificates. A request brings a thousand.
+  func certificates() throws(Denied) -> [StoredCertificate] {
+    if let stored { return stored }
+    let path = mount + "/certs/detailed"
+    var all: [StoredCertificate] = []
+    var after = ""
+    repeat {
+      let page: JSONObject?
+      do throws(APIError) { page = try client.read(path, query: [("list", "true"), ("after", after)])?.data } catch {
+        throw Self.denied(path, error)
+      }
+      if page == nil, try names("certs").isEmpty { break }
+      let rows = page?["key_info"]?.objectValue?.members ?? []
+      let certificates = rows.compactMap { StoredCertificate($0.name, $0.value) }
+      guard let next = page?["next"]?.stringValue, next.isEmpty || next != after, certificates.count == rows.count
+      else {
+        throw Denied(path: "/" + path, status: .invalidVersion, reason: "The server does not have this list.")
+      }
+      all += certificates
+      after = next
+    } while !after.isEmpty
+    stored = all
+    return all
+  }
+
+  private static func denied(_ path: String, _ error: APIError) -> Denied {
+    var denied = Denied(path: "/" + path)
+    if error.status != 403 { denied.reason = PlainText.oneLine("This path cannot be read: \(error.summary)") }
+    return denied
+  }
+
   private func get(_ path: String, isList: Bool) throws(Denied) -> JSONObject {
     let key = (isList ? "LIST " : "GET ") + path
     if let known = responses[key] { return known }
     let secret: Secret?
     do throws(APIError) { secret = isList ? try client.list(path) : try client.read(path) } catch {
-      throw Denied(path: "/" + path)
+      throw Self.denied(path, error)
     }
     let data = secret?.data ?? [:]
     responses[key] = data

@@ -9,8 +9,8 @@ struct PKIHealthCheckCommand: Command {
   let usage = "MOUNT"
   let details = """
     Checks issuers, revocation lists, roles, policies and settings. The exit status is that of the most severe
-    result: 2 for information, 3 for warnings, 4 for critical problems, 6 if the token may not read
-    everything.
+    result: 2 for information, 3 for warnings, 4 for critical problems, 5 if the server lacks a path
+    that a check needs, 6 if the token may not read everything.
 
         $ coffer pki health-check pki
 
@@ -18,9 +18,8 @@ struct PKIHealthCheckCommand: Command {
     shows that only as information.
 
     leaves_are_renewed finds stored certificates that have no successor with their names, and expire
-    within 7 days or in the last tenth of a shorter lifetime. It reads every certificate, so it skips
-    mounts with more than 1,000. -health-config changes both limits: {"leaves_are_renewed":
-    {"expiry_warning": "14d", "certs_to_fetch": 5000}}
+    within 7 days or in the last tenth of a shorter lifetime. It needs list on MOUNT/certs/detailed.
+    -health-config changes the time: {"leaves_are_renewed": {"expiry_warning": "14d"}}
     """
   let arity = Arity.atLeast(0)
   let sharedFlags: SharedFlags = [.client, .format]

@@ -15,7 +15,7 @@ extension HealthCheck {
     let policies: [(name: String, text: String)]
     do throws(MountSurvey.Denied) { policies = try mount.policies(except: limits.list("allowed_policies")) } catch {
       // Operators of a single mount often have no access to policies.
-      return [HealthFinding(.notApplicable, endpoint, "The token may not read policies.")]
+      return [HealthFinding(.notApplicable, error.path, "Not checked. " + error.reason, isSkipped: true)]
     }
     let paths = try verbatimPaths(mount)
     var findings: [HealthFinding] = []

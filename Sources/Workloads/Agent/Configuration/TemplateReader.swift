@@ -8,10 +8,11 @@ enum TemplateReader {
     for stanza in try documents.stanzas("template") { configuration.templates.append(try template(stanza)) }
     if let stanza = try documents.single("template_config") { configuration.templateSettings = try settings(stanza) }
     if let stanza = try documents.single("exec") { configuration.exec = try exec(stanza) }
+    var names: StringSet = []
     for document in documents {
       for stanza in try document.stanzas("env_template", labels: 1) {
         let template = try variable(stanza)
-        if configuration.variables.contains(where: { $0.name == template.name }) {
+        if !names.insert(template.name).inserted {
           throw ConfigurationError(
             file: stanza.file, line: stanza.line,
             message: "env_template: duplicate environment variable name: \"\(template.name)\"")

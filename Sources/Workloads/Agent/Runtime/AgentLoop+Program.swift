@@ -20,13 +20,11 @@ extension AgentLoop {
   }
 
   /// Passes the variables on when all of them have values.
-  func variablesChanged() {
-    guard supervisor != nil, runner.isComplete else { return }
-    var variables: StringMap<String> = [:]
-    for (offset, template) in configuration.variables.enumerated() {
-      variables[template.name] = values[configuration.templates.count + offset] ?? ""
-    }
-    supervisor?.rendered(variables, at: now)
+  func setVariable(_ name: String, to value: String) {
+    values[name] = value
+    guard runner.isComplete else { return }
+    supervisor?.rendered(values, at: now)
+    values = [:]
   }
 
   private func start(_ secrets: StringMap<String>) {

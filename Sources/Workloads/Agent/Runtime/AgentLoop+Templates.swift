@@ -23,8 +23,10 @@ extension AgentLoop {
     return TemplateRunner(files + variables, settings, random: environment.random, start: environment.clock.now())
   }
 
-  /// Files first, then variables.
-  var texts: [TemplateText] { configuration.templates.map(\.text) + configuration.variables.map(\.text) }
+  /// The runner counts the files first, then the variables.
+  func variable(at index: Int) -> VariableTemplate? {
+    index < configuration.templates.count ? nil : configuration.variables[index - configuration.templates.count]
+  }
 
   /// Does what is due. Returns when to call this again.
   func performTemplates() -> Timestamp? {
@@ -85,8 +87,8 @@ extension AgentLoop {
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }
     case .failure(let error):
       if error.needsApproval {
-        subscription.needsApproval(query)
         if runner.needs(query) {
+          subscription.needsApproval(query)
           problems.set(.secret(query), error.description) { log.warn("a secret needs approval", [("error", $0)]) }
         }
         return runner.awaitsApproval(query, at: now)
@@ -106,9 +108,10 @@ extension AgentLoop {
 
   func store(_ fetched: FetchedSecret, for query: SecretQuery, isFromFile: Bool) {
     guard runner.needs(query) else { return }
-    secrets[query] = QueryResponse(fetched.secret, isFromFile: isFromFile)
+    let response = QueryResponse(fetched.secret, isFromFile: isFromFile)
+    let hasChanged = secrets.updateValue(response, forKey: query)?.rendersLike(response) != true
     let validity = SecretValidity(fetched.secret, isNew: query.kind != .read, at: environment.calendar.now())
-    runner.fetched(query, validity, fetched.credential, at: now)
+    runner.fetched(query, validity, fetched.credential, hasChanged: hasChanged, at: now)
     subscription.follow(query, at: fetched.changingPath)
   }
 
@@ -156,10 +159,13 @@ extension AgentLoop {
 
   private func render(_ index: Int) {
     let template = configuration.templates.indices.contains(index) ? configuration.templates[index] : nil
+    let text = variable(at: index)?.text ?? configuration.templates[index].text
     let renderer = TemplateRenderer(
-      text: texts[index], destination: template?.destination ?? "", variables: environment.variables)
+      text: text, destination: template?.destination ?? "", variables: environment.variables)
     let events = events
-    let secrets = secrets
+    // If the rendering held all responses, the next one to arrive would copy them.
+    let own = runner.queries(of: index).compactMap { query in self.secrets[query].map { (query, $0) } }
+    let secrets = Dictionary(uniqueKeysWithValues: own)
     let random = environment.random
     let problems = problems
     let log = log
@@ -195,9 +201,8 @@ extension AgentLoop {
     case .complete(let output):
       lastRenderings[index] = result
       if hasChanged { log.info("wrote a file", [("path", configuration.templates[index].destination)]) }
-      if index >= configuration.templates.count { values[index] = String(decoding: output, as: UTF8.self) }
-      runner.rendered(index, queries, hasChanged: hasChanged, at: now)
-      variablesChanged()
+      for query in runner.rendered(index, queries, hasChanged: hasChanged, at: now) { forget(query) }
+      if let variable = variable(at: index) { setVariable(variable.name, to: String(decoding: output, as: UTF8.self)) }
     case .incomplete: runner.incomplete(index, queries, at: now)
     case .needsCertificates(let lacking):
       for query in lacking where secrets[query]?.isFromFile == true {
@@ -210,17 +215,27 @@ extension AgentLoop {
       problems.set(.template(index), reason)
       runner.renderingFailed(index, queries, reason, at: now)
     }
-    for id in Array(secrets.keys) where !runner.needs(id) { secrets[id] = nil }
-    searchedCertificates = searchedCertificates.filter { runner.needs($0) }
-    subscription.keep { [runner] in runner.needs($0) }
-    problems.keepSecrets { runner.needs($0) }
+  }
+
+  private func forget(_ query: SecretQuery) {
+    secrets[query] = nil
+    searchedCertificates.remove(query)
+    subscription.forget(query)
+    problems.set(.secret(query), nil)
   }
 
   // MARK: Files that templates read
 
-  func nextFileCheck() -> Timestamp? { watchedFiles.isEmpty ? nil : now + Self.fileCheckInterval }
+  func nextFileCheck() -> Timestamp? {
+    if watchedFiles.isEmpty { return nil }
+    return fileCheck.isOwed ? fileCheck.earliest : now + Self.fileCheckInterval
+  }
 
+  /// Follows each event, because one template can read the file of another. The pause grows with the cost of a check.
   func checkFiles() {
+    fileCheck.isOwed = fileCheck.earliest.map { now < $0 } ?? false
+    if fileCheck.isOwed { return }
+    fileCheck.earliest = now + .milliseconds(2 * Int64(watchedFiles.count))
     for (index, files) in watchedFiles where files.contains(where: { AgentFile.version($0.key) != $0.value }) {
       watchedFiles[index] = nil
       runner.invalidate(index, at: now)

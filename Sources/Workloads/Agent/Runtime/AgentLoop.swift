@@ -32,8 +32,9 @@ final class AgentLoop {
   var lastRenderings: [Int: TemplateRenderer.Result] = [:]
   /// The files that each template reads.
   var watchedFiles: [Int: StringMap<FileVersion?>] = [:]
-  /// The values of the program's variables, by the index of their template.
-  var values: [Int: String] = [:]
+  var fileCheck: (earliest: Timestamp?, isOwed: Bool) = (nil, false)
+  /// The values of the program's variables that the supervisor does not have yet.
+  var values: StringMap<String> = [:]
   var supervisor: ExecSupervisor?
   var child: ChildProcess?
 
@@ -141,7 +142,10 @@ final class AgentLoop {
     case .stop:
       if supervisor == nil { return end(0) }
       supervisor?.stop()
-    case .reload: for index in texts.indices { runner.invalidate(index, at: now) }
+    case .reload:
+      for index in 0..<configuration.templates.count + configuration.variables.count {
+        runner.invalidate(index, at: now)
+      }
     }
   }
 

@@ -5,7 +5,7 @@ internal import Primitives
 /// Keeps the agent's current problems in a file. In a pod this is the termination log, which `kubectl describe` shows
 /// after the agent has ended, and which the startup probe prints. The agent has no right to write Events.
 final class ProblemFile: Sendable {
-  enum Subject: Sendable, Equatable {
+  enum Subject: Sendable, Hashable {
     case login
     case secret(SecretQuery)
     case template(Int)
@@ -15,9 +15,11 @@ final class ProblemFile: Sendable {
   static let variable = "COFFER_AGENT_PROBLEM_FILE"
   /// Kubernetes shows no more.
   private static let maxBytes = 4096
+  /// So many fill the file.
+  private static let maxShown = 100
 
   private let path: String?
-  private let problems = FiberMutex<[(subject: Subject, text: String)]>([])
+  private let problems = FiberMutex<(all: [Subject: (place: Int, text: String)], changes: Int)>(([:], 0))
 
   init(_ variables: StringMap<String>) { path = variables[Self.variable] }
 
@@ -25,18 +27,12 @@ final class ProblemFile: Sendable {
   /// - Parameter log: called for a new text before the file has it, because its reader may end the agent at once.
   func set(_ subject: Subject, _ text: String?, log: (String) -> Void = { _ in }) {
     problems.withLock { problems in
-      guard problems.first(where: { $0.subject == subject })?.text != text else { return }
+      guard problems.all[subject]?.text != text else { return }
       text.map(log)
-      problems.removeAll { $0.subject == subject }
-      if let text { problems.append((subject, text)) }
-      write(problems.map { $0.text + "\n" }.joined())
-    }
-  }
-
-  /// Forgets the problems of all other secrets.
-  func keepSecrets(_ isNeeded: (SecretQuery) -> Bool) {
-    for case .secret(let query) in problems.withLock({ $0.map(\.subject) }) where !isNeeded(query) {
-      set(.secret(query), nil)
+      problems.changes += 1
+      let place = problems.changes
+      problems.all[subject] = text.map { (place, $0) }
+      write(problems.all.values.prefix(Self.maxShown).sorted { $0.place < $1.place }.map { $0.text + "\n" }.joined())
     }
   }
 

@@ -17,34 +17,44 @@ struct ChangeSubscription: Sendable {
   private var controlled: Set<SecretQuery> = []
   private var watched: StringSet = []
   private var hasNewToken: Bool = false
+  /// Whether the paths or the token have changed since the last look at the watch.
+  private var hasChanged: Bool = false
   private var due: Timestamp?
 
   /// - Parameter path: at which the secret was read; nil if it needs no events.
   mutating func follow(_ query: SecretQuery, at path: String?) {
-    paths[query] = controlled.contains(query) ? nil : path
+    let path = controlled.contains(query) ? nil : path
+    if paths[query] != path { hasChanged = true }
+    paths[query] = path
   }
 
   /// Also after its approval, the server reports nothing about this path, and a read would call the approvers.
   mutating func needsApproval(_ query: SecretQuery) {
     controlled.insert(query)
-    paths[query] = nil
+    follow(query, at: nil)
   }
 
-  mutating func keep(_ isNeeded: (SecretQuery) -> Bool) {
-    paths = paths.filter { isNeeded($0.key) }
-    controlled = controlled.filter(isNeeded)
+  mutating func forget(_ query: SecretQuery) {
+    controlled.remove(query)
+    follow(query, at: nil)
   }
 
   /// The stream would end with the old token.
-  mutating func tokenChanged() { hasNewToken = true }
+  mutating func tokenChanged() {
+    hasNewToken = true
+    if !paths.isEmpty { hasChanged = true }
+  }
 
   mutating func next(at now: Timestamp) -> Action {
+    guard hasChanged else { return .wait(until: nil) }
+    let time = due ?? now + Self.collectionTime
+    due = time
+    guard time <= now else { return .wait(until: time) }
+    due = nil
+    hasChanged = false
     let wanted = Array(StringSet(paths.values).sorted().prefix(OpenWatch.maxPaths))
     let isCovered = wanted.isEmpty ? watched.isEmpty : !hasNewToken && wanted.allSatisfy(watched.contains)
-    let time = isCovered ? nil : due ?? now + Self.collectionTime
-    due = time
-    guard let time, time <= now else { return .wait(until: time) }
-    due = nil
+    if isCovered { return .wait(until: nil) }
     hasNewToken = false
     watched = StringSet(wanted)
     return .watch(wanted)

@@ -32,6 +32,11 @@ struct QueryResponse: Sendable, Equatable {
     return HashFunction.sha256.digest(of: JSONText(sorting: secret.json).bytes)
   }
 
+  /// Whether no template would be rendered again for the difference.
+  func rendersLike(_ other: QueryResponse) -> Bool {
+    self == other || isFromFile == other.isFromFile && digest(withMetadata: true) == other.digest(withMetadata: true)
+  }
+
   /// What the template functions return.
   func value(for kind: SecretQuery.Kind) -> TemplateValue {
     switch kind {

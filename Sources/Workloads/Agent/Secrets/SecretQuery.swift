@@ -15,6 +15,8 @@ package struct SecretQuery: Sendable, Hashable {
   package let arguments: StringMap<String>
   /// For certificates: the file that the template writes, which can contain one that is still valid.
   package let destination: String
+  /// Identifies the query. It contains the arguments, which can be secret.
+  let key: String
 
   /// Nil without a path.
   package init?(_ kind: Kind, _ path: String, arguments: StringMap<String> = [:], destination: String = "") {
@@ -23,15 +25,12 @@ package struct SecretQuery: Sendable, Hashable {
     while bytes.last == UInt8(ascii: "/") { bytes.removeLast() }
     if bytes.isEmpty { return nil }
     self.kind = kind
-    self.path = String(decoding: bytes, as: UTF8.self)
+    let path = String(decoding: bytes, as: UTF8.self)
+    self.path = path
     self.arguments = arguments
     self.destination = destination
-  }
-
-  /// Compared as bytes.
-  private var parts: [ByteKey] {
     let fields = arguments.keys.sorted(by: <).flatMap { [$0, arguments[$0] ?? ""] }
-    return ([kind.rawValue, path, destination] + fields).map(ByteKey.init)
+    key = ([kind.rawValue, path, destination] + fields).map { "\($0.utf8.count):\($0)" }.joined()
   }
 
   /// Names the query in messages. The arguments can be secret.
@@ -44,6 +43,6 @@ package struct SecretQuery: Sendable, Hashable {
     }
   }
 
-  package static func == (a: SecretQuery, b: SecretQuery) -> Bool { a.parts == b.parts }
-  package func hash(into hasher: inout Hasher) { hasher.combine(parts) }
+  package static func == (a: SecretQuery, b: SecretQuery) -> Bool { ByteKey(a.key) == ByteKey(b.key) }
+  package func hash(into hasher: inout Hasher) { hasher.combine(ByteKey(key)) }
 }

@@ -42,7 +42,7 @@ package struct SecretTimer: Sendable {
   private var endsWithToken = false
   /// When that token ends, if there is a new one already.
   private var tokenEnd: Timestamp?
-  private var isBusy = false
+  private(set) var isBusy = false
   /// The secret changed after the running request began.
   private var isOutdated = false
   /// Leases whose end the server reported during the running request.
@@ -62,10 +62,13 @@ package struct SecretTimer: Sendable {
   /// Failed attempts to read the secret since the last success.
   package var failures: Int { backoff.failures }
 
+  var lease: String? { credential.lease }
+
+  /// When `next` has something to do. Nil during a request.
+  var due: Timestamp? { isBusy ? nil : [plan.time, checkDue].compactMap(\.self).min() }
+
   package mutating func next(at now: Timestamp) -> Action {
-    if isBusy { return .wait(until: nil) }
-    let earliest: Timestamp? = [plan.time, checkDue].compactMap(\.self).min()
-    guard let earliest, earliest <= now else { return .wait(until: earliest) }
+    guard let earliest = due, earliest <= now else { return .wait(until: due) }
     isBusy = true
     isOutdated = false
     earliestRefresh = now + .seconds(1)

@@ -66,10 +66,10 @@ struct ExecSupervisor: Sendable {
     }
   }
 
-  /// All variables have values.
+  /// - Parameter new: all variables at first, and later those that were rendered again.
   mutating func rendered(_ new: StringMap<String>, at now: Timestamp) {
-    if new == variables { return }
-    variables = new
+    if new.allSatisfy({ variables[$0.key] == $0.value }) { return }
+    variables.merge(new) { $1 }
     if phase == .running && restartsOnChange { changeDue = now + Self.quietPeriod }
   }
 

@@ -7,6 +7,7 @@ final class RenderContext: Sendable {
   struct Requests: Sendable {
     /// Each query once, in the order of the template.
     var queries: [SecretQuery] = []
+    var known: Set<SecretQuery> = []
     /// Whether a query has no response yet. The output is incomplete then.
     var isIncomplete = false
     /// The files that the template reads.
@@ -44,7 +45,7 @@ final class RenderContext: Sendable {
     let secret = secrets[query]
     state.withLock { state in
       state.readsData = true
-      if !state.queries.contains(query) { state.queries.append(query) }
+      if state.known.insert(query).inserted { state.queries.append(query) }
       if secret == nil { state.isIncomplete = true }
     }
     guard let secret, secret.isFromFile else { return secret?.value(for: query.kind) }

@@ -156,6 +156,61 @@ import Testing
     #expect(runner.next(at: now) == .fail("sealed"))
   }
 
+  /// A runner whose only template has rendered 50 secrets.
+  private func wide() -> (TemplateRunner, [SecretQuery]) {
+    let queries = (0..<50).compactMap { SecretQuery(.read, "secret/\($0)") }
+    var runner = runner()
+    _ = actions(&runner, start)
+    runner.incomplete(0, queries, at: start)
+    #expect(actions(&runner, start).count == 50)
+    for query in queries { runner.fetched(query, .unlimited, at: start) }
+    #expect(actions(&runner, start) == [.render(0)])
+    runner.rendered(0, queries, hasChanged: true, at: start)
+    return (runner, queries)
+  }
+
+  @Test(arguments: [(true, 1), (false, 500)])
+  func aRoundOfReadsDoesNotRenderForEachSecret(hasChanged: Bool, milliseconds: Int) {
+    var (runner, queries) = wide()
+    var now = start + .minutes(3)
+    var renderings = 0
+    func render() {
+      guard actions(&runner, now).contains(.render(0)) else { return }
+      renderings += 1
+      runner.rendered(0, queries, hasChanged: hasChanged, at: now)
+    }
+    for query in queries {
+      now = now + .milliseconds(Int64(milliseconds))
+      runner.fetched(query, .unlimited, hasChanged: hasChanged, at: now)
+      render()
+    }
+    #expect(renderings == 1)
+    // The later responses are not lost.
+    now = now + (hasChanged ? .milliseconds(100) : .minutes(3))
+    render()
+    #expect(renderings == 2)
+  }
+
+  @Test func aSecretEndsWithItsLastTemplate() {
+    var runner = runner(2)
+    _ = actions(&runner, start)
+    for index in 0..<2 { runner.incomplete(index, [database, settings], at: start) }
+    #expect(runner.rendered(0, [settings], hasChanged: true, at: start) == [])
+    #expect(runner.rendered(1, [settings], hasChanged: true, at: start) == [database])
+    #expect(actions(&runner, start) == [.fetch(settings)])
+  }
+
+  /// It can make the missing secret unnecessary.
+  @Test func theResponseForAnotherTemplateIsUsedAtOnce() {
+    var runner = runner(2)
+    _ = actions(&runner, start)
+    runner.incomplete(0, [settings], at: start)
+    _ = actions(&runner, start)
+    runner.fetched(settings, .unlimited, at: start)
+    runner.incomplete(1, [settings, database], at: start)
+    #expect(actions(&runner, start) == [.fetch(database), .render(0), .render(1)])
+  }
+
   @Test func aSinglePassEndsAfterTheCommands() {
     var runner = runner(hasCommand: true) { $0.isSinglePass = true }
     _ = actions(&runner, start)

@@ -8,6 +8,13 @@ internal import Primitives
 struct ApplicationExpansion {
   let defaults: ApplicationDefaults
   private let apps: StringMap<Application>
+  /// The applications that have a secret or a folder, by its address.
+  private var owners: StringMap<[String]> = [:]
+  /// With whom an application shares a secret, by `APPLICATION/NAME` and by the secret's address.
+  private var readersByName: StringMap<StringSet> = [:]
+  private var readersByAddress: StringMap<StringSet> = [:]
+  /// With whom an application shares its PostgreSQL role.
+  private var roleUsers: StringMap<StringSet> = [:]
 
   init(_ apps: [Application], _ defaults: ApplicationDefaults) throws(ConfigurationFileError) {
     self.defaults = defaults
@@ -36,6 +43,17 @@ struct ApplicationExpansion {
       }
     }
     self.apps = byName
+    for app in apps {
+      for address in secrets(app).map(\.address) + folders(app).map(\.address) {
+        owners[address, default: []].append(app.name)
+      }
+      for (name, readers) in app.shares {
+        let address = "\(value("kv_mount", app))/\(defaults.value("shared_path", app.name, name: name))"
+        readersByName["\(app.name)/\(name)", default: []].formUnion(readers)
+        readersByAddress[address, default: []].formUnion(readers)
+      }
+      roleUsers[app.name] = StringSet(app.sharesRoleWith)
+    }
   }
 
   func objects(_ app: Application) throws(ConfigurationFileError) -> [ConfigurationObject] {
@@ -70,10 +88,6 @@ struct ApplicationExpansion {
     }
   }
 
-  private func owns(_ app: Application, _ address: String) -> Bool {
-    secrets(app).contains { $0.address == address } || folders(app).contains { $0.contains(address) }
-  }
-
   private func sharedSecrets(readBy app: Application) throws(ConfigurationFileError) -> [(mount: String, path: String)]
   {
     var paths: [(mount: String, path: String)] = []
@@ -83,7 +97,7 @@ struct ApplicationExpansion {
         throw ConfigurationFileError(
           "\"\(path)\" in \"reads\" is not APPLICATION/NAME of a declared one", at: app.position)
       }
-      guard owner.shares.contains(where: { $0.name == parts[1] && $0.with.contains(app.name) }) else {
+      guard readersByName["\(parts[0])/\(parts[1])"]?.contains(app.name) == true else {
         throw ConfigurationFileError(
           "the application \"\(owner.name)\" does not share \"\(parts[1])\" with \"\(app.name)\"", at: app.position)
       }
@@ -95,11 +109,12 @@ struct ApplicationExpansion {
 
   /// A rotation runs with an administrator's token, so it must not reach further than its application.
   func rotations(_ app: Application) throws(ConfigurationFileError) -> [DeclaredRotation] {
-    let own = secrets(app).map(\.title)
-    let readable = own + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" })
+    let titles = secrets(app).map(\.title)
+    let own = StringSet(titles)
+    let readable = StringSet(titles + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" }))
     return try app.rotations.map { declared throws(ConfigurationFileError) in
       var rotation = declared
-      if rotation.secret.isEmpty { rotation.secret = own.first ?? "" }
+      if rotation.secret.isEmpty { rotation.secret = titles.first ?? "" }
       let foreign =
         own.contains(rotation.secret) ? rotation.inputs.first { !readable.contains($0.path) }?.path : rotation.secret
       guard let foreign else { return rotation }
@@ -109,20 +124,16 @@ struct ApplicationExpansion {
 
   /// A copy is written with an administrator's token, too. So its source must be no secret of another application, and
   /// no credential of a rotation, unless the application can read that anyway.
-  func checkCopies(of app: Application, _ rotations: [DeclaredRotation]) throws(ConfigurationFileError) {
-    let shared = try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" }
-    for source in secrets(app).flatMap(\.copies).map(\.source.secret)
-    where !owns(app, source) && !shared.contains(source) {
-      if let owner = apps.values.first(where: { owns($0, source) }) {
-        let isShared = owner.shares.contains { share in
-          share.with.contains(app.name)
-            && source == "\(value("kv_mount", owner))/\(defaults.value("shared_path", owner.name, name: share.name))"
-        }
-        if isShared { continue }
+  /// - Parameter rotations: by the secrets that authorize them.
+  func checkCopies(of app: Application, _ rotations: StringMap<DeclaredRotation>) throws(ConfigurationFileError) {
+    for source in secrets(app).flatMap(\.copies).map(\.source.secret) {
+      let names = ([source] + ApplicationFolder.addresses(containing: source)).flatMap { owners[$0] ?? [] }
+      if names.contains(app.name) || readersByAddress[source]?.contains(app.name) == true { continue }
+      if let owner = names.first {
         throw ConfigurationFileError(
-          "the application \"\(owner.name)\" does not share \(source) with \"\(app.name)\"", at: app.position)
+          "the application \"\(owner)\" does not share \(source) with \"\(app.name)\"", at: app.position)
       }
-      if let rotation = rotations.first(where: { $0.inputs.contains { $0.path == source } }) {
+      if let rotation = rotations[source] {
         throw ConfigurationFileError(
           "\(source) cannot be copied: it authorizes the rotation \"\(rotation.name)\"", at: app.position)
       }
@@ -194,7 +205,7 @@ struct ApplicationExpansion {
       guard let owner = apps[name] else {
         throw ConfigurationFileError("\"\(name)\" in \"grants\" is not a declared application", at: app.position)
       }
-      guard name == app.name || owner.sharesRoleWith.contains(app.name) else {
+      guard name == app.name || roleUsers[name]?.contains(app.name) == true else {
         throw ConfigurationFileError(
           "the application \"\(name)\" does not share its PostgreSQL role with \"\(app.name)\"", at: app.position)
       }

@@ -10,12 +10,13 @@ extension DeclaredConfiguration {
     var lines = ["Application \"\(app.label)\", declared in \(app.position)", "", "Objects"]
     lines += objects.map { "  \($0.title)" }
     lines += ["", "Secrets"]
+    let copies = StringMap(grouping: secrets.flatMap(\.copies), by: \.source.secret)
     for secret in secrets where secret.app == name {
       lines.append("  \(secret.title)")
       lines += secret.generated.map { "    \($0.key): generated" }
       lines += secret.entered.map { "    \($0.key): entered by a person\(Self.remark($0.description))" }
       lines += secret.copies.map { "    \($0.target.field): copy of \($0.source)" }
-      lines += secrets.flatMap(\.copies).filter { $0.source.secret == secret.address }.map {
+      lines += (copies[secret.address] ?? []).map {
         "    \($0.source.field): copied to \($0.target)"
       }
     }

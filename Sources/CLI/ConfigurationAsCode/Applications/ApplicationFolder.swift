@@ -9,8 +9,12 @@ struct ApplicationFolder: Sendable {
 
   var address: String { "\(mount)/\(path)/" }
 
-  /// - Parameter address: of a secret or a folder, with its mount.
-  func contains(_ address: String) -> Bool { address.hasPrefix(self.address) }
+  /// The addresses of all folders that would contain a secret or a folder, the outermost first.
+  /// - Parameter address: with its mount.
+  static func addresses(containing address: String) -> [String] {
+    let bytes = address.utf8
+    return bytes.indices.filter { bytes[$0] == UInt8(ascii: "/") }.map { String(decoding: bytes[...$0], as: UTF8.self) }
+  }
 }
 
 extension DeclaredConfiguration {
@@ -22,16 +26,17 @@ extension DeclaredConfiguration {
     reserved += folders.map { ($0.address, "the application \"\($0.app)\"", $0.app) }
     if let versionStore { reserved.append(("\(versionStore.mount)/\(versionStore.path)", "secret_versions", nil)) }
     // The rotations of applications use only what these can read anyway.
-    for rotation in rotations
-    where !applications.contains(where: { $0.rotations.contains { $0.position == rotation.position } }) {
+    let ofApplications = Set(applications.flatMap(\.rotations).map(\.position))
+    for rotation in rotations where !ofApplications.contains(rotation.position) {
       reserved += rotation.inputs.filter { $0.path != rotation.secret }.map {
         ($0.path, "the rotation \"\(rotation.name)\"", nil)
       }
     }
+    let claimedFolders = StringMap(grouping: folders, by: \.address)
+    let claimedSecrets = StringMap(grouping: secrets.filter(\.isFurther), by: \.address)
     for (address, owner, app) in reserved {
-      let claims =
-        folders.filter { $0.contains(address) }.map { ($0.app, $0.position) }
-        + secrets.filter { $0.isFurther && $0.address == address }.map { ($0.app, $0.position) }
+      let above = ApplicationFolder.addresses(containing: address).flatMap { claimedFolders[$0] ?? [] }
+      let claims = above.map { ($0.app, $0.position) } + (claimedSecrets[address] ?? []).map { ($0.app, $0.position) }
       guard let (claimant, position) = claims.first(where: { $0.0 != app }) else { continue }
       throw ConfigurationFileError(
         "the application \"\(claimant)\" cannot have \(address), which belongs to \(owner)", at: position)

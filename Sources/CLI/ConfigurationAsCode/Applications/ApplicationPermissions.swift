@@ -12,11 +12,10 @@ struct ApplicationPermissions: Sendable {
   /// They can have wildcards.
   fileprivate var domains: [String] = []
 
-  func isFor(_ application: Application) -> Bool { app == application.name || app == application.label }
-
-  /// - Parameter all: those of the namespace.
-  static func check(_ app: Application, against all: [ApplicationPermissions]) throws(ConfigurationFileError) {
-    let own = all.filter { $0.isFor(app) }
+  /// - Parameter all: those of the namespace, by their `app`.
+  static func check(_ app: Application, against all: StringMap<[ApplicationPermissions]>) throws(ConfigurationFileError)
+  {
+    let own = [app.name, app.label].withoutDuplicates().flatMap { all[$0] ?? [] }
     let domains = own.flatMap(\.domains)
     let refused: [(field: String, values: [String])] = [
       ("policies", app.policies.filter { !own.flatMap(\.policies).contains($0) }),

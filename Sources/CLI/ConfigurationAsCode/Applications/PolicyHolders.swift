@@ -11,6 +11,8 @@ package struct PolicyHolders: Sendable {
   }
 
   package let all: [Holder]
+  /// By the names of the policies, in lower case.
+  private var byPolicy: StringMap<[Holder]> = [:]
 
   package init(_ objects: [ConfigurationObject]) {
     all = objects.compactMap { object in
@@ -19,11 +21,12 @@ package struct PolicyHolders: Sendable {
       if policies.isEmpty { return nil }
       return Holder(object: object, policies: policies, description: Self.description(object))
     }
+    for holder in all {
+      for name in StringSet(holder.policies.map { $0.lowercased() }) { byPolicy[name, default: []].append(holder) }
+    }
   }
 
-  package func holders(of policy: String) -> [Holder] {
-    all.filter { $0.policies.contains { $0.lowercased() == policy.lowercased() } }
-  }
+  package func holders(of policy: String) -> [Holder] { byPolicy[policy.lowercased()] ?? [] }
 
   private static func texts(_ object: ConfigurationObject, _ field: String) -> [String] {
     guard let field = object.kind.field(field) else { return [] }

@@ -19,20 +19,20 @@ package struct RemainingData: Sendable {
     of policies: [ConfigurationObject], _ declared: DeclaredConfiguration, deleted: StringSet, _ client: APIClient
   ) -> [RemainingData] {
     let taken = deleted.union(declared.tree.flatMap(\.objects).map(\.completePath))
-    let secrets = declared.tree.flatMap { part in
+    let addresses = declared.tree.flatMap { part in
       part.secrets.map(\.title) + part.folders.map { part.namespace + $0.address }
+    }
+    let claimed = StringSet(addresses)
+    let above = StringSet(addresses.flatMap { ApplicationFolder.addresses(containing: $0) })
+    func overlaps(_ address: String) -> Bool {
+      above.contains(address)
+        || ([address] + ApplicationFolder.addresses(containing: address)).contains { claimed.contains($0) }
     }
     return policies.flatMap { policy -> [RemainingData] in
       // The application's own policy also has the secrets that others share with it.
-      let own = policy.rulePaths.compactMap { secret(withKeysAt: $0, of: policy) }.filter { data in
-        !secrets.contains { overlap($0, data.address) }
-      }
+      let own = policy.rulePaths.compactMap { secret(withKeysAt: $0, of: policy) }.filter { !overlaps($0.address) }
       return own.map(\.data) + policy.usedObjects.filter { !taken.contains($0.completePath) }.map { object($0, policy) }
     }.filter { $0.mayExist(client.entering($0.namespace).withUntrustedPaths) }
-  }
-
-  private static func overlap(_ a: String, _ b: String) -> Bool {
-    a == b || a.hasSuffix("/") && b.hasPrefix(a) || b.hasSuffix("/") && a.hasPrefix(b)
   }
 
   private static func secret(withKeysAt rule: String, of policy: ConfigurationObject)

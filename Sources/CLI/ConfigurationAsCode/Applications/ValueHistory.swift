@@ -14,8 +14,27 @@ package struct ValueHistory: Sendable {
   private let transitKeys: [(value: Value, exists: Bool)]
   private let stored: StringMap<StoredSecretKeys>
   private let notes: ApplicationNotes
-  /// Its own notes, or those of the applications whose place it seems to take.
-  private let earlier: [Value]
+  /// The values that have existed, by their secrets and keys.
+  private var earlier: StringMap<StringSet> = [:]
+  /// Those that the files no longer declare in their secrets, by their keys.
+  private var moved: StringMap<Value> = [:]
+
+  /// - Parameter earlier: its own notes, or those of the applications whose place it seems to take.
+  private init(
+    policy: ConfigurationObject, secrets: [ApplicationSecret], transitKeys: [(value: Value, exists: Bool)],
+    stored: StringMap<StoredSecretKeys>, notes: ApplicationNotes, earlier: [Value]
+  ) {
+    self.policy = policy
+    self.secrets = secrets
+    self.transitKeys = transitKeys
+    self.stored = stored
+    self.notes = notes
+    let declared = StringMap(grouping: generated, by: \.secret).mapValues { StringSet($0.map(\.key)) }
+    for value in earlier {
+      _ = self.earlier[value.secret, default: []].insert(value.key)
+      if moved[value.key] == nil, declared[value.secret]?.contains(value.key) != true { moved[value.key] = value }
+    }
+  }
 
   /// - Parameter ended: the policies of the applications that the files no longer declare.
   package static func all(
@@ -49,13 +68,15 @@ package struct ValueHistory: Sendable {
       + transitKeys.map(\.value)
   }
 
-  /// Nil unless it would take the place of a transit key that has existed.
-  package func refusal(toCreate object: ConfigurationObject) -> String? {
-    guard object.namespace == policy.namespace, let key = transitKeys.first(where: { $0.value.secret == object.path }),
-      let origin = origin(of: key.value)
-    else { return nil }
+  /// The transit keys that have existed, by their complete paths, each with the reason not to create it.
+  package var keyRefusals: [(String, String)] {
+    transitKeys.compactMap { key in refusal(toCreate: key.value).map { (policy.namespace + key.value.secret, $0) } }
+  }
+
+  private func refusal(toCreate key: Value) -> String? {
+    guard let origin = origin(of: key) else { return nil }
     let cause =
-      origin == key.value
+      origin == key
       ? "it has been deleted. Bring it back, if necessary from a snapshot"
       : "the application had \(origin.secret). If you have renamed the application, set its \"slug\" to the old name"
     return "a transit key is generated once, and \(cause). For a new key, create it yourself, and pass -take-over"
@@ -63,21 +84,20 @@ package struct ValueHistory: Sendable {
 
   /// Where the value has been. That is another secret if the files have changed its path. Nil for a new value.
   func origin(of value: Value) -> Value? {
-    if earlier.contains(value) { return value }
-    let declared = generated
-    return earlier.first { $0.key == value.key && !declared.contains($0) }
+    earlier[value.secret]?.contains(value.key) == true ? value : moved[value.key]
   }
 
   /// The text that the policy needs after these values were added. Nil if it has these notes.
+  /// - Parameter added: by the titles of their secrets.
   /// - Parameter made: the complete paths of the objects that were written.
-  package func policyText(after added: [SecretAddition], made: StringSet) -> String? {
+  package func policyText(after added: StringMap<[SecretAddition]>, made: StringSet) -> String? {
     var next = ApplicationNotes()
     next.generated = transitKeys.compactMap { value, exists in
       exists || made.contains(policy.namespace + value.secret) ? value : origin(of: value)
     }
     for secret in secrets {
       let present = (stored[secret.title]?.keys ?? []).union(
-        added.filter { $0.secret.title == secret.title }.flatMap(\.keys))
+        (added[secret.title] ?? []).flatMap(\.keys))
       for value in secret.generated.map({ Value(secret: secret.address, key: $0.key) }) {
         if let note = present.contains(value.key) ? value : origin(of: value) { next.generated.append(note) }
       }

@@ -5,11 +5,17 @@ internal import Primitives
 /// Tells an application's own objects on the server from others with the same name. The server stores no owner, but the
 /// policies of an application begin with a comment that names it.
 struct Adoption {
-  let declared: [ConfigurationObject]
+  /// By their applications.
+  private let declared: StringMap<[ConfigurationObject]>
   /// By their paths.
-  let existing: StringMap<ConfigurationObject>
+  private let existing: StringMap<ConfigurationObject>
 
   private static let resourceKinds: StringSet = ["pki_role", "database_static_role", "transit_key"]
+
+  init(declared: [ConfigurationObject], existing: StringMap<ConfigurationObject>) {
+    self.declared = StringMap(grouping: declared, by: \.app)
+    self.existing = existing
+  }
 
   /// The object that the change would overwrite, or would let the application use, although that has not made it.
   func foreignObject(of change: Change) -> ConfigurationObject? {
@@ -18,13 +24,13 @@ struct Adoption {
     if isAdoption(change) { return object }
     // A key that is like the declared one needs no change of its own.
     guard object.isReaderPolicy else { return nil }
-    return declared.first { $0.app == object.app && Self.resourceKinds.contains($0.kind.name) && isForeign($0) }
+    return declared[object.app]?.first { Self.resourceKinds.contains($0.kind.name) && isForeign($0) }
   }
 
   /// A role or key is the application's own once its policy names it.
   private func isForeign(_ object: ConfigurationObject) -> Bool {
     guard !object.app.isEmpty, existing[object.path] != nil else { return false }
-    let policy = declared.first { $0.app == object.app && $0.isReaderPolicy }.flatMap { existing[$0.path] }
+    let policy = (declared[object.app]?.first(where: \.isReaderPolicy)).flatMap { existing[$0.path] }
     guard let policy, PolicyHeading.application(of: policy) == object.app else { return true }
     return !policy.usedObjects.contains { $0.path == object.path }
   }
@@ -35,8 +41,8 @@ struct Adoption {
     let object = change.object
     guard !object.app.isEmpty, change.previous != nil else { return false }
     func text(_ policy: ConfigurationObject?) -> String { policy?.fields["policy"]?.stringValue ?? "" }
-    let policies = declared.filter { policy in
-      policy.app == object.app && policy.kind.name == "policy"
+    let policies = (declared[object.app] ?? []).filter { policy in
+      policy.kind.name == "policy"
         && text(existing[policy.path]).lines.first == text(policy).lines.first
     }
     if policies.isEmpty { return true }

@@ -1,5 +1,5 @@
 internal import FieldCopies
-internal import Primitives
+package import Primitives
 
 extension DeclaredConfiguration {
   /// The KV secrets that the configuration files declare, in all namespaces, with fields copied from other secrets.
@@ -15,33 +15,42 @@ extension DeclaredConfiguration {
     }
   }
 
-  /// Returns who can read the secret through its application's policies, according to the configuration files.
-  package func readers(of secret: ApplicationSecret) -> [String] {
-    guard let part = tree.first(where: { $0.namespace == secret.namespace }) else { return [] }
-    let holders = PolicyHolders(part.objects)
-    return part.objects.filter { $0.app == secret.app && $0.kind.name == "policy" }
-      .flatMap { holders.holders(of: $0.name).map(\.description) }.withoutDuplicates()
+  /// Who can read the secrets of each application through its policies, according to the configuration files. The keys
+  /// are the names of the applications, after their namespaces.
+  package var applicationReaders: StringMap<[String]> {
+    var readers: StringMap<[String]> = [:]
+    for part in tree {
+      let holders = PolicyHolders(part.objects)
+      for policy in part.objects where !policy.app.isEmpty && policy.kind.name == "policy" {
+        readers[part.namespace + policy.app, default: []] += holders.holders(of: policy.name).map(\.description)
+      }
+    }
+    return readers.mapValues { $0.withoutDuplicates() }
   }
 
   func checkCopies() throws(ConfigurationFileError) {
+    let byTarget = StringMap(secrets.flatMap(\.copies).map { ($0.target.description, $0) }) { first, _ in first }
+    let rotated = StringSet(rotations.flatMap { rotation in rotation.fields.map { "\(rotation.secret)#\($0)" } })
     for secret in secrets {
       for copy in secret.copies {
-        guard let validationError = validationError(of: copy) else { continue }
+        guard let validationError = validationError(of: copy, byTarget, rotated: rotated) else { continue }
         throw ConfigurationFileError(
           "\(copy.source) cannot be copied to \(copy.target): \(validationError)", at: secret.position)
       }
     }
   }
 
-  private func validationError(of copy: FieldCopy) -> String? {
-    if let first = secrets.lazy.flatMap(\.copies).first(where: { $0.target == copy.source }) {
+  /// - Parameter copies: by their targets.
+  /// - Parameter rotated: the fields that rotations replace.
+  private func validationError(of copy: FieldCopy, _ copies: StringMap<FieldCopy>, rotated: StringSet) -> String? {
+    if let first = copies[copy.source.description] {
       return "it is a copy itself, of \(first.source)"
     }
     if copy.source.secret == copy.target.secret { return "that is the same secret" }
     if children.contains(where: { (namespace + copy.source.secret).hasPrefix($0.namespace) }) {
       return "it is in another namespace"
     }
-    if rotations.contains(where: { $0.secret == copy.target.secret && $0.fields.contains(copy.target.field) }) {
+    if rotated.contains(copy.target.description) {
       return "a rotation replaces that field. Rotate the source"
     }
     let fitsMetadata = copy.markOfSource.name.utf8.count <= 128 && copy.markOfTarget.value.utf8.count <= 512

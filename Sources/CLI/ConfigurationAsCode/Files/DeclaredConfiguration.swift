@@ -60,7 +60,8 @@ package struct DeclaredConfiguration: Sendable {
   /// Parts of declarations that cannot work, each with its position.
   package var warnings: [String] {
     tree.flatMap { part in
-      let unused = part.permissions.filter { !part.applications.contains(where: $0.isFor) }.map {
+      let names = StringSet(part.applications.flatMap { [$0.name, $0.label] })
+      let unused = part.permissions.filter { !names.contains($0.app) }.map {
         "\($0.position): no application is named \"\($0.app)\". A later one of that name would get these permissions"
       }
       return unused
@@ -151,8 +152,9 @@ package struct DeclaredConfiguration: Sendable {
     let names = StringMap(applications.map { ($0.label, $0.name) }) { $1 }
     for index in applications.indices { applications[index].resolveLabels(names) }
     let expansion = try ApplicationExpansion(applications, defaults)
+    let granted = StringMap(grouping: permissions, by: \.app)
     for app in applications {
-      try ApplicationPermissions.check(app, against: permissions)
+      try ApplicationPermissions.check(app, against: granted)
       for object in try expansion.objects(app) {
         try reader.check(object)
         objects.append(object)
@@ -164,7 +166,10 @@ package struct DeclaredConfiguration: Sendable {
       }
       folders += expansion.folders(app)
     }
-    for app in applications { try expansion.checkCopies(of: app, rotations) }
+    let authorized = StringMap(rotations.flatMap { rotation in rotation.inputs.map { ($0.path, rotation) } }) {
+      first, _ in first
+    }
+    for app in applications { try expansion.checkCopies(of: app, authorized) }
     for index in objects.indices { objects[index].namespace = namespace }
     for index in secrets.indices { secrets[index].namespace = namespace }
     for index in rotations.indices { rotations[index].namespace = namespace }

@@ -125,7 +125,7 @@ package struct ConfigurationObject: Sendable {
 }
 
 /// A place in a file.
-package struct FilePosition: Sendable, Equatable, CustomStringConvertible {
+package struct FilePosition: Sendable, Hashable, CustomStringConvertible {
   package let file: String
   package let line: Int
 

@@ -142,6 +142,7 @@ struct ChangeRun {
   /// It comes after the values, so that a run which could not add them leaves them to the next one.
   private mutating func noteValues() {
     let written = StringSet(made.map(\.object.completePath))
+    let added = StringMap(grouping: madeSecrets, by: \.secret.title)
     let unmade = StringSet(comparison.changes.map(\.object.completePath)).subtracting(written)
     for part in comparison.namespaces {
       var client = part.client
@@ -149,7 +150,7 @@ struct ChangeRun {
       for history in ValueHistory.all(in: part.declared, part.state, ended: comparison.endedPolicies) {
         let policy = history.policy
         guard !isServerAway, !unmade.contains(policy.completePath),
-          let text = history.policyText(after: madeSecrets, made: written)
+          let text = history.policyText(after: added, made: written)
         else { continue }
         do throws(APIError) {
           try client.accepted(APIRequest("POST", policy.path, body: ["policy": .string(text)]))

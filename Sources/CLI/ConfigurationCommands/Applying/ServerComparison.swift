@@ -62,9 +62,10 @@ package struct ServerComparison {
     let ended = endedPolicies
     secretChanges = namespaces.flatMap { $0.secretChanges(ended: ended) }
     let histories = namespaces.flatMap { ValueHistory.all(in: $0.declared, $0.state, ended: ended) }
+    let refusals = StringMap(histories.flatMap(\.keyRefusals)) { first, _ in first }
     for (index, change) in changes.enumerated()
     where change.action == .create && change.object.kind.name == "transit_key" {
-      changes[index].refusal = histories.compactMap { $0.refusal(toCreate: change.object) }.first ?? change.refusal
+      changes[index].refusal = refusals[change.object.completePath] ?? change.refusal
     }
   }
 

@@ -18,9 +18,12 @@ struct CopyChange {
   var replacesOwnValue: Bool = false
 
   static func all(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) -> [CopyChange] {
-    declared.secretsWithCopies.flatMap { secret in
+    let secrets = declared.secretsWithCopies
+    if secrets.isEmpty { return [] }
+    let readers = declared.applicationReaders
+    return secrets.flatMap { secret in
       secret.copies.compactMap { copy in
-        var change = CopyChange(secret: secret, copy: copy, readers: declared.readers(of: secret))
+        var change = CopyChange(secret: secret, copy: copy, readers: readers[secret.namespace + secret.app] ?? [])
         do throws(APIError) {
           if try change.isDone(client.forCopies(in: secret.namespace), warn) { return nil }
         } catch { change.obstacle = error.causeForCopy }

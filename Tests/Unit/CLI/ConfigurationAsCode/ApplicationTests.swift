@@ -52,6 +52,8 @@ import Testing
       #"secret_versions { mount = "kvv2" path = "coffer/versions" } app "a" { folders = ["coffer"] }"#,
       "secret_versions"
     ),
+    (#"app "a" { folders = ["x"] } app "b" { secret "x/y/z" {} }"#, #""a" cannot have kvv2/x/y/z"#),
+    (#"app "a" { folders = ["x/y/z"] } app "b" { folders = ["x"] }"#, #""b" cannot have kvv2/x/y/z/"#),
     (#"app "a" { folders = ["x"] } app "b" { copy "k" { from = "kvv2/x/y#k" } }"#, "does not share kvv2/x/y"),
     (#"app "a" {} app "b" { secret "b/x" { copy "k" { from = "kvv2/a/config#k" } } }"#, "does not share"),
     (#"app "a" { folders = ["*"] }"#, "cannot be the path"), (#"app "a" { folders = ["x/+"] }"#, "cannot be the path"),

@@ -21,7 +21,7 @@ struct AuditQueryCommand: Command {
         $ coffer audit query -search=ann /var/log/coffer/audit.log
 
     Each node of a cluster has its own log. With -sort, the entries of several logs are in the order of
-    time:
+    time. It keeps the entries to print in memory, up to \(InputLimit.bytes >> 20) MiB:
 
         $ coffer audit query -sort -path='secret/data/prod/**' node1/audit.log node2/audit.log
 
@@ -78,8 +78,7 @@ struct AuditQueryCommand: Command {
     let limit = call[limit] > 0 ? Int(clamping: call[limit]) : .max
     var found = 0
     var skipped = 0
-    // Only matching entries are kept in memory.
-    var entries: [AuditEntry] = []
+    var earliest = EarliestLines(limit: limit)
     for file in call.arguments where found < limit {
       try call.environment.lines(of: file) { line in
         switch line {
@@ -90,8 +89,8 @@ struct AuditQueryCommand: Command {
           }
           if !query.matches(entry) { return true }
           if call[sort] {
-            entries.append(entry)
-            return true
+            earliest.add(bytes, time: entry.time)
+            return !earliest.isTooLarge
           }
           printer.print(entry, isFirst: found == 0)
           found += 1
@@ -101,8 +100,13 @@ struct AuditQueryCommand: Command {
           return true
         }
       }
+      if earliest.isTooLarge {
+        throw .local(
+          "The matching entries are larger than \(InputLimit.bytes >> 20) MiB, which is the most that -sort keeps. "
+            + "Narrow the search, such as with -since and -until, or set a lower -limit.")
+      }
     }
-    for entry in entries.inOrderOfTime.prefix(limit) {
+    for entry in earliest.sorted().lazy.compactMap({ AuditEntry(line: $0[...]) }) {
       printer.print(entry, isFirst: found == 0)
       found += 1
     }
@@ -146,7 +150,7 @@ struct AuditQueryCommand: Command {
         call.warn("Without -device, -value finds no hashed values.")
       }
       query.values = try searchTexts(
-        text == "-" ? Self.withAndWithoutLineEnds(call.environment.readInput()) : [text], call)
+        text == "-" ? Self.withAndWithoutLineEnds(call.input()) : [text], call)
     }
     let hashPath = "sys/audit-hash/\(Invocation.trimmed(call[device]))"
     query.skipsHashRequests = call.isSet(device) && !patterns.contains { $0.matches(hashPath) }

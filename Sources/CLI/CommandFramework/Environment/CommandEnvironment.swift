@@ -12,8 +12,8 @@ package struct CommandEnvironment {
   /// Writes to standard output.
   package var writeOutput: ([UInt8]) -> Void
   package var writeErrorBytes: ([UInt8]) -> Void
-  /// Reads standard input to its end.
-  package var readInput: () -> [UInt8]
+  /// Reads standard input to its end, within `InputLimit`.
+  package var readInput: () -> Result<[UInt8], FileError>
   /// Reads a line from the terminal or standard input, without echo if `hidden`. Returns nil at the end of the input.
   package var readLine: (_ hidden: Bool) -> String?
   package var isInputTerminal = false
@@ -64,7 +64,8 @@ package struct CommandEnvironment {
   package init(
     variables: StringMap<String>, writeOutput: @escaping ([UInt8]) -> Void,
     writeErrorBytes: @escaping ([UInt8]) -> Void,
-    readInput: @escaping () -> [UInt8], readLine: @escaping (_ hidden: Bool) -> String?, files: FileAccess,
+    readInput: @escaping () -> Result<[UInt8], FileError>, readLine: @escaping (_ hidden: Bool) -> String?,
+    files: FileAccess,
     http: any HTTPClient, sleep: @escaping (TimeSpan) -> Void,
     random: RandomSource, clock: WallClock,
     runProgram: @escaping (_ path: String, _ argument: String, _ input: String) -> Result<String, FileError>,
@@ -136,6 +137,7 @@ package struct CommandEnvironment {
 
 /// Access to files.
 package struct FileAccess {
+  /// Refuses a file above `InputLimit`.
   package var read: (_ path: String) -> Result<[UInt8], FileError>
   /// Begins to replace the content of a path. A nil mode keeps that of the existing file.
   package var create: (_ path: String, _ mode: UInt32?) -> Result<any OutputFile, FileError>

@@ -11,7 +11,8 @@ extension CommandEnvironment {
     let variables = openBao.resolved
     var environment = CommandEnvironment(
       variables: variables, writeOutput: StandardOutput.write, writeErrorBytes: { writeAll(2, $0[...]) },
-      readInput: { readAll(OpenFile(borrowing: 0)) }, readLine: { readTerminalLine(hidden: $0) }, files: .system,
+      readInput: { InputLimit.read(OpenFile(borrowing: 0), name: "standard input") },
+      readLine: { readTerminalLine(hidden: $0) }, files: .system,
       http: CurlHTTPClient(variables: variables),
       sleep: { WallClock.blockThread(for: $0) }, random: .system, clock: .system,
       runProgram: { path, argument, input in
@@ -85,6 +86,10 @@ extension CommandEnvironment {
       if n < 0 && errno == EINTR { continue }
       if n <= 0 { return line.isEmpty ? nil : line }
       if byte == 10 { return line }
+      if line.count == InputLimit.bytes {
+        writeAll(2, Array("\(InputLimit.error("The line")).\n".utf8)[...])
+        return nil
+      }
       if byte != 13 { line.append(byte) }
     }
   }
@@ -94,23 +99,12 @@ private func writeAll(_ descriptor: Int32, _ bytes: ArraySlice<UInt8>) {
   try? OpenFile(borrowing: descriptor).write(bytes)
 }
 
-/// An error ends the input.
-private func readAll(_ file: OpenFile) -> [UInt8] {
-  var all: [UInt8] = []
-  while let piece = try? file.nextPiece() { all += piece }
-  return all
-}
-
 extension FileAccess {
   package static var system: FileAccess {
     FileAccess(
       read: { path in
-        attempt(path) {
-          // Without O_NONBLOCK, because the path can be a pipe whose writer is slow.
-          let file = try OpenFile(path, flags: O_RDONLY)
-          if try file.status().isFolder { throw FileFailure(.read, path, code: EISDIR) }
-          return readAll(file)
-        }
+        // Without O_NONBLOCK, because the path can be a pipe whose writer is slow.
+        attempt(path) { try OpenFile(path, flags: O_RDONLY) }.flatMap { InputLimit.read($0, name: path) }
       },
       create: { path, mode in
         let mode = mode ?? File.status(path).map { $0.st_mode & 0o7777 } ?? 0o644

@@ -4,7 +4,7 @@ internal import Primitives
 /// The compression of an audit log file, as log rotation may apply it.
 private enum LogFormat {
   case plain
-  case gzip
+  case gzip(GzipReader)
   /// Needs another program for decompression.
   case compressed(tool: String)
 
@@ -12,7 +12,7 @@ private enum LogFormat {
 
   init(signature: [UInt8]) {
     if signature.starts(with: [0x1F, 0x8B]) {
-      self = .gzip
+      self = .gzip(GzipReader())
     } else if signature.starts(with: [0x28, 0xB5, 0x2F, 0xFD]) {
       self = .compressed(tool: "zstdcat")
     } else if signature.starts(with: [0xFD, 0x37, 0x7A, 0x58, 0x5A]) {
@@ -26,32 +26,29 @@ private enum LogFormat {
 }
 
 extension CommandEnvironment {
-  /// Unlike other files, a decompressed file is in memory as a whole.
-  private static let maxDecompressedBytes = 512 << 20
-
   /// Passes the lines of a file to `body` until it returns false.
   package func lines(of path: String, _ body: (LineReader.Line) -> Bool) throws(CommandFailure) {
     var reader = LineReader()
     var continues = true
     var format: LogFormat?
-    // The first bytes until the format is known, or a whole compressed file.
+    var isIntact = true
+    // The first bytes, until the format is known.
     var buffer: [UInt8] = []
+    func take(_ content: ArraySlice<UInt8>) { if continues { continues = reader.append(content, body) } }
     func read(_ chunk: ArraySlice<UInt8>) -> Bool {
-      if case .plain? = format {
-        continues = reader.append(chunk, body)
-        return continues
+      var chunk = chunk
+      if format == nil {
+        buffer += chunk
+        guard buffer.count >= LogFormat.signatureBytes else { return true }
+        format = LogFormat(signature: buffer)
+        chunk = buffer[...]
       }
-      buffer += chunk
-      if format == nil && buffer.count >= LogFormat.signatureBytes { format = LogFormat(signature: buffer) }
       switch format {
-      case nil: return true
-      case .gzip?: return buffer.count <= Self.maxDecompressedBytes
-      case .compressed?: return false
-      case .plain?:
-        continues = reader.append(buffer[...], body)
-        buffer = []
-        return continues
+      case .plain?: take(chunk)
+      case .gzip(let gzip)?: isIntact = (try? gzip.read(chunk) { take($0[...]) }) == true
+      case .compressed?, nil: return false
       }
+      return continues && isIntact
     }
     if case .failure(let error) = files.stream(expanded(path), read) {
       // The server may have compressed the file since the shell listed it.
@@ -60,13 +57,10 @@ extension CommandEnvironment {
       }
     }
     switch format {
-    case .gzip?:
-      guard let decompressed = Gzip.unpack(buffer, limit: Self.maxDecompressedBytes) else {
-        throw Self.cannotDecompress(path, tool: "zcat")
-      }
-      continues = reader.append(decompressed[...], body)
+    case .gzip(let gzip)?:
+      if continues, !isIntact || !gzip.isComplete { throw Self.cannotDecompress(path, tool: "zcat") }
     case .compressed(let tool)?: throw Self.cannotDecompress(path, tool: tool)
-    case nil: continues = reader.append(buffer[...], body)
+    case nil: take(buffer[...])
     case .plain?: break
     }
     if continues { reader.finish(body) }

@@ -96,6 +96,6 @@ package struct DataArguments {
   private mutating func input() throws(FileError) -> [UInt8] {
     if hasReadInput { throw FileError("stdin already consumed") }
     hasReadInput = true
-    return environment.readInput()
+    return try environment.readInput().get()
   }
 }

@@ -88,7 +88,7 @@ struct OperatorGenerateRootCommand: Command {
   /// Decodes the token: the encoded text XOR the one-time password.
   private func decoded(_ call: Invocation, _ output: Output) throws(CommandFailure) {
     var encoded = call[decode]
-    if encoded == "-" { encoded = String(decoding: call.environment.readInput(), as: UTF8.self) }
+    if encoded == "-" { encoded = try call.trimmedInput() }
     encoded = encoded.trimmingWhitespace()
     if encoded.isEmpty { throw .local("Missing encoded value: use -decode=<string> to supply it") }
     let otp = Array(call[otp].utf8)
@@ -130,7 +130,7 @@ struct EnteredKeyShare {
     switch call.argument(0) {
     case "-":
       if nonce.isEmpty { throw .local("Missing nonce value: specify -nonce when the key comes from standard input") }
-      key = String(decoding: call.environment.readInput(), as: UTF8.self).trimmingWhitespace()
+      key = try call.trimmedInput()
     case "":
       call.warn("Operation nonce: \(currentNonce)")
       guard let typed = try LoginPrompt.ask(call, "Unseal Key (will be hidden)") else {

@@ -120,7 +120,7 @@ private struct UnsealKeyChange {
   static func share(_ call: Invocation) throws(CommandFailure) -> String {
     let key = call.argument(1).trimmingWhitespace()
     if key == "-" {
-      return String(decoding: call.environment.readInput(), as: UTF8.self).trimmingWhitespace()
+      return try call.trimmedInput()
     }
     if !key.isEmpty { return key }
     guard let typed = try LoginPrompt.ask(call, "Unseal Key (will be hidden)") else {

@@ -26,7 +26,7 @@ struct OperatorVerifySealCommand: Command {
     let output = try call.output()
     let client = try call.client()
     var key = call.argument(0).trimmingWhitespace()
-    if key == "-" { key = String(decoding: call.environment.readInput(), as: UTF8.self).trimmingWhitespace() }
+    if key == "-" { key = try call.trimmedInput() }
     let body: JSONObject = key.isEmpty ? [:] : ["key": .string(key)]
     let response = try call.attempt("Error verifying seals") { () throws(APIError) in
       try client.state(APIRequest("PUT", "sys/verify-seal", body: body))

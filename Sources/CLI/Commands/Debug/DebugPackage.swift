@@ -49,17 +49,25 @@ struct DebugPackage {
   func finish(_ now: Timestamp) throws(FileError) -> String {
     guard let archive else { return folder }
     let gzip = GzipWriter()
-    var out: [UInt8] = []
+    let out = try files.create(archive, 0o600).get()
     let title = folder.split(separator: "/").last.map(String.init) ?? folder
     for name in names {
-      let bytes = try files.read("\(folder)/\(name)").get()
-      out += gzip.write(Tar.header("\(title)/\(name)", size: bytes.count, time: now.seconds))
-      out += gzip.write(bytes)
-      out += gzip.write(Tar.padding(after: bytes.count))
+      // A long log can be larger than what a command reads at once.
+      var size = 0
+      try files.stream("\(folder)/\(name)") { piece in
+        size += piece.count
+        return true
+      }.get()
+      var packed = gzip.write(Tar.header("\(title)/\(name)", size: size, time: now.seconds))
+      try files.stream("\(folder)/\(name)") { piece in
+        packed += gzip.write(Array(piece))
+        return true
+      }.get()
+      packed += gzip.write(Tar.padding(after: size))
+      try out.write(packed[...])
     }
-    out += gzip.write(Tar.end)
-    out += gzip.finish()
-    try files.write(archive, out, 0o600).get()
+    try out.write((gzip.write(Tar.end) + gzip.finish())[...])
+    try out.finish()
     for name in names { try files.remove("\(folder)/\(name)").get() }
     try files.remove(folder).get()
     return archive

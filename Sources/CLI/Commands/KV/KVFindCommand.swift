@@ -79,7 +79,7 @@ struct KVFindCommand: Command {
   }
 
   private static func input(_ call: Invocation) throws(CommandFailure) -> String {
-    do throws(FileError) { return try TextFile.text(call.environment.readInput()) } catch {
+    do throws(FileError) { return try TextFile.text(call.environment.readInput().get()) } catch {
       throw .local("Error reading the value: \(error)")
     }
   }

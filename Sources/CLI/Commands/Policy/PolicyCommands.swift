@@ -108,7 +108,7 @@ extension Invocation {
   func policyText(inFile path: String) throws(CommandFailure) -> String {
     let bytes: [UInt8]
     if path == "-" {
-      bytes = environment.readInput()
+      bytes = try input()
     } else {
       do throws(FileError) {
         bytes = try environment.files.read(environment.expanded(path)).get()

@@ -58,7 +58,7 @@ struct PolicyExplainCommand: Command {
     var path = "sys/policies/explain"
     if call.isSet(token) {
       let typed = call[token]
-      let text = typed == "-" ? String(decoding: call.environment.readInput(), as: UTF8.self) : typed
+      let text = try typed == "-" ? call.trimmedInput() : typed
       body["token"] = .string(text.trimmingWhitespace())
     } else if call.isSet(accessor) {
       body["accessor"] = .string(call[accessor].trimmingWhitespace())

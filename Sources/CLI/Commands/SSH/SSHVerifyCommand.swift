@@ -31,7 +31,7 @@ struct SSHVerifyCommand: Command {
     }
     let blocks = try blocks(call)
     // Some versions of pam_exec add a zero byte.
-    let password = String(decoding: call.environment.readInput().prefix { $0 != 0 }.prefix(1024), as: UTF8.self)
+    let password = String(decoding: try call.input().prefix { $0 != 0 }.prefix(1024), as: UTF8.self)
       .trimmingWhitespace()
     if password.isEmpty { throw .local("There is no password on standard input: pam_exec needs expose_authtok.") }
 

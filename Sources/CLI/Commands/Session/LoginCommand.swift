@@ -86,7 +86,7 @@ struct LoginCommand: Command {
     let first = call.argument(0)
     _ = try configuration(call, call.arguments.dropFirst())
     if first == "-" {
-      do throws(FileError) { token = try TextFile.text(call.environment.readInput()) } catch {
+      do throws(FileError) { token = try TextFile.text(call.environment.readInput().get()) } catch {
         throw .local("Error reading the token from standard input: \(error)")
       }
     } else if first.hasPrefix("token=") {

@@ -128,7 +128,7 @@ struct CheckCommand: Command {
   }
 
   private func read(_ file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {
-    if file == "-" { return call.environment.readInput() }
+    if file == "-" { return try call.input() }
     switch call.environment.files.read(file) {
     case .success(let bytes): return bytes
     case .failure(let error): throw .local("\(error)")

@@ -13,7 +13,8 @@ enum ImportedFile {
   case passwords(PasswordExport)
 
   static let types = "env, json, yaml, csv, bitwarden or 1pux"
-  private static let maximumBytes = 512 << 20
+  /// The archives of 1Password contain all attachments.
+  private static let maxArchiveBytes = 512 << 20
 
   var notes: [String] {
     switch self {
@@ -39,7 +40,7 @@ enum ImportedFile {
   {
     let content: ImportedFile
     do {
-      content = try parse(try contents(of: file, call), file, type, isAsIs, call)
+      content = try parse(try contents(of: file, type: type, call), file, type, isAsIs, call)
       if !isAsIs { try content.refuseCiphertext() }
     } catch let failure as CommandFailure { throw failure } catch {
       throw .local("\(file) cannot be read: \(error)")
@@ -114,15 +115,18 @@ enum ImportedFile {
     return .values(file.values, notes: file.notes.map(\.description))
   }
 
-  private static func contents(of file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {
-    if file == "-" { return call.environment.readInput() }
+  private static func contents(of file: String, type: String, _ call: Invocation) throws -> [UInt8] {
+    guard (type.isEmpty ? Self.type(of: file) : type) == "1pux" else {
+      let result = file == "-" ? call.environment.readInput() : call.environment.files.read(file)
+      return try result.mapError { CommandFailure.local("\($0)") }.get()
+    }
     var bytes: [UInt8] = []
     let result = call.environment.files.stream(file) { chunk in
       bytes += chunk
-      return bytes.count <= maximumBytes
+      return bytes.count <= maxArchiveBytes
     }
-    if case .failure(let error) = result { throw .local("\(error)") }
-    if bytes.count > maximumBytes { throw .local("\(file) is larger than \(maximumBytes >> 20) MiB") }
+    if case .failure(let error) = result { throw CommandFailure.local("\(error)") }
+    if bytes.count > maxArchiveBytes { throw CommandFailure.local("\(InputLimit.error(file, limit: maxArchiveBytes))") }
     return bytes
   }
 

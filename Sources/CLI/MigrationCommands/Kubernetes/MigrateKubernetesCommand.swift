@@ -165,7 +165,7 @@ struct MigrateKubernetesCommand: Command {
       var exported = ExportedObjects()
       for file in call.arguments.dropFirst() {
         do throws(FileError) {
-          let bytes = try file == "-" ? environment.readInput() : environment.files.read(file).get()
+          let bytes = try (file == "-" ? environment.readInput() : environment.files.read(file)).get()
           try exported.add(bytes, from: file == "-" ? "standard input" : file) {
             (bytes: [UInt8], format: String) throws(UnreadableImport) -> [UInt8] in
             try SOPSFile.decrypt(bytes, from: format, to: format, environment)

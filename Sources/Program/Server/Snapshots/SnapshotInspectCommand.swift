@@ -1,7 +1,10 @@
 internal import CommandFramework
+internal import Files
+internal import Glibc
 internal import JSONText
 internal import Kernel
 internal import Primitives
+internal import SnapshotStorageAPI
 
 /// `coffer operator raft snapshot inspect`: shows the contents of a snapshot file without a server.
 struct SnapshotInspectCommand: Command {
@@ -29,12 +32,9 @@ struct SnapshotInspectCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     if call[Self.depth] < 0 { throw .local("Depth must be equal to or greater than 0") }
-    let bytes: [UInt8]
-    do throws(FileError) { bytes = try call.environment.files.read(call.argument(0)).get() } catch {
-      throw .local("Error opening snapshot file: \(error)")
-    }
     let inspection: SnapshotInspection
-    do { inspection = try SnapshotInspection(ByteSource(bytes)) } catch {
+    do { inspection = try SnapshotInspection(Self.source(call.argument(0), call)) } catch {
+      if error is FileError { throw .local("Error opening snapshot file: \(error)") }
       let damage = error as? DamagedSnapshot
       if let damage, damage.isOfVault { throw .local("Error reading snapshot: \(damage)") }
       let reason = damage.flatMap { $0.reason.isEmpty ? nil : ": " + $0.reason } ?? ""
@@ -55,6 +55,14 @@ struct SnapshotInspectCommand: Command {
     let rows = usage.map { [" \($0.name)", "\($0.keys)", Self.size($0.bytes)] }
     let end = [[" ----", "----", " "], [" Total Size", " ", Self.size(bytesInAll)]]
     output.line("\n" + Table.aligned([[" Key Name", "Count", "Size"], [" ----", "----", "----"]] + rows + end))
+  }
+
+  private static func source(_ path: String, _ call: Invocation) -> ByteSource {
+    // The inspection reads on this thread.
+    nonisolated(unsafe) let stream = call.environment.files.stream
+    // The size limits what a file may unpack to. That of a pipe is unknown.
+    let size = File.status(path).flatMap { $0.isRegularFile ? $0.st_size : nil } ?? 1 << 40
+    return ByteSource(count: size) { receive in try streaming(to: receive) { try stream(path, $0).get() } }
   }
 
   private static let metaNames = ["ID", "Size", "Index", "Term", "Version"]

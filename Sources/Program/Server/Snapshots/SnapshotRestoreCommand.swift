@@ -43,12 +43,9 @@ struct SnapshotRestoreCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     var request = APIRequest("POST", "sys/storage/raft/snapshot\(call[Self.force] ? "-force" : "")")
     let path = try file(call)
-    let downloaded = path.hasPrefix("s3://") ? try download(path, call) : nil
+    let (body, downloaded) = try contents(of: path, call)
     let upload = downloaded.map { UploadedFile(descriptor: $0.descriptor) } ?? Self.largeFile(path)
-    do throws(FileError) { request.body = upload == nil ? try call.environment.files.read(path).get() : [] } catch {
-      throw .remote("Error opening source file: \(error)")
-    }
-    let body = request.body ?? []
+    request.body = body
     let size = upload?.count ?? body.count
     if size == 0 { throw .local("Snapshot file is empty: \(call.argument(0))") }
     var client = try call.client()
@@ -107,6 +104,34 @@ struct SnapshotRestoreCommand: Command {
 
   private static func spool(_ call: Invocation) -> SpoolFolder {
     SpoolFolder(call.environment.variables["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp")
+  }
+
+  /// The snapshot, in memory or in a private copy. Neither for a large file, which is sent from where it is.
+  private func contents(of path: String, _ call: Invocation) throws(CommandFailure) -> ([UInt8], SpoolFile?) {
+    if path.hasPrefix("s3://") { return ([], try download(path, call)) }
+    if Self.largeFile(path) != nil { return ([], nil) }
+    do {
+      var status = stat()
+      let isPipe = stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
+      return try isPipe ? Self.drain(path, call) : (call.environment.files.read(path).get(), nil)
+    } catch { throw .remote("Error opening source file: \(error)") }
+  }
+
+  /// A container may have no folder to write to, so only what exceeds the limit for inputs needs one.
+  private static func drain(_ pipe: String, _ call: Invocation) throws -> ([UInt8], SpoolFile?) {
+    var bytes: [UInt8] = []
+    var file: SpoolFile?
+    try call.environment.files.stream(pipe) { piece in
+      if file == nil, bytes.count + piece.count > InputLimit.bytes {
+        file = SpoolFile(in: spool(call))
+        file?.append(bytes[...])
+        bytes = []
+      }
+      if let file { file.append(piece) } else { bytes += piece }
+      return (try? file?.check()) != nil || file == nil
+    }.get()
+    try file?.check()
+    return (bytes, file)
   }
 
   private static func largeFile(_ path: String) -> UploadedFile? {

@@ -4,6 +4,8 @@ import AuditChain
 import Primitives
 import Testing
 
+@testable import AuditCommands
+
 private func entry(
   _ number: Int, path: String = "secret/data/app", operation: String = "read", type: String = "request",
   address: String = "10.1.2.3", more: String = ""
@@ -77,6 +79,18 @@ private func fixture(_ files: StringMap<[UInt8]>) -> CommandFixture {
   let places = ["r0", "r1", "r2"].compactMap { words.firstIndex(of: $0) }
   #expect(places.count == 3 && places == places.sorted())
   #expect(!fixture.output.contains("\"r3\""))
+}
+
+@Test func sortingKeepsOnlyTheEarliestLines() {
+  var earliest = EarliestLines(limit: 3, maxBytes: 10)
+  for number: UInt8 in (0..<100).reversed() {
+    earliest.add([number], time: Timestamp(seconds: Int64(number / 2)))
+    #expect(earliest.count <= 6 && !earliest.isTooLarge)
+  }
+  #expect(earliest.sorted() == [[1], [0], [3]])
+  var all = EarliestLines(limit: .max, maxBytes: 10)
+  for _ in 0...10 { all.add([0], time: nil) }
+  #expect(all.isTooLarge)
 }
 
 @Test func verifyReportsFileAndLine() {

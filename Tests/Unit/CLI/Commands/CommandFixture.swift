@@ -98,7 +98,8 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
     var environment = CommandEnvironment(
       variables: variables, writeOutput: { self.output += String(decoding: $0, as: UTF8.self) },
       writeErrorBytes: { self.errors += String(decoding: $0, as: UTF8.self) },
-      readInput: { Array(self.input.utf8) }, readLine: { _ in self.lines.isEmpty ? nil : self.lines.removeFirst() },
+      readInput: { .success(Array(self.input.utf8)) },
+      readLine: { _ in self.lines.isEmpty ? nil : self.lines.removeFirst() },
       files: access, http: self, sleep: { self.slept.append($0) }, random: .seeded(1),
       clock: WallClock { Timestamp(seconds: 1_700_000_000) },
       runProgram: { path, argument, input in

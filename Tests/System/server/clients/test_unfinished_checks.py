@@ -34,5 +34,11 @@ def test_doctor_names_what_the_token_may_not_check(terminal, root, authority):
     """
     output, _ = terminal.start("doctor", who=holder(root, rules)).communicate()
     skipped = "\n".join(line for line in output.splitlines() if line.startswith("[skipped]"))
-    names = ["leaves_are_renewed", "root_issued_leaves", "policy_allows_sign_verbatim", "logins/config", "sys/namespaces"]
+    names = [
+        "leaves_are_renewed",
+        "root_issued_leaves",
+        "policy_allows_sign_verbatim",
+        "logins/config",
+        "sys/namespaces",
+    ]
     assert [name for name in names if name not in skipped] == []

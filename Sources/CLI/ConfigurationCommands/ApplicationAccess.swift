@@ -17,14 +17,15 @@ struct ApplicationAccess {
     self.client = client
     do throws(APIError) {
       for path in declared.credentialPaths(of: name) {
-        try ask("Who has access to \(path)", "sys/policies/who-can", [("path", path)], HolderText.access)
+        try ask("Who has access to \(path)", about: path, "sys/policies/who-can", [("path", path)], HolderText.access)
       }
       for path in declared.folderPaths(of: name) {
-        try ask("Who has access below \(path)", "sys/policies/map", [("path", path)], HolderText.ways)
+        try ask("Who has access below \(path)", about: path, "sys/policies/map", [("path", path)], HolderText.ways)
       }
       for role in declared.objects where role.app == name && role.path.hasPrefix("auth/") {
         let path = "sys/policies/roles/" + role.path.lowercasingLastSegment
-        try ask("What logins with \(role.path) get", path, [("sources", "true")], HolderText.roleSources)
+        try ask(
+          "What logins with \(role.path) get", about: role.path, path, [("sources", "true")], HolderText.roleSources)
       }
     } catch {
       if case .shown = error { throw error }
@@ -34,14 +35,26 @@ struct ApplicationAccess {
   }
 
   private mutating func ask(
-    _ title: String, _ path: String, _ query: [(name: String, value: String)], _ text: (JSONObject) -> [String]
+    _ title: String, about subject: String, _ path: String, _ query: [(name: String, value: String)],
+    _ text: (JSONObject) -> [String]
   ) throws(APIError) {
-    guard let response = try client.read(path, query: query)?.data else {
+    var data: JSONObject?
+    do throws(APIError) { data = try client.read(path, query: query)?.data } catch {
+      guard error.status == 400, lacksMount(of: subject) else { throw error }
+    }
+    guard let response = data else {
       paragraphs += [title, "The server does not have this yet."]
       return
     }
     paragraphs += [title] + text(response)
     gaps += response["gaps"]?.arrayValue?.compactMap(\.stringValue) ?? []
+  }
+
+  /// The same files can declare the mount. False if the token may not read the mounts.
+  private func lacksMount(of path: String) -> Bool {
+    let (table, prefix) = path.hasPrefix("auth/") ? ("sys/auth", "auth/") : ("sys/mounts", "")
+    guard let mounts = (try? client.read(table))?.data else { return false }
+    return !mounts.names.contains { path.hasPrefix(prefix + $0) }
   }
 }
 

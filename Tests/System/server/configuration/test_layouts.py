@@ -103,6 +103,12 @@ def test_an_explanation_has_the_access_that_no_file_names(administrator):
     administrator.run("app explain content-gen", variables={"VAULT_TOKEN": ""}, says=["Log in to see them"])
 
 
+def test_an_application_is_explained_before_its_mounts_exist(administrator, tmp_path):
+    file = tmp_path / "new.hcl"
+    file.write_text('app_defaults { kv_mount = "planned" }\napp "new" { folders = ["files"] }\n')
+    administrator.run(f"app explain new {file}", says=["The server does not have this yet."])
+
+
 def test_the_mount_can_have_a_long_path(administrator):
     apply(administrator, DEEP_MOUNT)
     mount = "homelab/infra/kv-secret"

@@ -3,6 +3,7 @@
 import itertools
 import json
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -179,6 +180,15 @@ def test_commands_find_the_same_names_and_cause_no_refusal(root, capabilities):
         assert command.json("kv list", "-recursive", *words, VAULT_TOKEN=user.token) == ["db", "eu/db"]
     assert command.json("kv find", "secret/app", "eu", VAULT_TOKEN=user.token)[0]["key"] == "secret/app/eu/db"
     assert (root.answer("LIST", "sys/policies/explain").json).get("data") == before
+
+
+def test_root_and_the_preset_administrator_are_offered_a_scan(root):
+    preset = Path(__file__).parents[3].joinpath("Deploy/Helm/coffer/preset/administrators.hcl").read_text()
+    administrator = holder(root, preset.split("END")[1])
+    offers = [each.read("sys/internal/ui/mounts/secret/app").get("scan") for each in (root, administrator)]
+    assert offers == ["complete", "complete"]
+    names = CommandLine(root.server).json("kv list", "-recursive", "secret/app", VAULT_TOKEN=root.token)
+    assert names == ["db", "eu/db"]
 
 
 def test_a_command_warns_of_denied_folders(root):

@@ -1,6 +1,6 @@
 policy "coffer-admin" {
   policy = <<END
-path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }
+path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan", "sudo"] }
 END
 }
 

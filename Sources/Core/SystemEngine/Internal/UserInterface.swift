@@ -90,7 +90,8 @@ extension SystemEngine {
     info["path"] = .string(prefix.description + mount.entry.requestPath)
     // So clients need not try a scan, whose refusal would be recorded.
     if let top = SecretFolder(topOf: mount), let folder = try? SecretFolder.normalized(key) {
-      info["scan"] = top.folder(folder).scanExtent(try call.active.state.acl(for: token, in: namespace))
+      info["scan"] =
+        token.isRoot ? "complete" : top.folder(folder).scanExtent(try call.active.state.acl(for: token, in: namespace))
     }
     return .data(info)
   }

@@ -200,7 +200,7 @@ export const operations = {
       ],
       rotation_failed: (subject) => [
         `The rotation of ${subject} fails`,
-        'Start the other system, or correct the account there.',
+        'Start the other system, correct the account there, or trim the transit key.',
       ],
       credential_refused: (subject) => [
         `The stored password or key of ${subject} no longer works`,

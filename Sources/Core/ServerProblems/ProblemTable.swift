@@ -198,7 +198,8 @@ extension ProblemKind {
     case .rotationFailed:
       ProblemDefinition(
         .failure, group: "engines", summary: "the rotation of a password or key has failed",
-        remedy: "start the other system, or correct the account", runbook: "a-rotation-that-fails",
+        remedy: "start the other system, correct the account, or trim the transit key",
+        runbook: "a-rotation-that-fails",
         end: "the rotation no longer fails")
     case .rotationUnverified:
       ProblemDefinition(

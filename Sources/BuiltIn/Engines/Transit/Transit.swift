@@ -22,6 +22,7 @@ final class TransitMount: Engine {
   let cache: Locked<KeyCache>
   /// Keys whose automatic rotation is running.
   private let rotating = Locked<StringSet>([])
+  private let failedRotations = Locked<StringMap<FailedRotation>>([:])
   var storage: StorageView { context.storage }
 
   init(context: MountContext) throws {
@@ -39,15 +40,17 @@ final class TransitMount: Engine {
   func isCached(_ name: String) -> Bool { cache.withLock { $0.find(name) } != nil }
 
   /// The stored key, rotated first if that is due; nil if it does not exist.
-  func load(_ name: String) throws -> LoadedKey? {
+  func load(_ name: String) throws -> LoadedKey? { try storedKey(name).map(rotatedIfDue) }
+
+  private func storedKey(_ name: String) throws -> LoadedKey? {
     guard let stored = try storage.get(Self.folder + name) else {
       cache.withLock { $0.remove(name) }
       return nil
     }
-    if let key = cache.withLock({ $0.find(name) }), key.index == stored.index { return try rotatedIfDue(key) }
+    if let key = cache.withLock({ $0.find(name) }), key.index == stored.index { return key }
     let key = LoadedKey(name: name, record: try KeyRecordCodec.decode(stored.bytes), index: stored.index)
     cache.withLock { $0.insert(key) }
-    return try rotatedIfDue(key)
+    return key
   }
 
   /// Changes a stored key. Returns the changed key and the result of `body`, or nil if the key does not exist.
@@ -90,6 +93,7 @@ final class TransitMount: Engine {
     // Some types take long to generate. Meanwhile, other requests use the latest version.
     guard rotating.withLock({ $0.insert(key.name).inserted }) else { return key }
     defer { rotating.withLock { _ = $0.remove(key.name) } }
+    if failedRotations.withLock({ $0[key.name] })?.delaysRotation(of: key.record, at: now) == true { return key }
     let fresh = try freshVersion(of: key.record, at: now)
     do {
       let changed = try change(key.name) { record in
@@ -98,9 +102,23 @@ final class TransitMount: Engine {
       }
       return changed?.key ?? key
     } catch let error as StoreError {
-      // The key remains usable, and the next use retries the rotation.
-      context.log("cannot rotate a key automatically; the next use of the key retries", ["error": "\(error)"])
+      // The key remains usable.
+      let failure = FailedRotation(of: key.record, error: error, at: context.clock.now())
+      failedRotations.withLock { $0[key.name] = failure }
+      context.log("cannot rotate a key automatically; a later use retries", ["key": key.name, "error": "\(error)"])
       return key
+    }
+  }
+
+  /// The keys that are too large to be rotated. Failures that are over are forgotten here.
+  func problems() throws -> [EngineProblem] {
+    let now = context.clock.now()
+    return try failedRotations.withLock { $0 }.sorted { $0.key < $1.key }.compactMap { name, failure in
+      if let record = try storedKey(name)?.record, failure.concerns(record, at: now) {
+        return failure.problem(of: Self.folder + name)
+      }
+      failedRotations.withLock { if $0[name] == failure { $0[name] = nil } }
+      return nil
     }
   }
 }

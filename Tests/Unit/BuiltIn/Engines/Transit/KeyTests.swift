@@ -63,6 +63,8 @@ import Testing
   #expect(try transit.decrypt("k", first) == "text")
   #expect(try transit.read("keys/k")["latest_version"] == 3)
   transit.store.recover()
+  #expect(try transit.read("keys/k")["latest_version"] == 3)
+  transit.step(.minutes(1))
   #expect(try transit.read("keys/k")["latest_version"] == 4)
   try transit.write("keys/k/config", ["auto_rotate_period": 0])
   transit.step(.hours(100))

@@ -83,7 +83,7 @@ struct AdmissionQueue<Waiter> {
 
   // How long a mount's queue of waiting requests may make no progress, and how long one request may wait in it, in
   // nanoseconds.
-  private static var longestStall: UInt64 { 5_000_000_000 }
+  private let longestStall: UInt64
   private static var longestWait: UInt64 { 60_000_000_000 }
 
   private var running: ShareUsage
@@ -91,7 +91,9 @@ struct AdmissionQueue<Waiter> {
   private var present: ShareUsage
   private var lines: [ShareOwner: Line] = [:]
 
-  init(running: ShareUsage, present: ShareUsage) {
+  /// - Parameter refusesStalled: false if one request may well keep all others waiting for longer than 5 seconds.
+  init(running: ShareUsage, present: ShareUsage, refusesStalled: Bool = true) {
+    longestStall = refusesStalled ? 5_000_000_000 : Self.longestWait
     self.running = running
     self.present = present
   }
@@ -158,8 +160,7 @@ struct AdmissionQueue<Waiter> {
   mutating func expire(now: UInt64) -> [Waiter] {
     var refused: [Waiter] = []
     for (owner, line) in lines {
-      for entry in line.waiting where now >= min(line.lastProgress + Self.longestStall, entry.since + Self.longestWait)
-      {
+      for entry in line.waiting where now >= min(line.lastProgress + longestStall, entry.since + Self.longestWait) {
         guard let waiter = takeFirst(of: owner) else { break }
         present.add(-1, to: owner)
         refused.append(waiter)

@@ -5,15 +5,24 @@ internal import Primitives
 ///
 /// The budget is divided among tenants and mounts like the workers, by an `AdmissionQueue`. A body that waits stays in
 /// its socket, and occupies no worker.
+///
+/// A body that is too large for a share is oversized. Such bodies run one at a time, in a queue of their own. So their
+/// memory does not add up, and one that arrives slowly keeps no ordinary body waiting.
 package final class BodyBudget: Sendable {
   /// The claim of one body on the budget. Releasing the last reference ends it.
   package final class Reservation: Sendable {
     private let budget: BodyBudget
     private let claim: Claim
+    /// Whether the length is unknown, so that the body can turn out to be oversized.
+    private let canGrow: Bool
+    /// The reservation for the beginning of the body, which is in memory already.
+    private let earlier: Reservation?
 
-    fileprivate init(_ claim: Claim, on budget: BodyBudget) {
+    fileprivate init(_ claim: Claim, on budget: BodyBudget, canGrow: Bool = false, after earlier: Reservation? = nil) {
       self.claim = claim
       self.budget = budget
+      self.canGrow = canGrow
+      self.earlier = earlier
     }
 
     deinit { budget.end(claim) }
@@ -22,21 +31,44 @@ package final class BodyBudget: Sendable {
     package var isGranted: Bool? { budget.decision(on: claim) }
 
     /// Whether other bodies wait for the bytes of this one.
-    package var isContended: Bool { budget.state.withLock { $0.queue.isContended(claim.owner) } }
+    package var isContended: Bool {
+      budget.state.withLock { $0[claim.lane].isContended(claim.owner) } || earlier?.isContended == true
+    }
+
+    /// The reservation that replaces this one, if a body of unknown length has turned out to be oversized.
+    package func outgrown(by received: Int) -> Reservation? {
+      guard canGrow, received > claim.cost else { return nil }
+      return Reservation(budget.claimOversized(wake: claim.wake), on: budget, after: self)
+    }
   }
+
+  fileprivate enum Lane { case shared, oversized }
 
   fileprivate struct Claim: Sendable {
     let id: UInt64
+    let lane: Lane
     let owner: ShareOwner
-    let bytes: Int
+    /// Bytes, or 1 for an oversized body.
+    let cost: Int
     let wake: @Sendable () -> Void
   }
 
   private struct State {
-    var queue: AdmissionQueue<Claim>
+    var shared: AdmissionQueue<Claim>
+    var oversized: AdmissionQueue<Claim>
     var lastID: UInt64 = 0
     /// Whether each claim that no longer waits was granted.
     var decisions: [UInt64: Bool] = [:]
+
+    subscript(lane: Lane) -> AdmissionQueue<Claim> {
+      get { lane == .shared ? shared : oversized }
+      _modify {
+        switch lane {
+        case .shared: yield &shared
+        case .oversized: yield &oversized
+        }
+      }
+    }
 
     mutating func decide(_ claims: [Claim], isGranted: Bool) -> [Claim] {
       for claim in claims { decisions[claim.id] = isGranted }
@@ -47,36 +79,49 @@ package final class BodyBudget: Sendable {
   /// The number of bodies that may run or wait. The beginning of each is in memory.
   private static let places: Int = 1024
 
-  /// The most that one body counts. So the largest body is admitted, and leaves room for others.
+  /// The largest body that is not oversized. It leaves room for others.
   private let maxCost: Int
   private let state: Locked<State>
 
   init(bytes: Int) {
     maxCost = bytes / 8 * 3
-    state = Locked(
-      State(
-        queue: AdmissionQueue(
-          running: ShareUsage(capacity: bytes, guaranteed: 0), present: ShareUsage(capacity: Self.places))))
+    let present = ShareUsage(capacity: Self.places)
+    let shared = AdmissionQueue<Claim>(running: ShareUsage(capacity: bytes, guaranteed: 0), present: present)
+    let oversized = AdmissionQueue<Claim>(
+      running: ShareUsage(capacity: 1, guaranteed: 0), present: present, refusesStalled: false)
+    state = Locked(State(shared: shared, oversized: oversized))
   }
 
   /// - Parameters:
   ///   - length: nil if it is unknown.
   ///   - wake: is called when a body that had to wait is granted or refused.
   func reserve(_ length: Int?, for owner: ShareOwner, wake: @escaping @Sendable () -> Void) -> Reservation {
-    let claim = state.withLock { state in
+    // A large body without a token is never parsed, and must not keep those with a token waiting.
+    let isParsed = owner != .unauthenticated
+    if isParsed, let length, length > maxCost { return Reservation(claimOversized(wake: wake), on: self) }
+    let shared = claim(min(length ?? .max, maxCost), in: .shared, for: owner, wake: wake)
+    return Reservation(shared, on: self, canGrow: isParsed && length == nil)
+  }
+
+  /// All have the same owner, so they run in the order of their arrival.
+  private func claimOversized(wake: @escaping @Sendable () -> Void) -> Claim {
+    claim(1, in: .oversized, for: ShareOwner(), wake: wake)
+  }
+
+  private func claim(_ cost: Int, in lane: Lane, for owner: ShareOwner, wake: @escaping @Sendable () -> Void) -> Claim {
+    state.withLock { state in
       state.lastID += 1
-      let claim = Claim(id: state.lastID, owner: owner, bytes: min(length ?? .max, maxCost), wake: wake)
-      let decision = state.queue.arrive(owner, cost: claim.bytes, now: WallClock.monotonicNanoseconds()) { claim }
+      let claim = Claim(id: state.lastID, lane: lane, owner: owner, cost: cost, wake: wake)
+      let decision = state[lane].arrive(owner, cost: cost, now: WallClock.monotonicNanoseconds()) { claim }
       if decision != .wait { state.decisions[claim.id] = decision == .run }
       return claim
     }
-    return Reservation(claim, on: self)
   }
 
   private func decision(on claim: Claim) -> Bool? {
     let (decision, refused) = state.withLock { state -> (Bool?, [Claim]) in
       if let decision = state.decisions[claim.id] { return (decision, []) }
-      let refused = state.decide(state.queue.expire(now: WallClock.monotonicNanoseconds()), isGranted: false)
+      let refused = state.decide(state[claim.lane].expire(now: WallClock.monotonicNanoseconds()), isGranted: false)
       return (state.decisions[claim.id], refused)
     }
     for other in refused { other.wake() }
@@ -87,8 +132,8 @@ package final class BodyBudget: Sendable {
     let granted = state.withLock { state -> [Claim] in
       let started =
         state.decisions.removeValue(forKey: claim.id) == true
-        ? state.queue.finish(claim.owner, cost: claim.bytes, now: WallClock.monotonicNanoseconds())
-        : state.queue.cancel(claim.owner) { $0.id == claim.id }
+        ? state[claim.lane].finish(claim.owner, cost: claim.cost, now: WallClock.monotonicNanoseconds())
+        : state[claim.lane].cancel(claim.owner) { $0.id == claim.id }
       return state.decide(started, isGranted: true)
     }
     for other in granted { other.wake() }

@@ -408,7 +408,11 @@ final class HTTP2Session: @unchecked Sendable {
     // A body that waits must not use up the window of the connection's other streams.
     nghttp2_session_consume_connection(session, bytes.count)
     guard let stream = streams[id], !stream.isRefused else { return }
-    if stream.intake.isAdmitted { nghttp2_session_consume_stream(session, id, bytes.count) }
+    if stream.intake.isAdmitted {
+      nghttp2_session_consume_stream(session, id, bytes.count)
+    } else {
+      stream.withheldBytes += bytes.count
+    }
     let before = stream.body.count
     if bytes.count > maxBytes(of: stream) - stream.receivedBytes {
       fail(stream, .bodyTooLarge)
@@ -440,7 +444,8 @@ final class HTTP2Session: @unchecked Sendable {
       if step == .refuse { fail(stream, .overloaded) }
       guard stream.intake.isAdmitted, !wasAdmitted else { continue }
       nghttp2_session_set_local_window_size(session, UInt8(NGHTTP2_FLAG_NONE.rawValue), stream.id, Self.windowBytes)
-      nghttp2_session_consume_stream(session, stream.id, stream.receivedBytes)
+      nghttp2_session_consume_stream(session, stream.id, stream.withheldBytes)
+      stream.withheldBytes = 0
     }
   }
 

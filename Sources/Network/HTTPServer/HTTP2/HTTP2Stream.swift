@@ -23,6 +23,8 @@ final class HTTP2Stream {
   /// What comes before `body`, if that is too much for memory.
   var spooledBody: SpoolFile?
   var intake: BodyIntake = BodyIntake()
+  /// The bytes that have arrived while the body was not admitted. The window stays smaller by them until it is.
+  var withheldBytes = 0
   /// The client has not ended the request.
   var isReceiving = true
   /// The server has responded before the request was complete, and ignores the rest.

@@ -8,4 +8,7 @@ package protocol HTTPBodyReservation: AnyObject, Sendable {
 
   /// Whether other bodies wait for the memory of this one.
   var isContended: Bool { get }
+
+  /// The reservation that replaces this one, if a body of unknown length has outgrown it. It may have to wait again.
+  func outgrown(by received: Int) -> Self?
 }

@@ -18,7 +18,7 @@ struct BodyIntake {
   private static let progressBytes: Int = 64 << 10
 
   private(set) var reservation: (any HTTPBodyReservation)?
-  /// Whether the whole body may be read.
+  /// Whether the body may be read on.
   private(set) var isAdmitted: Bool = false
   private var waitStart: UInt64?
   private var waitedTime: UInt64 = 0
@@ -42,6 +42,12 @@ struct BodyIntake {
       if progress.map({ received - $0.received >= Self.progressBytes }) ?? true { progress = (now, received) }
       return .read
     }
+    if isAdmitted, let larger = reservation?.outgrown(by: received) {
+      reservation = larger
+      isAdmitted = false
+      waitStart = now
+      pace = nil
+    }
     if !isAdmitted {
       if received < Self.askingBytes { return .read }
       if waitStart == nil, (length ?? .max) > Self.smallBytes { reservation = reserve() }
@@ -49,7 +55,7 @@ struct BodyIntake {
       waitStart = start
       guard let isGranted = reservation == nil ? true : reservation?.isGranted else { return .wait }
       guard isGranted else { return .refuse }
-      waitedTime = now - start
+      waitedTime += now - start
       isAdmitted = true
       return .read
     }

@@ -39,8 +39,10 @@ extension TopLevel {
       "max_lease_ttl": "The maximum TTL of tokens and leases. Default: 768h (32 days).",
       "default_max_request_duration":
         "The timeout of requests for listeners without `max_request_duration`. Default: 90s.",
-      "max_in_flight_request_size":
-        "How many bytes of request bodies above 64 KiB the server reads and processes at a time. Default: 16 MiB.",
+      "max_in_flight_request_size": """
+      How many bytes of request bodies above 64 KiB the server reads and processes at a time. Bodies above three \
+      eighths of this run beside them, one at a time. Default: 16 MiB.
+      """,
       "max_outbound_requests": "How many requests can wait for other systems at the same time. Default: 256.",
       "disable_mlock": """
       With `true`, the server does not lock its memory. With `false`, it refuses to start if it cannot. Default: it \

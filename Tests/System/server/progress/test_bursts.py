@@ -129,6 +129,36 @@ def test_slow_senders_keep_nobody_out(servers):
     eventually(lambda: root.answer("POST", "kv/after", {"value": "x" * 500_000}).status == 204, "the budget is free")
 
 
+@pytest.mark.parametrize(
+    "framing", ["Content-Length: 3000000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n300000\r\n"], ids=["length", "chunks"]
+)
+def test_oversized_bodies_of_all_mounts_take_turns_and_keep_no_other_waiting(servers, framing):
+    server = servers.start(extra="max_in_flight_request_size = 200000")
+    root = prepared(server)
+    with contextlib.ExitStack() as stack:
+        slow = [stack.enter_context(socket.create_connection(("127.0.0.1", server.port), 60)) for _ in range(2)]
+        for connection, path in zip(slow, ["cubbyhole/slow", "sys/wrapping/wrap"]):
+            head = f"POST /v1/{path} HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n{framing}"
+            connection.sendall(head.encode() + b" " * 80_000)
+        root.write("kv/beside", value="x" * 70_000)
+        displaced, _, _ = select.select(slow, [], [], 60)
+        assert displaced[0].recv(4096).startswith(b"HTTP/1.1 503 ")
+    root.write("kv/after", value="x" * 500_000)
+
+
+@pytest.mark.parametrize("version", ["--http1.1", "--http2"])
+def test_bodies_without_a_length_go_on_after_they_have_turned_out_oversized(servers, tmp_path, version):
+    tls = ServerCertificate(tmp_path, ["127.0.0.1"])
+    server = servers.start(tls=tls, extra="max_in_flight_request_size = 1000000")
+    root = prepared(server)
+    (tmp_path / "body").write_text('{"a":' + " " * 3_000_000 + '"b"}')
+    command = [find("curl"), "--silent", version, "--parallel", "--cacert", tls.authority, "--max-time", "120"]
+    command += ["--header", f"X-Vault-Token: {server.root}", "--header", "Transfer-Encoding: chunked"]
+    command += ["--data-binary", f"@{tmp_path}/body", "--write-out", "%{http_code}\n", f"{server.url}/v1/kv/[1-4]"]
+    assert subprocess.run(command, capture_output=True, text=True).stdout.splitlines() == ["204"] * 4
+    assert root.read("kv/4") == {"a": "b"}
+
+
 def test_bodies_of_one_http2_connection_take_turns(servers, tmp_path):
     tls = ServerCertificate(tmp_path, ["127.0.0.1"])
     server = servers.start(tls=tls, extra="max_in_flight_request_size = 65536")

@@ -8,6 +8,8 @@ struct BodyIntakeTests {
     let state = Locked<(isGranted: Bool?, isContended: Bool, calls: Int)>((nil, false, 0))
     var isGranted: Bool? { state.withLock { $0.isGranted } }
     var isContended: Bool { state.withLock { $0.isContended } }
+    let larger = Locked<Reservation?>(nil)
+    func outgrown(by received: Int) -> Reservation? { larger.withLock { $0 } }
   }
 
   private let reservation = Reservation()
@@ -32,6 +34,19 @@ struct BodyIntakeTests {
     let granted = step(40, at: 4)
     #expect(granted == .read && intake.timeout(5) == 3_000_000_005 && intake.timeout(.max) == .max)
     #expect(reservation.state.withLock { $0.calls } == 1)
+  }
+
+  @Test mutating func aBodyThatOutgrowsItsReservationWaitsAgain() {
+    let larger = Reservation()
+    let first = step(40, of: nil, at: 0)
+    reservation.state.withLock { $0.isGranted = true }
+    let admitted = step(40, of: nil, at: 1)
+    reservation.larger.withLock { $0 = larger }
+    let second = step(900, of: nil, at: 2)
+    #expect([first, admitted, second] == [.wait, .read, .wait] && intake.timeout(5) == .max)
+    larger.state.withLock { $0.isGranted = true }
+    let granted = step(900, of: nil, at: 5)
+    #expect(granted == .read && intake.timeout(5) == 4_000_000_005)
   }
 
   @Test mutating func aRefusalEndsTheRequest() {

@@ -24,11 +24,30 @@ struct BodyBudgetTests {
     withExtendedLifetime((crowd, other)) {}
   }
 
-  @Test(arguments: [nil, 1 << 30]) func theLargestBodiesRunTwoAtATime(length: Int?) {
-    let large = reserve(3, of: length, for: ShareOwner())
+  @Test func bodiesOfUnknownLengthRunTwoAtATimeUntilTheyAreOversized() {
+    let large = reserve(3, of: nil, for: ShareOwner())
     #expect(large.map(\.isGranted) == [true, true, nil])
-    #expect(granted(reserve(1, of: length, for: ShareOwner(bucket: 1))) == 1)
+    #expect(granted(reserve(1, of: nil, for: ShareOwner(bucket: 1))) == 1)
+    #expect(large[0].outgrown(by: 6 << 20) == nil)
+    let grown = large[..<2].compactMap { $0.outgrown(by: 7 << 20) }
+    #expect(grown.map(\.isGranted) == [true, nil] && grown[0].outgrown(by: 1 << 30) == nil)
+    withExtendedLifetime((large, grown)) {}
+  }
+
+  @Test func oversizedBodiesOfAllMountsRunOneAtATimeBesideOthers() {
+    var large = (0..<3).flatMap { reserve(1, of: 32 << 20, for: ShareOwner(bucket: $0)) }
+    #expect(large.map(\.isGranted) == [true, nil, nil] && large[0].isContended)
+    #expect(granted(reserve(20, of: 1 << 20, for: ShareOwner(bucket: 0))) == 12)
+    large.removeFirst()
+    #expect(large.map(\.isGranted) == [true, nil])
     withExtendedLifetime(large) {}
+  }
+
+  @Test(arguments: [nil, 32 << 20]) func aBodyWithoutATokenKeepsNoOversizedOneWaiting(length: Int?) {
+    let unauthenticated = reserve(1, of: length, for: .unauthenticated)
+    #expect(granted(unauthenticated) == 1 && unauthenticated[0].outgrown(by: 32 << 20) == nil)
+    #expect(granted(reserve(1, of: 32 << 20, for: ShareOwner())) == 1)
+    withExtendedLifetime(unauthenticated) {}
   }
 
   @Test func clientsWithoutATokenLeaveMostOfTheBudget() {

@@ -262,8 +262,8 @@ let core = Folder(
       "Kernel",
       imports: [
         "AccessPolicy", "Archive", "AuditAPI", "AuditTrail", "Barrier", "Cryptography", "EngineAPI", "Events",
-        "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenAPI", "OpenPGP", "PluginAPI",
-        "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "StorageAPI", "Tokens",
+        "FieldCopies", "HTTPClientAPI", "Identity", "IdentityTemplates", "Leases", "LoginMFA", "OpenAPI", "OpenPGP",
+        "PluginAPI", "SealAPI", "ServerLogging", "ServerMetrics", "ServerProblems", "Shamir", "StorageAPI", "Tokens",
         "Tracing", "UserLockout",
       ],
       tests: [

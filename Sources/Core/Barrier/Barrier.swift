@@ -2,6 +2,7 @@ internal import Cryptography
 package import Primitives
 package import SecretMemory
 package import StorageAPI
+internal import Synchronization
 
 /// The encryption layer above the physical store. It encrypts values with AES-256-GCM (`EncryptedRecord`) before it
 /// stores them. The root key protects the encryption keys (`Keyring`). Storage keys are not encrypted.
@@ -23,6 +24,7 @@ package final class Barrier: LogicalStore {
   private let open: Locked<UnsealedState?>
   private let encryptionLimit: Int64
   private let timings: BarrierTimings?
+  private let begunCommits: Atomic<UInt64> = Atomic(0)
 
   /// The maximum number of encryptions with one key and random nonces (NIST SP 800-38D, section 8.3).
   static let maxEncryptions: Int64 = 1 << 32
@@ -79,7 +81,11 @@ package final class Barrier: LogicalStore {
     return try store.list(prefix, after: after, limit: limit)
   }
 
+  /// Changes when a commit begins, whatever its outcome. So a request can tell that it has stored nothing.
+  package var commits: UInt64 { begunCommits.load(ordering: .relaxed) }
+
   package func commit(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
+    begunCommits.wrappingAdd(1, ordering: .relaxed)
     let start = WallClock.monotonicNanoseconds()
     let records = batch.writes.reduce(0) { BarrierKey.encrypts($1) ? $0 + 1 : $0 }
     if records < batch.writes.count, batch.writes.contains(where: { BarrierKey.plaintextKey(of: $0) != nil }),

@@ -58,7 +58,7 @@ struct TokenEndpoints: Engine {
         summary: "Renew the token with an accessor",
         [.update: { engine, call in try engine.renewAccessor(call) }]),
       Route(
-        "revoke", traits: .followsToken, fields: [TokenEndpointFields.token.description],
+        "revoke", traits: [.followsToken, .changesData], fields: [TokenEndpointFields.token.description],
         summary: "Revoke a token and its child tokens",
         [.update: { engine, call in try engine.revoke(call) }]),
       Route(
@@ -67,11 +67,11 @@ struct TokenEndpoints: Engine {
         summary: "Revoke the caller's token and its child tokens",
         [.update: { engine, call in try engine.revokeSelf(call) }]),
       Route(
-        "revoke-accessor", fields: [TokenEndpointFields.accessor.description],
+        "revoke-accessor", traits: .changesData, fields: [TokenEndpointFields.accessor.description],
         summary: "Revoke the token with an accessor and its child tokens",
         [.update: { engine, call in try engine.revokeAccessor(call) }]),
       Route(
-        "revoke-orphan", traits: [.sudo, .followsToken], fields: [TokenEndpointFields.token.description],
+        "revoke-orphan", traits: [.sudo, .followsToken, .changesData], fields: [TokenEndpointFields.token.description],
         summary: "Revoke a token, but keep its child tokens as orphans",
         [.update: { engine, call in try engine.revokeOrphan(call) }]),
       accessorListRoute,

@@ -59,23 +59,24 @@ extension AppRoleMethod {
 
   private static let secretIDRoutes: [Route<AppRoleMethod>] = [
     Route(
-      "role/{role_name}/secret-id/", traits: .nonBlocking, fields: creationFields + ListPage.fields,
+      "role/{role_name}/secret-id/", traits: [.nonBlocking, .changesData], fields: creationFields + ListPage.fields,
       summary: "Create a SecretID, or list the accessors of the SecretIDs",
       [
         .update: { engine, call in try engine.createSecretID(call) },
         .list: { engine, call in try engine.listSecretIDs(call) },
       ]),
     Route(
-      "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description],
+      "role/{role_name}/custom-secret-id", traits: .changesData,
+      fields: creationFields + [AppRoleFields.secretID.description],
       summary: "Create a SecretID with a given value", otherPaths: { _, call in ["role/\(name(call))/secret-id"] },
       [.update: { engine, call in try engine.createCustomSecretID(call) }]),
     Route(
-      "role/{role_name}/secret-id/lookup",
+      "role/{role_name}/secret-id/lookup", traits: .keepsConfiguration,
       fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description.asIdentifier],
       summary: "Read the properties of a SecretID",
       [.update: { engine, call in try engine.lookUpSecretID(call) }]),
     Route(
-      "role/{role_name}/secret-id/destroy",
+      "role/{role_name}/secret-id/destroy", traits: .changesData,
       fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description.asIdentifier],
       summary: "Destroy a SecretID",
       [
@@ -83,12 +84,12 @@ extension AppRoleMethod {
         .delete: { engine, call in try engine.destroySecretID(call) },
       ]),
     Route(
-      "role/{role_name}/secret-id-accessor/lookup",
+      "role/{role_name}/secret-id-accessor/lookup", traits: .keepsConfiguration,
       fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description.asIdentifier],
       summary: "Read the properties of the SecretID with an accessor",
       [.update: { engine, call in try engine.lookUpAccessor(call) }]),
     Route(
-      "role/{role_name}/secret-id-accessor/destroy",
+      "role/{role_name}/secret-id-accessor/destroy", traits: .changesData,
       fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description.asIdentifier],
       summary: "Destroy the SecretID with an accessor",
       [

@@ -136,6 +136,13 @@ struct ConfigurationWatch {
     _ = contact.report(error: problem) { [log = reporter.log] in log.warn($0) }
   }
 
+  private mutating func rests(at revision: WatchContact.Revision?) -> Bool {
+    guard let client = contact.client else { return false }
+    return state.rests(at: revision, now: WallClock.monotonicTime()) { secrets, buckets in
+      (try? secrets.areUnchanged(in: buckets, client)) ?? false
+    }
+  }
+
   private mutating func look() {
     reportCopies()
     defer {
@@ -149,10 +156,8 @@ struct ConfigurationWatch {
     guard state.begin(try? files.get(), now: WallClock.monotonicTime()) else { return }
     let log = reporter.log
     // From before the comparison, so that no change can slip between the two.
-    let revision = contact.report(error: problem) { log.warn($0) }
-    if case .success = files, state.rests(at: revision, now: WallClock.monotonicTime()) {
-      return reporter.recordRest(now: call.environment.clock.now())
-    }
+    let revision = contact.report(error: problem, since: state.agreement?.revision) { log.warn($0) }
+    if case .success = files, rests(at: revision) { return reporter.recordRest(now: call.environment.clock.now()) }
     var current: [String] = []
     let outcome = WatchRun(call: call, login: login, owner: owner) { current.append($0) }.outcome(files)
     for warning in current where !warnings.contains(warning) { reporter.log.warn(warning) }
@@ -166,7 +171,7 @@ struct ConfigurationWatch {
     }
     if outcome.failures.isEmpty { isReady.withLock { $0 = true } }
     reporter.record(
-      outcome, state.finish(outcome, revision: revision, now: WallClock.monotonicTime()),
+      outcome, state.finish(outcome, revision: revision?.name, now: WallClock.monotonicTime()),
       now: call.environment.clock.now())
   }
 }

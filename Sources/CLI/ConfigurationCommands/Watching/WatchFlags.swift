@@ -9,8 +9,9 @@ enum WatchFlags {
   static let interval = Flag<TimeSpan>(
     "interval", default: .minutes(1),
     """
-    With -watch: how often to look whether the server has changed. All objects are compared after a write, and \
-    otherwise twice a day. Without access to sys/config/watchers/*, they are compared each time.
+    With -watch: how often to look whether the server has changed. All objects are compared after a write that \
+    the files could disagree with, and otherwise twice a day. Without access to sys/config/watchers/*, they are \
+    compared each time.
     """)
   static let metricsAddress = Flag<String>(
     "metrics-address", "With -watch: address for /metrics, /healthz and /readyz, such as :8080.")

@@ -34,6 +34,7 @@ struct WatchRun {
     let wanted = comparison.allChanges.map(Self.item) + comparison.secretChanges.map(Self.item)
     outcome.pending = wanted.map(\.title)
     outcome.declared = comparison.declared
+    outcome.comparedSecrets = comparison.namespaces.map(ComparedSecrets.init)
     outcome.undeclared = comparison.undeclared.map(\.title)
     // Refused values are not among these. An application can cause them, and must not block the files of all others.
     outcome.failures = comparison.changes.compactMap { change in

@@ -19,6 +19,7 @@ struct WatchOutcome {
   var declared: DeclaredConfiguration?
   /// Nil if the files were refused.
   var secretsWithCopies: [ApplicationSecret]?
+  var comparedSecrets: [ComparedSecrets] = []
   var failures: [ChangeRun.Failure] = []
 }
 
@@ -37,7 +38,7 @@ struct WatchState {
   private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: .seconds(10))
   private static let pauseBetweenReminders = TimeSpan.minutes(1)
 
-  /// Logins create entities without changing the revision, and `-prune` may want those gone.
+  /// Some changes leave the revision alone. Logins create entities, for example, and `-prune` may want those gone.
   private static let longestRest: TimeSpan = .hours(12)
 
   let interval: TimeSpan
@@ -53,7 +54,7 @@ struct WatchState {
   private var reportedFailure: (subjects: [String], at: Timestamp)?
 
   /// The server's revision when it last agreed with `files`.
-  private var agreement: (revision: String, at: Timestamp)?
+  private(set) var agreement: (revision: String, at: Timestamp, secrets: [ComparedSecrets])?
 
   init(interval: TimeSpan) { self.interval = interval }
 
@@ -70,15 +71,25 @@ struct WatchState {
     return true
   }
 
-  /// Whether the run that is due can be left out, because nothing has changed on either side.
-  mutating func rests(at revision: String?, now: Timestamp) -> Bool {
-    guard let agreement, agreement.revision == revision, now - agreement.at < Self.longestRest else { return false }
+  /// Whether the run that is due can be left out, because nothing that it compares has changed on either side.
+  /// - Parameter isUnchanged: reads the secrets in these buckets again.
+  mutating func rests(
+    at revision: WatchContact.Revision?, now: Timestamp, isUnchanged: (ComparedSecrets, Set<Int>) -> Bool
+  ) -> Bool {
+    guard let agreement, let revision, now - agreement.at < Self.longestRest else { return false }
+    if agreement.revision != revision.name {
+      guard let buckets = revision.secretBuckets, agreement.secrets.allSatisfy({ isUnchanged($0, buckets) }) else {
+        return false
+      }
+      self.agreement?.revision = revision.name
+    }
     due = now + interval
     return true
   }
 
   mutating func finish(_ outcome: WatchOutcome, revision: String? = nil, now: Timestamp) -> [Report] {
-    agreement = outcome.failures.isEmpty && outcome.pending == [] ? revision.map { ($0, now) } : nil
+    agreement =
+      outcome.failures.isEmpty && outcome.pending == [] ? revision.map { ($0, now, outcome.comparedSecrets) } : nil
     let reports = changes(outcome) + failures(outcome, now: now)
     due = now + (outcome.failures.isEmpty ? interval : min(interval, retryPause))
     return reports

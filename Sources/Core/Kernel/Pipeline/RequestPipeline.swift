@@ -1,5 +1,6 @@
 internal import AccessPolicy
 internal import AuditTrail
+internal import Barrier
 import EngineAPI
 internal import JSONText
 internal import Primitives
@@ -573,11 +574,16 @@ final class Exchange {
   func performAndFinish() throws -> Outcome {
     guard writes else { return try performAndPublish() }
     let backups = state.backups
-    let commits = mayChangeConfiguration || traits.contains(.revokes) ? backups.commits : nil
+    let commits = mayChangeConfiguration || traits.contains(.savedAtOnce) ? backups.commits : nil
+    let stored = state.barrier.commits
     var hasIssued = false
     // Also after a failure, which can have done a part.
     defer {
-      if mayChangeConfiguration { state.watchers.noteWrite() }
+      if traits.contains(.changesSecret) {
+        state.watchers.revision.noteWrite(ofSecret: captures["path"] ?? "")
+      } else if mayChangeConfiguration, !hasIssued, !traits.contains(.beginsLogin), stored != state.barrier.commits {
+        state.watchers.revision.noteWrite()
+      }
       if let commits, commits != backups.commits, !hasIssued { backups.hurry() }
     }
     var outcome = try performAndPublish()

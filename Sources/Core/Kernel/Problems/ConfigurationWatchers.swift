@@ -3,7 +3,6 @@ internal import EngineAPI
 package import Primitives
 internal import ServerProblems
 internal import StorageAPI
-internal import Synchronization
 
 /// Tracks the watchers (`config apply -watch`), the programs that keep the server's configuration equal to their files.
 ///
@@ -18,23 +17,14 @@ package final class ConfigurationWatchers: Sendable {
 
   private let store: Barrier
   private let since: Timestamp
-  /// The random prefix of the configuration revision. It differs for each leader and after each restore, so that a
-  /// revision never repeats.
-  private let epoch: String
-  private let writes: Atomic<UInt64> = Atomic(0)
+  package let revision: ConfigurationRevision
   private let reports: Locked<StringMap<Timestamp>> = Locked([:])
 
   init(store: Barrier, since: Timestamp, random: RandomSource) {
     self.store = store
     self.since = since
-    epoch = Hex.encode(random.bytes(8))
+    revision = ConfigurationRevision(random: random)
   }
-
-  /// Advances the configuration revision. The pipeline calls this after each request that may have changed an object
-  /// which configuration files can declare.
-  func noteWrite() { writes.wrappingAdd(1, ordering: .releasing) }
-
-  package var revision: String { "\(epoch)-\(writes.load(ordering: .acquiring))" }
 
   package func names() throws -> [String] { try store.list(StoragePaths.watchers, after: nil, limit: .max) }
 

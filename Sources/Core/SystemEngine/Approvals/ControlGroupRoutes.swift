@@ -19,7 +19,8 @@ extension SystemEngine {
       summary: "List the caller's open requests, and those that they may approve",
       permits: { try ApprovalDesk.isOpen(to: $0) }, [.list: { try inbox($1) }]),
     Route(
-      "control-group/request", traits: [.everyNamespace, .noPolicy], fields: [Fields.accessor.description],
+      "control-group/request", traits: [.everyNamespace, .noPolicy, .keepsConfiguration],
+      fields: [Fields.accessor.description],
       summary: "The state of a request that needs approval",
       help: """
         For the requester, the approvers, and tokens with `update` on this path. Secret values are masked.

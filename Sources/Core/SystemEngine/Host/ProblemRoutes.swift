@@ -12,6 +12,7 @@ private enum Fields {
   static let name: Field<String> = .string("name", "The name of the watch.")
   static let interval: Field<TimeSpan> = .duration("interval", "How often the watch reports: from 1s to 24h.")
   static let error: Field<String> = .string("error", "Why its files are not applied. Empty if they are.")
+  static let since: Field<String> = .string("since", "The last revision that the files have agreed with.")
 }
 
 extension SystemEngine {
@@ -41,9 +42,15 @@ extension SystemEngine {
       [.list: { .keys(try $1.active.state.watchers.names()) }]),
     Route(
       "config/watchers/{name}", traits: .keepsConfiguration,
-      fields: [Fields.name.description, Fields.interval.description, Fields.error.description],
+      fields: [
+        Fields.name.description, Fields.interval.description, Fields.error.description, Fields.since.description,
+      ],
       summary: "Report the state of a watch, or forget the watch",
-      help: "The response has a `revision`, which changes with each write that files could disagree with.",
+      help: """
+        The response has a `revision`, which changes with each write that files could disagree with. If only KV \
+        secrets were written after `since`, `secret_buckets` has a number for each: the CRC-32C of its path in the \
+        mount without slashes, modulo 4096.
+        """,
       [.update: { try report($1) }, .delete: { try forget($1) }]),
   ]
 
@@ -109,7 +116,10 @@ extension SystemEngine {
     let error = String(decoding: (try call[Fields.error] ?? "").utf8.prefix(1000), as: UTF8.self)
     let watchers = try call.active.state.watchers
     try watchers.report(call.capture("name"), interval: interval, error: error, now: call.now)
-    return .data(["revision": .string(watchers.revision)])
+    let (revision, buckets) = watchers.revision.current(since: try call[Fields.since] ?? "")
+    var data: JSONObject = ["revision": .string(revision)]
+    if let buckets { data["secret_buckets"] = .array(buckets.map { .int($0) }) }
+    return .data(data)
   }
 
   private static func forget(_ call: Call) throws -> Reply {

@@ -14,7 +14,7 @@ private enum Fields {
 extension SystemEngine {
   static let nameSearchRoutes: [Route<SystemEngine>] = [
     Route(
-      "internal/ui/search", traits: .optionalToken,
+      "internal/ui/search", traits: [.optionalToken, .keepsConfiguration],
       fields: [Fields.query.description, Fields.path.description, Fields.limit.description, Fields.fields.description],
       summary: "Find secrets by a part of their path, in the folders that the caller may list",
       help: """

@@ -19,7 +19,7 @@ private enum Fields {
 extension SystemEngine {
   static let secretSummaryRoutes: [Route<SystemEngine>] = [
     Route(
-      "internal/ui/secret-summaries", traits: .optionalToken,
+      "internal/ui/secret-summaries", traits: [.optionalToken, .keepsConfiguration],
       fields: [Fields.path.description, Fields.names.description, Fields.allAuthors.description],
       summary: "The current version, its time and author, and the owner of secrets whose metadata the caller may read",
       help: """

@@ -34,7 +34,7 @@ extension SystemEngine {
 
   static let manifestCheckRoutes: [Route<SystemEngine>] = [
     Route(
-      "kubernetes/check", traits: .noPolicy, outbound: [.update], fields: Fields.all,
+      "kubernetes/check", traits: [.noPolicy, .keepsConfiguration], outbound: [.update], fields: Fields.all,
       summary: "Check whether a ServiceAccount can log in and read its secrets",
       help: "Callers need the sudo capability on this path, or must have logged in with a role whose "
         + "kubernetes_check_roles contains the role.",

@@ -37,7 +37,8 @@ extension SystemEngine {
         .delete: { try delete($1) },
       ]),
     Route(
-      "policies/check", traits: [.noPolicy], fields: [Fields.policy.description, Fields.checkPaths.description],
+      "policies/check", traits: [.noPolicy, .keepsConfiguration],
+      fields: [Fields.policy.description, Fields.checkPaths.description],
       summary: "Check the text of a policy without storing it", [.update: { try check($1) }]),
   ]
 

@@ -16,15 +16,15 @@ private enum Fields {
 extension SystemEngine {
   static let capabilityRoutes: [Route<SystemEngine>] = [
     Route(
-      "capabilities", traits: [.dataAtTop],
+      "capabilities", traits: [.dataAtTop, .keepsConfiguration],
       fields: [Fields.token.description, Fields.paths.description, Fields.path.description],
       summary: "The capabilities of a token on paths", [.update: { try capabilitiesOfToken($1) }]),
     Route(
-      "capabilities-accessor", traits: [.dataAtTop],
+      "capabilities-accessor", traits: [.dataAtTop, .keepsConfiguration],
       fields: [Fields.accessor.description, Fields.paths.description, Fields.path.description],
       summary: "The capabilities of the token with that accessor", [.update: { try capabilitiesOfAccessor($1) }]),
     Route(
-      "capabilities-self", traits: [.dataAtTop],
+      "capabilities-self", traits: [.dataAtTop, .keepsConfiguration],
       fields: [
         Fields.token.description, Fields.paths.description, Fields.path.description, Fields.namespace.description,
       ],

@@ -46,7 +46,7 @@ extension SystemEngine {
         Unless `subject_verified` is true, anybody can have written that name.
         """, [.read: { try denial($1) }]),
     Route(
-      "policies/explain-self", fields: Fields.question,
+      "policies/explain-self", traits: .keepsConfiguration, fields: Fields.question,
       summary: "Explain whether a request of the caller would be allowed", [.update: { try explainSelf($1) }]),
   ]
 

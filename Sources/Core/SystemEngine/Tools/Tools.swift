@@ -18,12 +18,21 @@ private enum Fields {
 
 extension SystemEngine {
   static let toolRoutes: [Route<SystemEngine>] = [
-    Route("tools/random/", fields: random, summary: "Random bytes", [.update: { try randomBytes($1) }]),
-    Route("tools/random/{urlbytes}", fields: random, summary: "Random bytes", [.update: { try randomBytes($1) }]),
     Route(
-      "tools/random/{source}/{urlbytes}", fields: random, summary: "Random bytes", [.update: { try randomBytes($1) }]),
-    Route("tools/hash/", fields: hash, summary: "A digest of the input", [.update: { try digest($1) }]),
-    Route("tools/hash/{urlalgorithm}", fields: hash, summary: "A digest of the input", [.update: { try digest($1) }]),
+      "tools/random/", traits: .keepsConfiguration, fields: random, summary: "Random bytes",
+      [.update: { try randomBytes($1) }]),
+    Route(
+      "tools/random/{urlbytes}", traits: .keepsConfiguration, fields: random, summary: "Random bytes",
+      [.update: { try randomBytes($1) }]),
+    Route(
+      "tools/random/{source}/{urlbytes}", traits: .keepsConfiguration, fields: random, summary: "Random bytes",
+      [.update: { try randomBytes($1) }]),
+    Route(
+      "tools/hash/", traits: .keepsConfiguration, fields: hash, summary: "A digest of the input",
+      [.update: { try digest($1) }]),
+    Route(
+      "tools/hash/{urlalgorithm}", traits: .keepsConfiguration, fields: hash, summary: "A digest of the input",
+      [.update: { try digest($1) }]),
   ]
 
   private static let random = [

@@ -26,7 +26,7 @@ extension SystemEngine {
         """, permits: { try mayShare($0) },
       [.update: { try addShare($1) }, .list: { try listShares($1) }]),
     Route(
-      "wrapping/shares/withdraw", traits: [.noPolicy, .everyNamespace], fields: [Fields.id.description],
+      "wrapping/shares/withdraw", traits: [.noPolicy, .everyNamespace, .changesData], fields: [Fields.id.description],
       summary: "Revoke a wrapping token that the caller tracks",
       help: "Needs `update` on sys/wrapping/wrap. Fails if the response may have been opened.",
       permits: { try mayShare($0) },

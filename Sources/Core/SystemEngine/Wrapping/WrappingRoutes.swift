@@ -9,16 +9,18 @@ extension SystemEngine {
   static var wrappingRoutes: [Route<SystemEngine>] {
     [
       Route(
-        "wrapping/wrap", traits: [.freeFields, .nonBlocking, .everyNamespace], summary: "Wrap the data in the request",
+        "wrapping/wrap", traits: [.freeFields, .nonBlocking, .everyNamespace, .changesData],
+        summary: "Wrap the data in the request",
         help: "The request must set a TTL for wrapping. The response contains a wrapping token for the request's body.",
         [.update: { engine, call in try engine.wrap(call) }]),
       Route(
-        "wrapping/unwrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken],
+        "wrapping/unwrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken, .changesData],
         fields: [wrappedToken.description],
         summary: "Return a wrapped response, once", help: "The wrapping token can also be the request's own token.",
         [.update: { engine, call in try engine.unwrap(call) }]),
       Route(
-        "wrapping/lookup", traits: [.unauthenticated, .nonBlocking, .everyNamespace, .followsToken],
+        "wrapping/lookup",
+        traits: [.unauthenticated, .nonBlocking, .everyNamespace, .followsToken, .keepsConfiguration],
         fields: [wrappedToken.description],
         summary: "The origin and the TTL of a wrapped response",
         help: """
@@ -32,7 +34,7 @@ extension SystemEngine {
         ]
       ),
       Route(
-        "wrapping/rewrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken],
+        "wrapping/rewrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken, .changesData],
         fields: [wrappedToken.description],
         summary: "Move a wrapped response to a new token", help: "The old token becomes invalid.",
         [.update: { engine, call in try engine.rewrap(call) }]),

@@ -92,8 +92,12 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let auditedInClear: RouteTraits = RouteTraits(rawValue: 1 << 42)
   /// The route is about the node itself, so it responds without a quorum. All other routes confirm leadership first.
   package static let aboutNode: RouteTraits = RouteTraits(rawValue: 1 << 43)
-  /// Writes revoke something. Backups save that at once, also if the route has the trait `keepsConfiguration`.
-  package static let revokes: RouteTraits = RouteTraits(rawValue: 1 << 44)
+  /// Backups save the writes at once, as they do for all routes without the trait `keepsConfiguration`.
+  package static let savedAtOnce: RouteTraits = RouteTraits(rawValue: 1 << 44)
+  /// Writes change nothing that files can declare, but must not be lost, such as revocations.
+  package static let changesData: RouteTraits = [.keepsConfiguration, .savedAtOnce]
+  /// Writes change only the KV secret in the capture `path`, so the watch of `config apply` need look at no other.
+  package static let changesSecret: RouteTraits = RouteTraits(rawValue: 1 << 49)
   /// The handler calls a plugin (see `ExternalEngine`). It gets only requests of clients, without their tokens, and
   /// responds to requests for help itself.
   package static let external: RouteTraits = RouteTraits(rawValue: 1 << 46)

@@ -126,6 +126,47 @@ def test_a_watch_at_rest_asks_one_question_and_still_undoes_a_change(servers, tm
     assert admin.read("sys/problems")["problems"] == []
 
 
+def test_a_watch_reads_only_the_written_secrets_that_its_files_name(servers, tmp_path):
+    admin = Administrator(servers.start(audit=True), tmp_path)
+    admin.save("files/a.hcl", 'mount "kvv2" { type = "kv-v2" }\nauth_method "kubernetes" { type = "kubernetes" }')
+    admin.save("files/b.hcl", 'app "shop" {\n  generate "key" {}\n}\napp "mail" {\n  generate "key" {}\n}')
+    admin.write("sys/mounts/other", type="kv")
+    admin.write("sys/mounts/totp", type="totp")
+    admin.write("totp/keys/ann", key="JBSWY3DPEHPK3PXP")
+    admin.write("sys/auth/approle", type="approle")
+    admin.write("auth/approle/role/job", token_ttl="1h")
+    code = admin.read("totp/code/ann")["code"]
+    log = Path(admin.server.folder, "audit.log")
+
+    def await_runs(count):
+        goal = watch.metrics()["runs"] + count
+        eventually(lambda: watch.metrics()["runs"] >= goal, "the watch goes on")
+
+    with Watch(admin) as watch:
+        watch.reaches(in_sync=1)
+        await_runs(2)
+        before = log.stat().st_size
+        admin.write("sys/capabilities-self", paths=["a"])
+        admin.write("sys/tools/random")
+        admin.write("cubbyhole/note", a="b")
+        admin.write("totp/code/ann", code=code)
+        admin.write("auth/approle/role/job/secret-id")
+        wrapped = admin.request("POST", "sys/wrapping/wrap", {"a": "b"}, headers=[("X-Vault-Wrap-TTL", "60")])
+        admin.write("sys/wrapping/unwrap", token=wrapped["wrap_info"]["token"])
+        admin.write("auth/token/revoke", token=admin.login("auth/token/create", ttl="1h").token)
+        assert admin.answer("POST", "sys/policies/acl/broken", {"policy": "path"}).status == 400
+        admin.write("other/state", a="b")
+        admin.write("kvv2/data/state", data={"a": "b"})
+        admin.write("kvv2/data/shop/config", data={"key": "another value"})
+        await_runs(2)
+        entries = [json.loads(line) for line in log.read_bytes()[before:].split(b"\n")[:-1]]
+        requests = [each["request"] for each in entries if each["type"] == "request"]
+        reads = [each["path"] for each in requests if each["operation"] in ("read", "list")]
+        assert reads == ["kvv2/subkeys/shop/config"]
+        admin.request("DELETE", "kvv2/metadata/mail/config")
+        watch.reaches(in_sync=0, pending=1)
+
+
 def test_pruning_keeps_the_policy_of_its_own_token(servers, tmp_path):
     admin = Administrator(servers.start(), tmp_path)
     rule = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'

@@ -52,7 +52,7 @@ extension DatabaseMount {
       "static-creds/{name}", fields: [Fields.name.description], summary: "The current password of a static role",
       [.read: { mount, call in try mount.readStaticCredentials(call) }]),
     Route(
-      "rotate-role/{name}", outbound: [.update], fields: [Fields.name.description],
+      "rotate-role/{name}", traits: .changesData, outbound: [.update], fields: [Fields.name.description],
       summary: "Rotates the password of a static role now",
       [.update: { mount, call in try mount.exclusively(call) { try mount.rotateNow(call.capture("name")) } }]),
   ]

@@ -70,7 +70,7 @@ extension VersionedSecrets {
       ]),
     Route("data", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "data/{path...}", traits: [.pureReads, .reportsChanges],
+      "data/{path...}", traits: [.pureReads, .reportsChanges, .changesSecret],
       fields: [
         Fields.path.description, Fields.data.description, Fields.options.description, Fields.version.description,
         Fields.history.description,
@@ -91,7 +91,7 @@ extension VersionedSecrets {
       ]),
     Route("delete", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "delete/{path...}", fields: [Fields.path.description, Fields.versions.description],
+      "delete/{path...}", traits: .changesSecret, fields: [Fields.path.description, Fields.versions.description],
       summary: "Delete versions of a secret",
       help: "Marks versions as deleted. Undelete restores them.",
       [
@@ -100,7 +100,7 @@ extension VersionedSecrets {
       ]),
     Route("undelete", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "undelete/{path...}", fields: [Fields.path.description, Fields.versions.description],
+      "undelete/{path...}", traits: .changesSecret, fields: [Fields.path.description, Fields.versions.description],
       summary: "Restore deleted versions of a secret",
       help: "Destroyed and trimmed versions cannot be restored.",
       [
@@ -109,7 +109,7 @@ extension VersionedSecrets {
       ]),
     Route("destroy", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "destroy/{path...}", fields: [Fields.path.description, Fields.versions.description],
+      "destroy/{path...}", traits: .changesSecret, fields: [Fields.path.description, Fields.versions.description],
       summary: "Permanently delete the values of versions",
       help: "The metadata of the versions remains.",
       [
@@ -120,7 +120,7 @@ extension VersionedSecrets {
       "metadata", traits: [.hidden, .freeFields, .pureReads], fields: listFields, summary: "The folder of all secrets",
       rootHandlers.merging([.list: listHandler, .scan: listHandler]) { $1 }),
     Route(
-      "metadata/{path...?}", names: .withoutTrailingSlashes, traits: .pureReads,
+      "metadata/{path...?}", names: .withoutTrailingSlashes, traits: [.pureReads, .changesSecret],
       fields: [
         Fields.path.description, Fields.maxVersions.description, Fields.casRequired.description,
         Fields.deleteVersionAfter.description, Fields.customMetadata.description,

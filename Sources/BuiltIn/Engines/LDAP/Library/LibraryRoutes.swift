@@ -27,7 +27,8 @@ extension LDAPMount {
       summary: "Borrow an account, with a lease",
       [.update: { mount, call in try mount.checkOut(call.capture(name.name), call) }]),
     Route(
-      "library/{name}/check-in", outbound: [.update], fields: [name.description, returnedAccounts.description],
+      "library/{name}/check-in", traits: .changesData, outbound: [.update],
+      fields: [name.description, returnedAccounts.description],
       summary: "Return borrowed accounts. Their passwords are changed",
       [.update: { mount, call in try mount.checkIn(call.capture(name.name), call, isOperator: false) }]),
     Route(

@@ -40,7 +40,7 @@ extension LDAPMount {
         }
       ]),
     Route(
-      "rotate-role/{name...}", outbound: [.update], fields: [name.description],
+      "rotate-role/{name...}", traits: .changesData, outbound: [.update], fields: [name.description],
       summary: "Rotate the password of a static role now",
       [
         .update: { mount, call in

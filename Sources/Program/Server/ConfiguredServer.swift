@@ -306,7 +306,7 @@ struct ConfiguredServer {
           $0, role: vaultRole($0, raft), store: store, seals: { try seals() }, log: log.logger("migration"))
       }
       return OpenedStorage(
-        store: store,
+        store: store, maxEntryBytes: settings.maxEntrySize,
         status: {
           let status = store.status
           return StorageStatus(

@@ -28,6 +28,7 @@ struct LogPlan {
 /// The storage of a running server.
 struct OpenedStorage {
   let store: any PhysicalStore
+  var maxEntryBytes: Int = .max
   /// Nil for storage without a log.
   var status: (@Sendable () -> StorageStatus)?
   /// Nil for storage that cannot be replicated.

@@ -77,6 +77,7 @@ struct ServerProcess {
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)
     var settings = plan.settings
+    settings.maxEntryBytes = opened.maxEntryBytes
     settings.longestRequest = plan.listeners.map(\.behaviour.maxRequestDuration).max() ?? settings.longestRequest
     if let pluginPrograms { settings.outputRefusal = { pluginPrograms.refusal(of: $0) } }
     let node = try Node(composition, settings: settings)

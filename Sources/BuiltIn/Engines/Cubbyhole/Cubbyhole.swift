@@ -19,7 +19,7 @@ struct CubbyholeEngine: Engine {
 
   static let routes: [Route<CubbyholeEngine>] = [
     Route(
-      "{path...?}", traits: [.freeFields, .nonBlocking, .storesForToken, .changesData],
+      "{path...?}", traits: [.freeFields, .nonBlocking, .storesForToken, .changesData, .storesBody],
       fields: [Field.string("path", "The key of the secret.").description],
       summary: "Private secrets of the caller's token",
       help: """

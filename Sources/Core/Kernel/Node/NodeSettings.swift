@@ -28,6 +28,8 @@ package struct NodeSettings: Sendable {
   package var namespaceLimits: NamespaceLimits = NamespaceLimits()
   /// The bytes of large request bodies that the node reads and processes at a time.
   package var bodyBudgetBytes: Int = 16 << 20
+  /// No larger value can be stored.
+  package var maxEntryBytes: Int = .max
   package var hostname = ""
   package var raftNodeID = ""
   package var nodeName: String { raftNodeID.isEmpty ? hostname : raftNodeID }

@@ -159,6 +159,7 @@ extension Exchange {
 
     var outcome: Outcome
     if let ttl = wrapping.ttl {
+      try refuseUnstorable(bytes: envelope.data?.bytes.count ?? 0)
       let wrapped = try state.wrapping.wrap(
         UnwrappedResponse(body: envelope.bytes, status: status), in: try namespace.wrappingPlace, path: wrapping.path,
         ttl: ttl, asJWT: wrapping.asJWT,

@@ -618,6 +618,7 @@ final class Exchange {
       try ForeignRestriction.check(fields, of: route, in: mountSnapshot.entry)
       try refuseMisspeltFields(route)
     }
+    try refuseUnstorableBody()
     try requireApproval()
     if let listing = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
     do {

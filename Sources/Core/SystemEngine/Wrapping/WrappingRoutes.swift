@@ -9,7 +9,7 @@ extension SystemEngine {
   static var wrappingRoutes: [Route<SystemEngine>] {
     [
       Route(
-        "wrapping/wrap", traits: [.freeFields, .nonBlocking, .everyNamespace, .changesData],
+        "wrapping/wrap", traits: [.freeFields, .nonBlocking, .everyNamespace, .changesData, .storesBody],
         summary: "Wrap the data in the request",
         help: "The request must set a TTL for wrapping. The response contains a wrapping token for the request's body.",
         [.update: { engine, call in try engine.wrap(call) }]),

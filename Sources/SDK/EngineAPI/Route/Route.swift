@@ -98,6 +98,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let changesData: RouteTraits = [.keepsConfiguration, .savedAtOnce]
   /// Writes change only the KV secret in the capture `path`, so the watch of `config apply` need look at no other.
   package static let changesSecret: RouteTraits = RouteTraits(rawValue: 1 << 49)
+  /// Writes store the free fields of the request, or else its field `data`, in one entry of the storage.
+  package static let storesBody: RouteTraits = RouteTraits(rawValue: 1 << 50)
   /// The handler calls a plugin (see `ExternalEngine`). It gets only requests of clients, without their tokens, and
   /// responds to requests for help itself.
   package static let external: RouteTraits = RouteTraits(rawValue: 1 << 46)

@@ -130,14 +130,16 @@ def test_slow_senders_keep_nobody_out(servers):
 
 
 @pytest.mark.parametrize(
-    "framing", ["Content-Length: 3000000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n300000\r\n"], ids=["length", "chunks"]
+    "framing",
+    ["Content-Length: 3000000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n300000\r\n"],
+    ids=["length", "chunks"],
 )
 def test_oversized_bodies_of_all_mounts_take_turns_and_keep_no_other_waiting(servers, framing):
     server = servers.start(extra="max_in_flight_request_size = 200000")
     root = prepared(server)
     with contextlib.ExitStack() as stack:
         slow = [stack.enter_context(socket.create_connection(("127.0.0.1", server.port), 60)) for _ in range(2)]
-        for connection, path in zip(slow, ["cubbyhole/slow", "sys/wrapping/wrap"]):
+        for connection, path in zip(slow, ["cubbyhole/slow", "sys/wrapping/wrap"], strict=True):
             head = f"POST /v1/{path} HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n{framing}"
             connection.sendall(head.encode() + b" " * 80_000)
         root.write("kv/beside", value="x" * 70_000)
@@ -157,6 +159,21 @@ def test_bodies_without_a_length_go_on_after_they_have_turned_out_oversized(serv
     command += ["--data-binary", f"@{tmp_path}/body", "--write-out", "%{http_code}\n", f"{server.url}/v1/kv/[1-4]"]
     assert subprocess.run(command, capture_output=True, text=True).stdout.splitlines() == ["204"] * 4
     assert root.read("kv/4") == {"a": "b"}
+
+
+def test_what_no_entry_can_hold_is_refused_before_its_handler_runs(servers):
+    root = prepared(servers.start(storage="max_entry_size = 20000"))
+    root.write("sys/mounts/versioned", type="kv-v2")
+    large = {"a": "x" * 15_000, "b": ["x" * 15_000]}
+    # The handlers would refuse each of these for another reason.
+    for path, body in [
+        ("sys/wrapping/wrap", large),
+        ("cubbyhole/a", large | {"number": 10**400}),
+        ("kv/a", {"data": large, "options": {"cas": 1}}),
+        ("versioned/data/a", {"data": large, "options": {"cas": 1}}),
+    ]:
+        assert root.answer("POST", path, body).json["errors"] == ["the key or value is too large for the storage"], path
+    root.write("versioned/data/a", history=[{"a": "x" * 15_000}] * 2)
 
 
 def test_bodies_of_one_http2_connection_take_turns(servers, tmp_path):

@@ -70,7 +70,7 @@ extension VersionedSecrets {
       ]),
     Route("data", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "data/{path...}", traits: [.pureReads, .reportsChanges, .changesSecret],
+      "data/{path...}", traits: [.pureReads, .reportsChanges, .changesSecret, .storesBody],
       fields: [
         Fields.path.description, Fields.data.description, Fields.options.description, Fields.version.description,
         Fields.history.description,

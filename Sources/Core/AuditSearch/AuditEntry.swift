@@ -112,11 +112,3 @@ package struct AuditEntry {
   private func request(_ name: String) -> String { json["request"]?[name]?.stringValue ?? "" }
   private func auth(_ name: String) -> String { json["auth"]?[name]?.stringValue ?? "" }
 }
-
-extension [AuditEntry] {
-  /// Entries of the same time keep their order.
-  package var inOrderOfTime: [AuditEntry] {
-    enumerated().map { (time: $0.element.time?.nanoseconds ?? .min, place: $0.offset, entry: $0.element) }
-      .sorted { ($0.time, $0.place) < ($1.time, $1.place) }.map(\.entry)
-  }
-}

@@ -15,14 +15,11 @@ package final class BodyBudget: Sendable {
     private let claim: Claim
     /// Whether the length is unknown, so that the body can turn out to be oversized.
     private let canGrow: Bool
-    /// The reservation for the beginning of the body, which is in memory already.
-    private let earlier: Reservation?
 
-    fileprivate init(_ claim: Claim, on budget: BodyBudget, canGrow: Bool = false, after earlier: Reservation? = nil) {
+    fileprivate init(_ claim: Claim, on budget: BodyBudget, canGrow: Bool = false) {
       self.claim = claim
       self.budget = budget
       self.canGrow = canGrow
-      self.earlier = earlier
     }
 
     deinit { budget.end(claim) }
@@ -31,14 +28,12 @@ package final class BodyBudget: Sendable {
     package var isGranted: Bool? { budget.decision(on: claim) }
 
     /// Whether other bodies wait for the bytes of this one.
-    package var isContended: Bool {
-      budget.state.withLock { $0[claim.lane].isContended(claim.owner) } || earlier?.isContended == true
-    }
+    package var isContended: Bool { budget.state.withLock { $0[claim.lane].isContended(claim.owner) } }
 
     /// The reservation that replaces this one, if a body of unknown length has turned out to be oversized.
     package func outgrown(by received: Int) -> Reservation? {
       guard canGrow, received > claim.cost else { return nil }
-      return Reservation(budget.claimOversized(wake: claim.wake), on: budget, after: self)
+      return Reservation(budget.claimOversized(wake: claim.wake), on: budget)
     }
   }
 

@@ -18,6 +18,8 @@ struct BodyIntake {
   private static let progressBytes: Int = 64 << 10
 
   private(set) var reservation: (any HTTPBodyReservation)?
+  /// Covers what has arrived while the reservation that replaces it waits.
+  private var outgrown: (any HTTPBodyReservation)?
   /// Whether the body may be read on.
   private(set) var isAdmitted: Bool = false
   private var waitStart: UInt64?
@@ -43,6 +45,7 @@ struct BodyIntake {
       return .read
     }
     if isAdmitted, let larger = reservation?.outgrown(by: received) {
+      outgrown = reservation
       reservation = larger
       isAdmitted = false
       waitStart = now
@@ -55,6 +58,7 @@ struct BodyIntake {
       waitStart = start
       guard let isGranted = reservation == nil ? true : reservation?.isGranted else { return .wait }
       guard isGranted else { return .refuse }
+      outgrown = nil
       waitedTime += now - start
       isAdmitted = true
       return .read

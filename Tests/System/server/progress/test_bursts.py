@@ -148,6 +148,21 @@ def test_oversized_bodies_of_all_mounts_take_turns_and_keep_no_other_waiting(ser
     root.write("kv/after", value="x" * 500_000)
 
 
+def test_a_body_that_has_turned_out_oversized_leaves_its_share_to_others(servers):
+    server = servers.start(extra="max_in_flight_request_size = 200000")
+    root = prepared(server)
+    head = f"POST /v1/kv/slow HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n".encode()
+    with contextlib.ExitStack() as stack:
+        slow = [stack.enter_context(socket.create_connection(("127.0.0.1", server.port), 60)) for _ in range(2)]
+        slow[0].sendall(head + b"Transfer-Encoding: chunked\r\n\r\n30000\r\n" + b" " * 0x30000)
+        slow[1].sendall(head + b"Content-Length: 70009\r\n\r\n" + b" " * 70_000)
+        for _ in range(3):
+            root.write("kv/beside", value="x" * 70_000)
+        slow[0].sendall(b'\r\n9\r\n{"a":"b"}\r\n0\r\n\r\n')
+        slow[1].sendall(b'{"a":"b"}')
+        assert [connection.recv(12) for connection in slow] == [b"HTTP/1.1 204"] * 2
+
+
 @pytest.mark.parametrize("version", ["--http1.1", "--http2"])
 def test_bodies_without_a_length_go_on_after_they_have_turned_out_oversized(servers, tmp_path, version):
     tls = ServerCertificate(tmp_path, ["127.0.0.1"])

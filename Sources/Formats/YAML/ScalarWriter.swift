@@ -84,7 +84,7 @@ struct ScalarWriter {
         analysis = Analysis(
           hasLineBreak: analysis.hasLineBreak, allowsPlain: false, allowsSingleQuotes: false, allowsBlock: false)
         // Nothing else matters then.
-        analysis.hasLineBreak = analysis.hasLineBreak || text.utf8.contains(10)
+        analysis.hasLineBreak = analysis.hasLineBreak || scalars.contains("\n")
         return analysis
       }
     }

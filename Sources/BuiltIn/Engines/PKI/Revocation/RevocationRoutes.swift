@@ -19,10 +19,11 @@ private enum Fields {
 extension PKIMount {
   static let revocationRoutes: [Route<PKIMount>] = [
     Route(
-      "revoke", fields: [Fields.serial.description, Fields.certificate.description], summary: "Revoke a certificate",
+      "revoke", traits: .changesData, fields: [Fields.serial.description, Fields.certificate.description],
+      summary: "Revoke a certificate",
       [.update: { engine, call in try engine.revoke(call) }]),
     Route(
-      "revoke-with-key",
+      "revoke-with-key", traits: .changesData,
       fields: [Fields.serial.description, Fields.certificate.description, Fields.privateKey.description],
       summary: "Revoke a certificate as the holder of its key",
       help: "A policy can allow this path to everybody, because callers must have the certificate's private key.",

@@ -54,10 +54,10 @@ struct MaskedOutput {
     self.secrets = secrets
     var output: [Int32] = [0, 0]
     var error: [Int32] = [0, 0]
-    guard pipe(&output) == 0 else { throw ChildProcessError("no pipe: error \(errno)") }
+    guard pipe(&output) == 0 else { throw ChildProcessError("no pipe: \(SystemError.goText(errno))") }
     guard pipe(&error) == 0 else {
       output.forEach { close($0) }
-      throw ChildProcessError("no pipe: error \(errno)")
+      throw ChildProcessError("no pipe: \(SystemError.goText(errno))")
     }
     for end in output + error { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     standardOutput = output[1]

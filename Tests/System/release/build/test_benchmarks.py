@@ -1,4 +1,4 @@
-"""No suite runs the benchmarks, so a change of the modules that they share with the tests could break them unnoticed."""
+"""No suite runs the benchmarks, so a change of the harness could break them unnoticed."""
 
 import sys
 

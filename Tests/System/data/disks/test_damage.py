@@ -16,7 +16,7 @@ NAMES = [f"key{number:04}" for number in range(60)]
 # The node of the state's header with its checksum. With a size of 24 bytes, it is that of an older version.
 HEADER = bytes([52, 0, 0, 0, 0, 0, 1, 0, 2])
 # In the header of one of LMDB's pages.
-PAGE_FLAGS, LEAF = 10, 2
+PAGE_FLAGS, LEAF, FIRST_NODE = 10, 2, 14
 
 
 def fill(server):
@@ -38,7 +38,11 @@ def overwrite(server, marker, offset, change, only_leaves=False):
         assert marker in data
         for match in re.finditer(re.escape(marker), data):
             page = match.start() - match.start() % os.sysconf("SC_PAGE_SIZE")
-            if only_leaves and not data[page + PAGE_FLAGS] & LEAF:
+            # The free space before a page's nodes can have the rest of a key, and some other node follows it.
+            is_in_node = match.start() - page >= int.from_bytes(
+                data[page + FIRST_NODE : page + FIRST_NODE + 2], "little"
+            )
+            if only_leaves and not (data[page + PAGE_FLAGS] & LEAF and is_in_node):
                 continue
             file.seek(match.start() + offset)
             file.write(bytes([change(data[match.start() + offset])]))

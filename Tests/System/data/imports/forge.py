@@ -43,11 +43,13 @@ class Workflow:
     def __init__(self, text, forge, folder):
         self.forge, self.folder = forge, folder
         self.is_gitlab = "id_tokens" in text
-        self.settings = {name: value.strip("'\"") for name, value in re.findall(r"^ +(COFFER_[A-Z_]+): (.+)$", text, re.M)}
+        self.settings = {
+            name: value.strip("'\"") for name, value in re.findall(r"^ +(COFFER_[A-Z_]+): (.+)$", text, re.M)
+        }
         if authority := re.search(r"^ +COFFER_CA: \|\n(( +).*\n(\2.*\n)*)", text, re.M):
             self.settings["COFFER_CA"] = re.sub("^ +", "", authority.group(1), flags=re.M)
         begin = re.search(r"^( +)(run: \||- \|)\n", text, re.M)
-        lines = text[begin.end():].split("\n") if begin else []
+        lines = text[begin.end() :].split("\n") if begin else []
         margin = len(lines[0]) - len(lines[0].lstrip()) if lines else 0
         self.script = "\n".join(line[margin:] for line in lines)
         self.names = re.findall(r"^ +(VALUE_\w+): \$\{\{ secrets\.(\w+) \}\}$", text, re.M)
@@ -77,7 +79,9 @@ class Workflow:
                 with open(environment["LINES"], "w") as file:
                     file.write(values["LINES"])
         else:
-            environment.update(ACTIONS_ID_TOKEN_REQUEST_URL=self.forge.url, ACTIONS_ID_TOKEN_REQUEST_TOKEN=REQUEST_TOKEN)
+            environment.update(
+                ACTIONS_ID_TOKEN_REQUEST_URL=self.forge.url, ACTIONS_ID_TOKEN_REQUEST_TOKEN=REQUEST_TOKEN
+            )
             environment.update({variable: values[name] for variable, name in self.names})
         script = os.path.join(self.folder, "script.sh")
         with open(script, "w") as file:

@@ -19,7 +19,9 @@ def kubernetes(path):
     if not path.endswith("/token"):
         return {"metadata": {"name": "created", "uid": "1"}}
     now = int(time.time())
-    token = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "RS256"}, {"iat": now, "exp": now + LONG}, "signature"))
+    token = ".".join(
+        encoded(json.dumps(part).encode()) for part in ({"alg": "RS256"}, {"iat": now, "exp": now + LONG}, "signature")
+    )
     return {"status": {"token": token, "expirationTimestamp": after(LONG)}}
 
 
@@ -35,7 +37,7 @@ def aws(form):
         "GetUser": f"<User><UserName>{user}</UserName><UserId>AIDA0000000000000001</UserId></User>",
         "CreateAccessKey": f"<AccessKey><UserName>{user}</UserName>{key}</AccessKey>",
         "AssumeRole": f"<Credentials>{key}<SessionToken>session</SessionToken><Expiration>{end}</Expiration></Credentials>"
-                      "<AssumedRoleUser><Arn>arn:aws:sts::1:assumed-role/deploy/a</Arn></AssumedRoleUser>",
+        "<AssumedRoleUser><Arn>arn:aws:sts::1:assumed-role/deploy/a</Arn></AssumedRoleUser>",
     }.get(action, "")
     return f"<{action}Response><{action}Result>{result}</{action}Result></{action}Response>"
 

@@ -23,7 +23,9 @@ class Google:
         self.key = os.path.join(folder, "google.key")
         self.run("genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048", "-out", self.key)
         modulus = self.run("rsa", "-in", self.key, "-noout", "-modulus").decode().strip().split("=")[1]
-        self.keys = {"keys": [{"kty": "RSA", "alg": "RS256", "kid": "k", "e": "AQAB", "n": encoded(bytes.fromhex(modulus))}]}
+        self.keys = {
+            "keys": [{"kty": "RSA", "alg": "RS256", "kid": "k", "e": "AQAB", "n": encoded(bytes.fromhex(modulus))}]
+        }
 
     @staticmethod
     def run(*arguments, data=None):
@@ -32,8 +34,16 @@ class Google:
     def token(self, role, zone):
         machine = {"instance_id": "1", "instance_name": "vm-1", "project_id": "shop", "project_number": 7, "zone": zone}
         now = int(time.time())
-        claims = {"iss": "https://accounts.google.com", "aud": f"http://vault/{role}", "sub": "107", "iat": now, "exp": now + 3600,
-                  "email": ACCOUNT, "email_verified": True, "google": {"compute_engine": machine}}
+        claims = {
+            "iss": "https://accounts.google.com",
+            "aud": f"http://vault/{role}",
+            "sub": "107",
+            "iat": now,
+            "exp": now + 3600,
+            "email": ACCOUNT,
+            "email_verified": True,
+            "google": {"compute_engine": machine},
+        }
         return self.sign(claims)
 
     def sign(self, claims):
@@ -54,7 +64,8 @@ class Clouds:
                     "<DescribeInstancesResponse><reservationSet><item><ownerId>123456789012</ownerId><instancesSet><item>"
                     f"<instanceId>{form['InstanceId.1'][0]}</instanceId><imageId>ami-1</imageId>"
                     f"<instanceState><name>running</name></instanceState><vpcId>vpc-1</vpcId><tagSet><item><key>VaultRole</key>"
-                    f"<value>{tag}</value></item></tagSet></item></instancesSet></item></reservationSet></DescribeInstancesResponse>")
+                    f"<value>{tag}</value></item></tagSet></item></instancesSet></item></reservationSet></DescribeInstancesResponse>",
+                )
 
         self.server = MockServer(Handler)
         self.address = self.server.url

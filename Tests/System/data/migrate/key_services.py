@@ -49,23 +49,67 @@ class KeyServices:
     def __init__(self, folder, azure_version, addresses=("127.0.0.1", GOOGLE_KMS_ADDRESS)):
         require_isolation()
         self.azure_version, self.signer = azure_version, Google(folder)
-        self.certificate, self.hosts, account = (os.path.join(folder, name) for name in ("services.pem", "hosts", "google.json"))
+        self.certificate, self.hosts, account = (
+            os.path.join(folder, name) for name in ("services.pem", "hosts", "google.json")
+        )
         names = ",".join("DNS:" + name for name in [*HOSTS, GOOGLE_KMS])
-        Google.run("req", "-x509", "-key", self.signer.key, "-subj", "/CN=mock", "-addext", "subjectAltName=" + names, "-out", self.certificate)
+        Google.run(
+            "req",
+            "-x509",
+            "-key",
+            self.signer.key,
+            "-subj",
+            "/CN=mock",
+            "-addext",
+            "subjectAltName=" + names,
+            "-out",
+            self.certificate,
+        )
         with open(self.hosts, "w") as file:
-            file.write(f"127.0.0.1 localhost {socket.gethostname()} {' '.join(HOSTS)}\n{GOOGLE_KMS_ADDRESS} {GOOGLE_KMS}\n")
+            file.write(
+                f"127.0.0.1 localhost {socket.gethostname()} {' '.join(HOSTS)}\n{GOOGLE_KMS_ADDRESS} {GOOGLE_KMS}\n"
+            )
         # No variable of this machine stays, so the programs find no credentials and no proxy. The libraries of the clouds
         # must not look for a metadata service.
         self.environment = {
-            "PATH": os.environ["PATH"], "HOME": str(folder), "SSL_CERT_FILE": self.certificate, "AWS_EC2_METADATA_DISABLED": "true",
-            "GCE_METADATA_HOST": "127.0.0.1:443"}
+            "PATH": os.environ["PATH"],
+            "HOME": str(folder),
+            "SSL_CERT_FILE": self.certificate,
+            "AWS_EC2_METADATA_DISABLED": "true",
+            "GCE_METADATA_HOST": "127.0.0.1:443",
+        }
         with open(account, "w") as file, open(self.signer.key) as key:
-            json.dump({"type": "service_account", "client_email": "vault@shop.iam.gserviceaccount.com", "private_key_id": "k",
-                       "private_key": key.read(), "token_uri": "https://oauth2.googleapis.com/token"}, file)
+            json.dump(
+                {
+                    "type": "service_account",
+                    "client_email": "vault@shop.iam.gserviceaccount.com",
+                    "private_key_id": "k",
+                    "private_key": key.read(),
+                    "token_uri": "https://oauth2.googleapis.com/token",
+                },
+                file,
+            )
         self.stanzas = {
-            "awskms": {"region": "eu-central-1", "kms_key_id": AWS_KEY, "access_key": "AKIAVAULT", "secret_key": "secret"},
-            "gcpckms": {"project": "shop", "region": "global", "key_ring": "vault", "crypto_key": "unseal", "credentials": account},
-            "azurekeyvault": {"vault_name": "shop", "key_name": "unseal", "tenant_id": TENANT, "client_id": "vault", "client_secret": "secret"},
+            "awskms": {
+                "region": "eu-central-1",
+                "kms_key_id": AWS_KEY,
+                "access_key": "AKIAVAULT",
+                "secret_key": "secret",
+            },
+            "gcpckms": {
+                "project": "shop",
+                "region": "global",
+                "key_ring": "vault",
+                "crypto_key": "unseal",
+                "credentials": account,
+            },
+            "azurekeyvault": {
+                "vault_name": "shop",
+                "key_name": "unseal",
+                "tenant_id": TENANT,
+                "client_id": "vault",
+                "client_secret": "secret",
+            },
         }
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(self.certificate, self.signer.key)
@@ -75,7 +119,17 @@ class KeyServices:
     def prefix(self):
         """The words before a command that gets these names and this environment."""
         variables = [f"{name}={value}" for name, value in self.environment.items()]
-        return ["env", "-i", *variables, "unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', self.hosts]
+        return [
+            "env",
+            "-i",
+            *variables,
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            'mount --bind "$0" /etc/hosts && exec "$@"',
+            self.hosts,
+        ]
 
     def close(self):
         for server in self.servers:
@@ -84,11 +138,26 @@ class KeyServices:
     def azure_login(self, role, principal):
         """The request with which a machine in the resource group `shop` logs in."""
         now = int(time.time())
-        jwt = self.signer.sign({
-            "iss": f"https://sts.windows.net/{TENANT}/", "aud": "https://vault.example.com", "sub": principal, "oid": principal,
-            "groups": ["staff"], "iat": now, "nbf": now, "exp": now + 3600,
-            "xms_mirid": f"/subscriptions/{SUBSCRIPTION}/resourcegroups/shop/providers/Microsoft.Compute/virtualMachines/web"})
-        return {"role": role, "jwt": jwt, "subscription_id": SUBSCRIPTION, "resource_group_name": "shop", "vm_name": "web"}
+        jwt = self.signer.sign(
+            {
+                "iss": f"https://sts.windows.net/{TENANT}/",
+                "aud": "https://vault.example.com",
+                "sub": principal,
+                "oid": principal,
+                "groups": ["staff"],
+                "iat": now,
+                "nbf": now,
+                "exp": now + 3600,
+                "xms_mirid": f"/subscriptions/{SUBSCRIPTION}/resourcegroups/shop/providers/Microsoft.Compute/virtualMachines/web",
+            }
+        )
+        return {
+            "role": role,
+            "jwt": jwt,
+            "subscription_id": SUBSCRIPTION,
+            "resource_group_name": "shop",
+            "vm_name": "web",
+        }
 
     def aws(self, action, request):
         if action == "DescribeKey":
@@ -100,7 +169,10 @@ class KeyServices:
     def google(self, path, request):
         key, operation = path.removeprefix("/v1/").split(":")
         if operation == "encrypt":
-            return {"name": key + "/cryptoKeyVersions/1", "ciphertext": text(encrypt(key, base64.b64decode(request["plaintext"])))}
+            return {
+                "name": key + "/cryptoKeyVersions/1",
+                "ciphertext": text(encrypt(key, base64.b64decode(request["plaintext"]))),
+            }
         return {"plaintext": text(decrypt(key, base64.b64decode(request["ciphertext"])))}
 
     def azure(self, path, request):
@@ -109,7 +181,10 @@ class KeyServices:
         if not rest:
             return {"key": {"kid": key}}
         operation = {"wrapkey": encrypt, "unwrapkey": decrypt}[rest[-1]]
-        return {"kid": key, "value": encoded(operation(key + request["alg"], base64.urlsafe_b64decode(request["value"] + "==")))}
+        return {
+            "kid": key,
+            "value": encoded(operation(key + request["alg"], base64.urlsafe_b64decode(request["value"] + "=="))),
+        }
 
     def login(self, path):
         base = "https://login.microsoftonline.com/" + TENANT
@@ -118,9 +193,12 @@ class KeyServices:
         if path.endswith("/keys"):
             return self.signer.keys
         return {
-            "tenant_discovery_endpoint": base + "/v2.0/.well-known/openid-configuration", "jwks_uri": base + "/discovery/keys",
+            "tenant_discovery_endpoint": base + "/v2.0/.well-known/openid-configuration",
+            "jwks_uri": base + "/discovery/keys",
             "issuer": base + "/v2.0" if "/v2.0/" in path else f"https://sts.windows.net/{TENANT}/",
-            "authorization_endpoint": base + "/oauth2/v2.0/authorize", "token_endpoint": base + "/oauth2/v2.0/token"}
+            "authorization_endpoint": base + "/oauth2/v2.0/authorize",
+            "token_endpoint": base + "/oauth2/v2.0/token",
+        }
 
     def answer(self, path, headers, body):
         """The status and the JSON."""

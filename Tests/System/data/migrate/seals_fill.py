@@ -37,16 +37,24 @@ class GoogleKMS(grpc.GenericRpcHandler):
 def serve_google(services):
     server = grpc.server(concurrent.futures.ThreadPoolExecutor(), [GoogleKMS()])
     with open(services.signer.key, "rb") as key, open(services.certificate, "rb") as certificate:
-        server.add_secure_port(GOOGLE_KMS_ADDRESS + ":443", grpc.ssl_server_credentials([(key.read(), certificate.read())]))
+        server.add_secure_port(
+            GOOGLE_KMS_ADDRESS + ":443", grpc.ssl_server_credentials([(key.read(), certificate.read())])
+        )
     server.start()
     return server
 
 
 def azure_logins(write, services):
     write("sys/auth/azure", {"type": "azure", "config": {"max_lease_ttl": LONG}})
-    write("auth/azure/config", {"tenant_id": TENANT, "resource": "https://vault.example.com", "client_id": "vault", "client_secret": "secret"})
+    write(
+        "auth/azure/config",
+        {"tenant_id": TENANT, "resource": "https://vault.example.com", "client_id": "vault", "client_secret": "secret"},
+    )
     logins = {}
-    for role, bound in {"web": {"bound_service_principal_ids": ["machine"]}, "staff": {"bound_group_ids": ["staff"]}}.items():
+    for role, bound in {
+        "web": {"bound_service_principal_ids": ["machine"]},
+        "staff": {"bound_group_ids": ["staff"]},
+    }.items():
         write("auth/azure/role/" + role, {**bound, "token_policies": [role], "token_ttl": LONG})
         logins[role] = write("auth/azure/login", services.azure_login(role, "machine"))["auth"]
     return logins
@@ -55,7 +63,9 @@ def azure_logins(write, services):
 def fill(vault, folder, kind, services):
     data = os.path.join(folder, kind)
     os.mkdir(data)
-    with Vault(vault, folder, data, 8200, seal_stanza(kind, services.stanzas[kind]), name=kind, prefix=services.prefix) as server:
+    with Vault(
+        vault, folder, data, 8200, seal_stanza(kind, services.stanzas[kind]), name=kind, prefix=services.prefix
+    ) as server:
         started = server.require("PUT", "sys/init", {"recovery_shares": 3, "recovery_threshold": 2})
         facts = {"root_token": started["root_token"], "recovery_keys": started["recovery_keys_base64"]}
         server.wait({200})

@@ -13,8 +13,13 @@ from harness.waiting import HANG_LIMIT, eventually
 
 def migrate(binary, target, source, keys, *flags, prefix=()):
     return subprocess.run(
-        [*prefix, binary, "migrate", "vault", f"-to={target}", *flags, source], input="\n".join(keys) + "\n", capture_output=True,
-        text=True, errors="replace", timeout=1200)
+        [*prefix, binary, "migrate", "vault", f"-to={target}", *flags, source],
+        input="\n".join(keys) + "\n",
+        capture_output=True,
+        text=True,
+        errors="replace",
+        timeout=1200,
+    )
 
 
 def seal_stanza(kind, settings):
@@ -88,7 +93,9 @@ disable_mlock = true
         return answer
 
     def save_snapshot(self, path, token):
-        request = urllib.request.Request(self.address + "/v1/sys/storage/raft/snapshot", headers={"X-Vault-Token": token})
+        request = urllib.request.Request(
+            self.address + "/v1/sys/storage/raft/snapshot", headers={"X-Vault-Token": token}
+        )
         with urllib.request.urlopen(request, timeout=HANG_LIMIT) as snapshot, open(path, "wb") as file:
             file.write(snapshot.read())
 
@@ -103,7 +110,9 @@ disable_mlock = true
             assert self.process.poll() is None, f"the server has ended:\n{self.log_tail()}"
             return self.send("GET", "sys/health")[0] in statuses
 
-        eventually(answers, lambda: f"the server's health is one of {statuses}:\n{self.log_tail()}", tolerate=(OSError,))
+        eventually(
+            answers, lambda: f"the server's health is one of {statuses}:\n{self.log_tail()}", tolerate=(OSError,)
+        )
 
     def log_tail(self):
         with open(self.log) as log:

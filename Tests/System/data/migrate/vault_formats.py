@@ -66,7 +66,10 @@ def read_snapshot(path):
 
 def write_snapshot(path, entries, sealed_sums=None):
     """`entries` yields paths with their values. `sealed_sums` gets the list of checksums, and returns its sealed copy."""
-    with tempfile.TemporaryFile(dir=os.path.dirname(path)) as state, tarfile.open(path, "w:gz", compresslevel=1) as archive:
+    with (
+        tempfile.TemporaryFile(dir=os.path.dirname(path)) as state,
+        tarfile.open(path, "w:gz", compresslevel=1) as archive,
+    ):
         digest = hashlib.sha256()
         for name, value in entries:
             entry = message({1: name, 2: value})
@@ -118,8 +121,13 @@ class Barrier:
         # What a seal wraps: a JSON list with the root key.
         self.root_keys = AESGCM(combine(keys)).decrypt(wrapped[:12], wrapped[12:], None)
         record = entries["core/keyring"]
-        keyring = AESGCM(base64.b64decode(json.loads(self.root_keys)[0])).decrypt(record[5:17], record[17:], b"core/keyring")
-        self.terms = {key["Term"].to_bytes(4, "big"): AESGCM(base64.b64decode(key["Value"])) for key in json.loads(keyring)["Keys"]}
+        keyring = AESGCM(base64.b64decode(json.loads(self.root_keys)[0])).decrypt(
+            record[5:17], record[17:], b"core/keyring"
+        )
+        self.terms = {
+            key["Term"].to_bytes(4, "big"): AESGCM(base64.b64decode(key["Value"]))
+            for key in json.loads(keyring)["Keys"]
+        }
         self.active = max(self.terms)
 
     def value(self, path):
@@ -128,7 +136,10 @@ class Barrier:
 
     def mounts(self):
         """Secrets engines by their paths, and auth methods with `auth/` before them."""
-        tables = {prefix: json.loads(gzip.decompress(self.value(path)[1:])) for prefix, path in (("", "core/mounts"), ("auth/", "core/auth"))}
+        tables = {
+            prefix: json.loads(gzip.decompress(self.value(path)[1:]))
+            for prefix, path in (("", "core/mounts"), ("auth/", "core/auth"))
+        }
         return {prefix + mount["path"]: mount for prefix, table in tables.items() for mount in table["entries"]}
 
     def encrypt(self, path, value):

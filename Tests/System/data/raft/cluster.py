@@ -73,7 +73,7 @@ disable_mlock = true
             response = connection.getresponse()
             content = response.read()
             return response.status, json.loads(content) if content else None
-        except (OSError, http.client.HTTPException, ValueError):
+        except OSError, http.client.HTTPException, ValueError:
             return 0, None
         finally:
             connection.close()
@@ -132,7 +132,10 @@ class Cluster(contextlib.ExitStack):
     def serving(self):
         """Waits until every node answers requests about data."""
         for node in self.nodes:
-            eventually(lambda node=node: node.call("GET", "/v1/auth/token/lookup-self", timeout=5)[0] == 200, f"node {node.number} serves")
+            eventually(
+                lambda node=node: node.call("GET", "/v1/auth/token/lookup-self", timeout=5)[0] == 200,
+                f"node {node.number} serves",
+            )
 
 
 class Client(threading.Thread):
@@ -159,11 +162,15 @@ class Client(threading.Thread):
         while not self.stopped.is_set():
             node = self.cluster.nodes[place % 3]
             if self.random.random() < 0.02:
-                status, answer = node.call("POST", "/v1/auth/token/create", {"ttl": "5h", "policies": ["default"]}, timeout=1)
+                status, answer = node.call(
+                    "POST", "/v1/auth/token/create", {"ttl": "5h", "policies": ["default"]}, timeout=1
+                )
                 if status == 200:
                     self.tokens.append(answer["auth"]["client_token"])
             if self.random.random() < 0.01:
-                status, answer = node.call("POST", "/v1/pki/issue/leased", {"common_name": "shop.example.com"}, timeout=1)
+                status, answer = node.call(
+                    "POST", "/v1/pki/issue/leased", {"common_name": "shop.example.com"}, timeout=1
+                )
                 if status == 200:
                     self.leases.append(answer["lease_id"])
             self.sent += 1
@@ -184,7 +191,9 @@ class Client(threading.Thread):
         expected = self.acknowledged
         status, answer = node.call("GET", self.path, timeout=1)
         if status == 200 and answer["data"]["n"] < expected:
-            self.complaints.append(f"node {node.number} returned {answer['data']['n']} after {expected} was acknowledged")
+            self.complaints.append(
+                f"node {node.number} returned {answer['data']['n']} after {expected} was acknowledged"
+            )
         if status == 404:
             self.complaints.append(f"node {node.number} had nothing after {expected} was acknowledged")
 

@@ -3,13 +3,13 @@
 `{name}` stands for a value that an earlier answer gave.
 """
 
-APP = '''path "secret/data/app/*" {
+APP = """path "secret/data/app/*" {
   capabilities = ["read", "list"]
 }
 path "secret/data/{{identity.entity.name}}/*" {
   capabilities = ["create", "update"]
 }
-'''
+"""
 # Tokens and wrapped answers must live as long as the archive.
 LONG = "87600h"
 
@@ -44,14 +44,23 @@ WRITES = [
     ("POST", "identity/entity", {"name": "ann", "policies": "app", "metadata": {"team": "shop"}}, {}),
     ("POST", "identity/group", {"name": "ops", "policies": "app"}, {}),
     ("POST", "ssh/config/ca", {"generate_signing_key": True}, {}),
-    ("POST", "ssh/roles/dev", {"key_type": "ca", "allow_user_certificates": True, "allowed_users": "*", "default_user": "dev", "ttl": "30m"}, {}),
+    (
+        "POST",
+        "ssh/roles/dev",
+        {"key_type": "ca", "allow_user_certificates": True, "allowed_users": "*", "default_user": "dev", "ttl": "30m"},
+        {},
+    ),
     ("POST", "totp/keys/phone", {"generate": True, "issuer": "Shop", "account_name": "ann"}, {}),
     ("POST", "sys/quotas/rate-limit/r", {"rate": 100000, "path": "flat"}, {}),
     ("POST", "identity/oidc/key/main", {"algorithm": "ES256"}, {}),
     ("POST", "sys/config/cors", {"allowed_origins": ["https://ui.example.com"]}, {}),
     ("POST", "sys/auth/token/tune", {"max_lease_ttl": LONG}, {}),
-    ("POST", "auth/token/create-orphan", {"policies": ["app"], "period": LONG, "display_name": "shop", "meta": {"team": "shop"}},
-     {"app_token": "auth.client_token"}),
+    (
+        "POST",
+        "auth/token/create-orphan",
+        {"policies": ["app"], "period": LONG, "display_name": "shop", "meta": {"team": "shop"}},
+        {"app_token": "auth.client_token"},
+    ),
     ("POST", "sys/wrapping/wrap", {"n": "5", "user": "app"}, {"wrapping_token": "wrap_info.token"}),
 ]
 WRAP_TTL = ("X-Vault-Wrap-TTL", LONG)

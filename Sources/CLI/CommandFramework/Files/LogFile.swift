@@ -58,7 +58,9 @@ extension CommandEnvironment {
     }
     switch format {
     case .gzip(let gzip)?:
-      if continues, !isIntact || !gzip.isComplete { throw Self.cannotDecompress(path, tool: "zcat") }
+      if continues, !isIntact || !gzip.isComplete {
+        throw .local("Error reading the log: cannot decompress \(path), because it is cut off or damaged")
+      }
     case .compressed(let tool)?: throw Self.cannotDecompress(path, tool: tool)
     case nil: take(buffer[...])
     case .plain?: break

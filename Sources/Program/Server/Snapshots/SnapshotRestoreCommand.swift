@@ -23,9 +23,10 @@ struct SnapshotRestoreCommand: Command {
     Replaces all stored data. With -force, the command accepts a snapshot of another cluster. Then
     all nodes are sealed, and need the unseal keys of that cluster.
 
-    FILE can also be s3://BUCKET/NAME. The keys for the bucket are in COFFER_RESTORE_S3_ACCESS_KEY_ID
-    and COFFER_RESTORE_S3_SECRET_ACCESS_KEY, or else those of the environment, pod or machine.
-    If FILE is a folder of snapshots, the command takes the newest, or the last one until -at.
+    FILE can also be - for standard input, or s3://BUCKET/NAME. The keys for the bucket are in
+    COFFER_RESTORE_S3_ACCESS_KEY_ID and COFFER_RESTORE_S3_SECRET_ACCESS_KEY, or else those of the
+    environment, pod or machine. If FILE is a folder of snapshots, the command takes the newest, or
+    the last one until -at.
 
     Each snapshot schedule first saves the present data, and the command names those files. To undo
     the restore, restore one of them. The command also names the passwords that the server has rotated
@@ -82,6 +83,7 @@ struct SnapshotRestoreCommand: Command {
 
   /// The path or URL of the snapshot. Only the server can verify it, so a bad one is an error, and no older one is tried.
   private func file(_ call: Invocation) throws(CommandFailure) -> String {
+    if call.argument(0) == "-" { return "/dev/stdin" }
     var source = SnapshotSource(call.environment.expanded(call.argument(0)), call, http: call.environment.http)
     source.until = try SnapshotTime.of(SnapshotTime.flag, call)
     do {

@@ -6,7 +6,8 @@ import subprocess
 
 import pytest
 
-from harness.waiting import HANG_LIMIT
+from harness.client import Client
+from harness.waiting import HANG_LIMIT, eventually
 
 LIMIT = 64 << 20
 ENTRY = json.dumps({"type": "response", "time": "2026-01-01T00:00:00Z", "request": {"path": "a"}}) + "\n"
@@ -58,10 +59,21 @@ def test_inspect_stops_at_the_first_damage(terminal, servers):
     assert b"not a snapshot" in process.stderr.read()
 
 
+def test_a_snapshot_is_restored_from_standard_input(terminal, servers):
+    server = servers.start()
+    terminal.root = Client(server, server.root)
+    terminal.run("operator", "raft", "snapshot", "save", "before.snap")
+    terminal.root.write("sys/policies/acl/later", policy="# later")
+    snapshot = (terminal.folder / "before.snap").read_bytes()
+    done = piped(terminal, snapshot, "operator", "raft", "snapshot", "restore", "-")
+    assert done.returncode == 0, done.stderr
+    eventually(lambda: terminal.root.answer("GET", "sys/policies/acl/later").status == 404, "the policy is gone")
+
+
 def test_a_compressed_log_is_read_only_as_far_as_necessary(terminal):
     (terminal.folder / "cut.gz").write_bytes(gzip.compress(ENTRY.encode() * 100)[:-8])
     assert len(json.loads(terminal.run("audit", "query", "-limit=2", "-format=json", "cut.gz").stdout)) == 2
-    assert "cannot decompress" in terminal.run("audit", "query", "cut.gz", status=1).stderr
+    assert "is cut off" in terminal.run("audit", "query", "cut.gz", status=1).stderr
 
 
 @pytest.mark.long

@@ -19,14 +19,33 @@ def mysql_client(database):
     """The command line client, which confirms each pair of statements before the next."""
     username, password = database.administrator
     client = subprocess.Popen(
-        ["mariadb", "--no-defaults", "--protocol=tcp", "-h", "127.0.0.1", "-P", str(database.port), f"-u{username}", f"-p{password}", "-N", "-B",
-         "--unbuffered"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        [
+            "mariadb",
+            "--no-defaults",
+            "--protocol=tcp",
+            "-h",
+            "127.0.0.1",
+            "-P",
+            str(database.port),
+            f"-u{username}",
+            f"-p{password}",
+            "-N",
+            "-B",
+            "--unbuffered",
+        ],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
 
     def create(name):
-        client.stdin.write(f"CREATE USER '{name}'@'%' IDENTIFIED BY '{PASSWORD}'; GRANT SELECT ON shop.* TO '{name}'@'%'; SELECT 1;\n")
+        client.stdin.write(
+            f"CREATE USER '{name}'@'%' IDENTIFIED BY '{PASSWORD}'; GRANT SELECT ON shop.* TO '{name}'@'%'; SELECT 1;\n"
+        )
         client.stdin.flush()
         if client.stdout.readline() != "1\n":
             raise RuntimeError("MariaDB refuses the statements")
+
     return create
 
 
@@ -34,13 +53,17 @@ def redis_client(database):
     username, password = database.administrator
     client = subprocess.Popen(
         ["redis-cli", "-p", str(database.port), "--user", username, "--pass", password, "--no-auth-warning"],
-        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
 
     def create(name):
         client.stdin.write(f"ACL SETUSER {name} on >{PASSWORD} ~shop:* +@read\n")
         client.stdin.flush()
         if client.stdout.readline() != "OK\n":
             raise RuntimeError("Redis refuses the command")
+
     return create
 
 
@@ -55,12 +78,16 @@ def mongodb_client(database):
     finally:
         sys.argv = arguments
     return lambda name: client["run"](
-        {"createUser": name, "pwd": PASSWORD, "roles": [{"role": "read", "db": "shop"}]}, "admin")
+        {"createUser": name, "pwd": PASSWORD, "roles": [{"role": "read", "db": "shop"}]}, "admin"
+    )
 
 
 def rabbitmq_client(broker):
     connection = Connection(broker.port, timeout=120)
-    headers = [("Authorization", "Basic " + base64.b64encode(b"admin:admin-pw").decode()), ("Content-Type", "application/json")]
+    headers = [
+        ("Authorization", "Basic " + base64.b64encode(b"admin:admin-pw").decode()),
+        ("Content-Type", "application/json"),
+    ]
 
     def create(name):
         for path, body in (
@@ -70,6 +97,7 @@ def rabbitmq_client(broker):
             answer = connection.request("PUT", "/api/" + path, body, headers)
             if answer.status != 201:
                 raise RuntimeError(f"RabbitMQ refuses {path}: {answer}")
+
     return create
 
 
@@ -96,17 +124,26 @@ def ldap_client(directory):
         attributes = {"objectClass": "person", "cn": name, "sn": "app", "userPassword": PASSWORD}
         listed = (element(0x30, text(key), element(0x31, text(value))) for key, value in attributes.items())
         send(element(0x68, text(f"cn={name},ou=people,{ROOT}"), element(0x30, *listed)))
+
     send(element(0x60, element(0x02, b"\x03"), text(f"cn=vault,{ROOT}"), text("vault-pw", 0x80)))
     return create
 
 
 def kubernetes_client(cluster):
     connection = http.client.HTTPSConnection(
-        cluster.url.removeprefix("https://"), timeout=120, context=ssl.create_default_context(cafile=cluster.path("ca.crt")))
+        cluster.url.removeprefix("https://"),
+        timeout=120,
+        context=ssl.create_default_context(cafile=cluster.path("ca.crt")),
+    )
     group = "rbac.authorization.k8s.io"
 
     def post(path, body):
-        connection.request("POST", path, json.dumps(body).encode(), {"Authorization": "Bearer admin-token", "Content-Type": "application/json"})
+        connection.request(
+            "POST",
+            path,
+            json.dumps(body).encode(),
+            {"Authorization": "Bearer admin-token", "Content-Type": "application/json"},
+        )
         answer = connection.getresponse()
         created = json.load(answer)
         if answer.status != 201:
@@ -114,14 +151,30 @@ def kubernetes_client(cluster):
         return created
 
     def create(name):
-        role = post(f"/apis/{group}/v1/namespaces/shop/roles", {
-            "metadata": {"name": name}, "rules": [{"apiGroups": ["apps"], "resources": ["deployments"], "verbs": ["get"]}]})
-        owned = {"name": name, "ownerReferences": [{"apiVersion": f"{group}/v1", "kind": "Role", "name": name, "uid": role["metadata"]["uid"]}]}
-        post(f"/apis/{group}/v1/namespaces/shop/rolebindings", {
-            "metadata": owned, "roleRef": {"apiGroup": group, "kind": "Role", "name": name},
-            "subjects": [{"kind": "ServiceAccount", "name": name, "namespace": "shop"}]})
+        role = post(
+            f"/apis/{group}/v1/namespaces/shop/roles",
+            {
+                "metadata": {"name": name},
+                "rules": [{"apiGroups": ["apps"], "resources": ["deployments"], "verbs": ["get"]}],
+            },
+        )
+        owned = {
+            "name": name,
+            "ownerReferences": [
+                {"apiVersion": f"{group}/v1", "kind": "Role", "name": name, "uid": role["metadata"]["uid"]}
+            ],
+        }
+        post(
+            f"/apis/{group}/v1/namespaces/shop/rolebindings",
+            {
+                "metadata": owned,
+                "roleRef": {"apiGroup": group, "kind": "Role", "name": name},
+                "subjects": [{"kind": "ServiceAccount", "name": name, "namespace": "shop"}],
+            },
+        )
         post("/api/v1/namespaces/shop/serviceaccounts", {"metadata": owned})
         post(f"/api/v1/namespaces/shop/serviceaccounts/{name}/token", {"spec": {"expirationSeconds": 3600}})
+
     return create
 
 
@@ -130,9 +183,17 @@ def aws_client(account):
         account.call("CreateUser", UserName=name)
         account.call("AttachUserPolicy", UserName=name, PolicyArn=f"{ARN}:policy/read")
         account.call("CreateAccessKey", UserName=name)
+
     return create
 
 
 CLIENTS = {
-    "mysql": mysql_client, "redis": redis_client, "valkey": redis_client, "mongodb": mongodb_client, "rabbitmq": rabbitmq_client,
-    "ldap": ldap_client, "kubernetes": kubernetes_client, "aws": aws_client}
+    "mysql": mysql_client,
+    "redis": redis_client,
+    "valkey": redis_client,
+    "mongodb": mongodb_client,
+    "rabbitmq": rabbitmq_client,
+    "ldap": ldap_client,
+    "kubernetes": kubernetes_client,
+    "aws": aws_client,
+}

@@ -25,8 +25,12 @@ class LargeVault:
 
     # The share of all entries, and the line of the report that counts the objects.
     KINDS = {
-        "secret": (0.4, "secrets"), "token": (0.3, "tokens"), "lease": (0.1, "leases of secrets"), "secret_id": (0.1, "SecretIDs"),
-        "certificate": (0.1, "certificates")}
+        "secret": (0.4, "secrets"),
+        "token": (0.3, "tokens"),
+        "lease": (0.1, "leases of secrets"),
+        "secret_id": (0.1, "SecretIDs"),
+        "certificate": (0.1, "certificates"),
+    }
 
     def __init__(self, barrier):
         self.barrier = barrier
@@ -54,30 +58,51 @@ class LargeVault:
         digest = sha256(f"{self.kv_salt}{path}|1")
         # Vault encrypts the names in the path of the metadata.
         return [
-            (f"{self.kv}metadata/{sha256(str(n % 500))}/{sha256(path)}",
-             lambda: message({1: path, 2: message({1: 1, 2: message({1: TIME})}), 3: 1, 5: TIME, 6: TIME})),
-            (f"{self.kv}versions/{digest[:3]}/{digest[3:]}", lambda: message({1: encoded({"user": path, "password": digest * 2}), 2: TIME}))]
+            (
+                f"{self.kv}metadata/{sha256(str(n % 500))}/{sha256(path)}",
+                lambda: message({1: path, 2: message({1: 1, 2: message({1: TIME})}), 3: 1, 5: TIME, 6: TIME}),
+            ),
+            (
+                f"{self.kv}versions/{digest[:3]}/{digest[3:]}",
+                lambda: message({1: encoded({"user": path, "password": digest * 2}), 2: TIME}),
+            ),
+        ]
 
     def token(self, n):
         token, accessor = "hvs." + sha256(f"token {n}")[:24], sha256(f"accessor {n}")[:24]
         digest = self.token_hash(token)
         lease = "auth/approle/login/" + digest
         return [
-            ("sys/token/id/" + digest, lambda: encoded({**self.token_record, "id": token, "accessor": accessor, "cubbyhole_id": digest[:24]})),
-            ("sys/token/accessor/" + sha256(accessor)[:40], lambda: encoded({"token_id": token, "accessor_id": accessor, "namespace_id": "root"})),
-            ("sys/expire/id/" + lease, lambda: encoded({**self.login, "lease_id": lease, "client_token": token, "expire_time": END}))]
+            (
+                "sys/token/id/" + digest,
+                lambda: encoded({**self.token_record, "id": token, "accessor": accessor, "cubbyhole_id": digest[:24]}),
+            ),
+            (
+                "sys/token/accessor/" + sha256(accessor)[:40],
+                lambda: encoded({"token_id": token, "accessor_id": accessor, "namespace_id": "root"}),
+            ),
+            (
+                "sys/expire/id/" + lease,
+                lambda: encoded({**self.login, "lease_id": lease, "client_token": token, "expire_time": END}),
+            ),
+        ]
 
     def lease(self, n):
         lease = "database/creds/readonly/" + sha256(f"lease {n}")[:24]
         return [
             ("sys/expire/id/" + lease, lambda: encoded({**self.lease_record, "lease_id": lease, "expire_time": END})),
-            (f"sys/expire/token/{self.owner}/{sha256(lease)[:40]}", lease.encode)]
+            (f"sys/expire/token/{self.owner}/{sha256(lease)[:40]}", lease.encode),
+        ]
 
     def secret_id(self, n):
         digest = sha256(f"secret id {n}")
         return [
-            (self.secret_ids + digest, lambda: encoded({**self.secret_id_record, "secret_id_accessor": str(uuid.UUID(digest[:32]))})),
-            (f"{self.approle}accessor/{sha256(digest)}", lambda: encoded({"secret_id_hmac": digest}))]
+            (
+                self.secret_ids + digest,
+                lambda: encoded({**self.secret_id_record, "secret_id_accessor": str(uuid.UUID(digest[:32]))}),
+            ),
+            (f"{self.approle}accessor/{sha256(digest)}", lambda: encoded({"secret_id_hmac": digest})),
+        ]
 
     def certificate(self, n):
         return [(self.certificates + bytes.fromhex("1" + sha256(f"serial {n}")[:39]).hex("-"), lambda: self.der)]
@@ -91,6 +116,11 @@ class LargeVault:
         """The old and the new entries, sorted by path as in a snapshot."""
         paths = [(path, None, 0, 0) for path in self.barrier.entries]
         for kind, count in counts.items():
-            paths += [(path, kind, n, place) for n in range(count) for place, (path, _) in enumerate(getattr(self, kind)(n))]
+            paths += [
+                (path, kind, n, place) for n in range(count) for place, (path, _) in enumerate(getattr(self, kind)(n))
+            ]
         for path, kind, n, place in sorted(paths):
-            yield path, self.barrier.encrypt(path, getattr(self, kind)(n)[place][1]()) if kind else self.barrier.entries[path]
+            yield (
+                path,
+                self.barrier.encrypt(path, getattr(self, kind)(n)[place][1]()) if kind else self.barrier.entries[path],
+            )

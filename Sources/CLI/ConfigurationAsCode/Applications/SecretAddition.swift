@@ -9,6 +9,9 @@ package struct StoredSecretKeys: Sendable {
   /// 0 if there is none.
   package var version: Int64 = 0
   package var isDeleted = false
+  var isDestroyed = false
+  /// Whether `delete_version_after` will delete the newest version.
+  package var expires = false
   /// As its metadata says.
   package var copies: [FieldCopy] = []
   /// The earlier versions that have a generated value which the newest one lacks, oldest first.
@@ -103,6 +106,7 @@ extension Comparison {
     -> String?
   {
     let anew = "For a new value, write one yourself"
+    if stored.isDestroyed { return "its newest version is destroyed. \(anew)" }
     if stored.isDeleted {
       return "its newest version is deleted. Restore it with \"coffer kv undelete -versions=\(stored.version) "
         + "\(secret.title)\""

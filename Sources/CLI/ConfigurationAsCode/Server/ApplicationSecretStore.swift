@@ -26,6 +26,8 @@ package struct ApplicationSecretStore {
       var newest = StoredSecretKeys(
         keys: StringSet(keys?.names ?? []), version: data["metadata"]?["version"]?.int64Value ?? 0,
         isDeleted: keys == nil)
+      newest.isDestroyed = data["metadata"]?["destroyed"] == true
+      newest.expires = !newest.isDeleted && data["metadata"]?["deletion_time"]?.stringValue?.isEmpty == false
       if !newest.isDeleted { newest.versionsWithLostValues = try versionsWithLostValues(secret, newest) }
       newest.copies = FieldCopy.into(secret.address, metadata: data["metadata"])
       stored[secret.title] = newest

@@ -27,12 +27,14 @@ struct ComparedSecrets {
     {
       return false
     }
-    let written = secrets.filter { buckets.contains(SecretBucket.of($0.path)) }
+    // A version expires without a write.
+    let written = secrets.filter { buckets.contains(SecretBucket.of($0.path)) || stored[$0.title]?.expires == true }
     let current = try ApplicationSecretStore(client.entering(namespace)).read(written)
     return written.allSatisfy { secret in
       let before = stored[secret.title]
       let now = current[secret.title]
       return before?.keys == now?.keys && before?.isDeleted == now?.isDeleted && before?.copies == now?.copies
+        && before?.expires == now?.expires
     }
   }
 }

@@ -77,12 +77,10 @@ struct WatchState {
     at revision: WatchContact.Revision?, now: Timestamp, isUnchanged: (ComparedSecrets, Set<Int>) -> Bool
   ) -> Bool {
     guard let agreement, let revision, now - agreement.at < Self.longestRest else { return false }
-    if agreement.revision != revision.name {
-      guard let buckets = revision.secretBuckets, agreement.secrets.allSatisfy({ isUnchanged($0, buckets) }) else {
-        return false
-      }
-      self.agreement?.revision = revision.name
-    }
+    guard let buckets = agreement.revision == revision.name ? [] : revision.secretBuckets,
+      agreement.secrets.allSatisfy({ isUnchanged($0, buckets) })
+    else { return false }
+    self.agreement?.revision = revision.name
     due = now + interval
     return true
   }

@@ -115,7 +115,9 @@ class Bucket:
             return 204, b""
         elif "list-type" in query:
             self.listings.append(query.get("prefix", ""))
-            names = [name[len(key):] for name in sorted(self.objects) if name.startswith(key + query.get("prefix", ""))]
+            names = [
+                name[len(key) :] for name in sorted(self.objects) if name.startswith(key + query.get("prefix", ""))
+            ]
             contents = "".join(f"<Contents><Key>{escape(name)}</Key></Contents>" for name in names)
             return 200, f"<ListBucketResult><IsTruncated>false</IsTruncated>{contents}</ListBucketResult>".encode()
         elif key not in self.objects:

@@ -41,7 +41,15 @@ def matches(wanted, got):
 
 def difference(command, wanted, got):
     """For the message of a failure."""
-    return "\n".join([f"$ {command}", "the page shows:", *("    " + line for line in wanted), "printed:", *("    " + line for line in got)])
+    return "\n".join(
+        [
+            f"$ {command}",
+            "the page shows:",
+            *("    " + line for line in wanted),
+            "printed:",
+            *("    " + line for line in got),
+        ]
+    )
 
 
 class Shell:
@@ -52,8 +60,15 @@ class Shell:
     def __init__(self, folder, environment):
         self.folder = str(folder)
         self.process = subprocess.Popen(
-            ["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder, env=environment,
-            start_new_session=True)
+            ["bash"],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            cwd=folder,
+            env=environment,
+            start_new_session=True,
+        )
 
     def run(self, command):
         """The printed lines and the exit status."""

@@ -35,8 +35,12 @@ class DatabaseServer:
 
     def start(self):
         self.process = subprocess.Popen(
-            [self.script(self.start_script), str(self.port)], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            env={**os.environ, **self.variables, "PATH": search_path()})
+            [self.script(self.start_script), str(self.port)],
+            cwd=self.folder,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            env={**os.environ, **self.variables, "PATH": search_path()},
+        )
 
         def serves():
             assert self.process.poll() is None, f"{self.program} ended with {self.process.returncode}"
@@ -55,7 +59,11 @@ class DatabaseServer:
     def run(self, script, *arguments):
         """What the server answers its administrator, without the last line end."""
         return subprocess.run(
-            [self.script(script), str(self.port), *self.administrator, *arguments], check=True, capture_output=True, text=True).stdout.rstrip("\n")
+            [self.script(script), str(self.port), *self.administrator, *arguments],
+            check=True,
+            capture_output=True,
+            text=True,
+        ).stdout.rstrip("\n")
 
     def generated(self, names):
         """The names that the engine has generated."""
@@ -65,7 +73,10 @@ class DatabaseServer:
 class MariaDB(DatabaseServer):
     name, transcripts, program, start_script = "mysql", "mysql", "mariadbd", "start-mariadb"
     administrator = ("root", "rootpw")
-    creation_statements = ["CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'", "GRANT SELECT ON shop.* TO '{{name}}'@'%'"]
+    creation_statements = [
+        "CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'",
+        "GRANT SELECT ON shop.* TO '{{name}}'@'%'",
+    ]
 
     @property
     def variables(self):
@@ -73,7 +84,10 @@ class MariaDB(DatabaseServer):
         return {"TMPDIR": os.path.join(self.folder, "mariadb")}
 
     def configuration(self):
-        return {"plugin_name": "mysql-database-plugin", "connection_url": f"{{{{username}}}}:{{{{password}}}}@tcp(127.0.0.1:{self.port})/"}
+        return {
+            "plugin_name": "mysql-database-plugin",
+            "connection_url": f"{{{{username}}}}:{{{{password}}}}@tcp(127.0.0.1:{self.port})/",
+        }
 
     def users(self):
         return self.generated(self.run("sql", "select user from mysql.user").splitlines())
@@ -85,7 +99,11 @@ class MySQL(MariaDB):
     program, variables = "mariadb", {}
 
     def script(self, name):
-        return os.path.join(os.path.dirname(__file__), "start-mysql") if name == self.start_script else super().script(name)
+        return (
+            os.path.join(os.path.dirname(__file__), "start-mysql")
+            if name == self.start_script
+            else super().script(name)
+        )
 
     def start(self):
         self.variables = {"MYSQLD": find("mysqld", first=cache() / "programs/mysql/bin")}
@@ -115,8 +133,10 @@ class MongoDB(DatabaseServer):
     creation_statements = ['{"db": "admin", "roles": [{"role": "read", "db": "shop"}]}']
 
     def configuration(self):
-        return {"plugin_name": "mongodb-database-plugin",
-                "connection_url": f"mongodb://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{self.port}/admin"}
+        return {
+            "plugin_name": "mongodb-database-plugin",
+            "connection_url": f"mongodb://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{self.port}/admin",
+        }
 
     def users(self):
         users = json.loads(self.run("ask", "admin", '{"usersInfo": 1}', "users"))
@@ -127,12 +147,16 @@ class PostgreSQL(Cluster):
     """With what the others offer. It has no single `process`."""
 
     name, process, administrator = "postgresql", None, ("root", "rootpw")
-    creation_statements = ["CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'",
-                           'GRANT USAGE ON SCHEMA public TO "{{name}}"']
+    creation_statements = [
+        "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'",
+        'GRANT USAGE ON SCHEMA public TO "{{name}}"',
+    ]
 
     def configuration(self):
-        return {"plugin_name": "postgresql-database-plugin",
-                "connection_url": f"postgresql://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{self.port}/postgres?sslmode=disable"}
+        return {
+            "plugin_name": "postgresql-database-plugin",
+            "connection_url": f"postgresql://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{self.port}/postgres?sslmode=disable",
+        }
 
     def users(self):
         return set(self.query("select rolname from pg_roles where rolname like 'v-%'"))

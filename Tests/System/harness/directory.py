@@ -27,8 +27,14 @@ class Directory:
         environment = {**os.environ, "PATH": search_path(), "SLAPD_LOG_LEVEL": log_level}
         with open(os.path.join(self.folder, "log"), "wb") as log:
             self.process = subprocess.Popen(
-                ["bash", START, str(self.port)], cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,
-                start_new_session=True)
+                ["bash", START, str(self.port)],
+                cwd=self.folder,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                env=environment,
+                start_new_session=True,
+            )
 
         def serves():
             assert self.process.poll() is None, f"slapd ended with {self.process.returncode}"
@@ -43,8 +49,28 @@ class Directory:
     def users(self):
         """The names of the accounts that were created on demand."""
         found = subprocess.run(
-            ["ldapsearch", "-x", "-LLL", "-o", "ldif-wrap=no", "-H", self.url, "-D", f"cn=admin,{ROOT}", "-w", "admin-pw", "-b", ROOT,
-             "(cn=v_*)", "cn"], capture_output=True, text=True, check=True, timeout=HANG_LIMIT)
+            [
+                "ldapsearch",
+                "-x",
+                "-LLL",
+                "-o",
+                "ldif-wrap=no",
+                "-H",
+                self.url,
+                "-D",
+                f"cn=admin,{ROOT}",
+                "-w",
+                "admin-pw",
+                "-b",
+                ROOT,
+                "(cn=v_*)",
+                "cn",
+            ],
+            capture_output=True,
+            text=True,
+            check=True,
+            timeout=HANG_LIMIT,
+        )
         return {line[4:] for line in found.stdout.splitlines() if line.startswith("cn: ")}
 
     def remove(self):

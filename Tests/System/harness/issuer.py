@@ -32,9 +32,13 @@ class Issuer:
     def __init__(self, folder, host="127.0.0.1"):
         self.file = os.path.join(folder, "issuer.pem")
         subprocess.run(["openssl", "genrsa", "-out", self.file, "2048"], check=True, capture_output=True)
-        modulus = subprocess.run(["openssl", "rsa", "-in", self.file, "-noout", "-modulus"], check=True, capture_output=True, text=True).stdout
+        modulus = subprocess.run(
+            ["openssl", "rsa", "-in", self.file, "-noout", "-modulus"], check=True, capture_output=True, text=True
+        ).stdout
         number = bytes.fromhex(modulus.strip().split("=")[1])
-        self.key_set = json.dumps({"keys": [{"kty": "RSA", "use": "sig", "alg": "RS256", "kid": "k", "e": "AQAB", "n": encoded(number)}]}).encode()
+        self.key_set = json.dumps(
+            {"keys": [{"kty": "RSA", "use": "sig", "alg": "RS256", "kid": "k", "e": "AQAB", "n": encoded(number)}]}
+        ).encode()
         # Served instead of what would be at these paths.
         self.documents = {}
         self.server = MockServer(Handler, host, issuer=self)
@@ -43,8 +47,14 @@ class Issuer:
     def discovery(self, path=""):
         # Authentik's issuers end in a slash.
         issuer = self.url + path + ("/" if "/application/" in path else "")
-        return json.dumps({"issuer": issuer, "jwks_uri": self.url + "/keys", "authorization_endpoint": self.url + "/authorize",
-                           "token_endpoint": self.url + "/token"}).encode()
+        return json.dumps(
+            {
+                "issuer": issuer,
+                "jwks_uri": self.url + "/keys",
+                "authorization_endpoint": self.url + "/authorize",
+                "token_endpoint": self.url + "/token",
+            }
+        ).encode()
 
     def public_key(self):
         return subprocess.check_output(["openssl", "pkey", "-in", self.file, "-pubout"], text=True)
@@ -53,7 +63,9 @@ class Issuer:
         now = int(time.time())
         claims = {"iss": self.url, "iat": now, "exp": now + 3600, **claims}
         message = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "RS256", "kid": "k"}, claims))
-        signature = subprocess.run(["openssl", "dgst", "-sha256", "-sign", self.file], input=message.encode(), check=True, capture_output=True).stdout
+        signature = subprocess.run(
+            ["openssl", "dgst", "-sha256", "-sign", self.file], input=message.encode(), check=True, capture_output=True
+        ).stdout
         return message + "." + encoded(signature)
 
     def close(self):

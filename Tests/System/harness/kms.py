@@ -18,8 +18,10 @@ class KMS:
     def __init__(self):
         self.folder, self.port = tempfile.TemporaryDirectory(), free_port()
         self.process = subprocess.Popen(
-            [sys.executable, SCRIPT, str(self.port)], cwd=self.folder.name,
-            env={"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY})
+            [sys.executable, SCRIPT, str(self.port)],
+            cwd=self.folder.name,
+            env={"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY},
+        )
         try:
             eventually(self._listens, "the emulation of KMS listens")
         except BaseException:

@@ -27,7 +27,9 @@ class Refused(Exception):
 
 
 def allowing(*actions):
-    return json.dumps({"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": list(actions), "Resource": "*"}]})
+    return json.dumps(
+        {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": list(actions), "Resource": "*"}]}
+    )
 
 
 def texts(answer, name):
@@ -47,8 +49,11 @@ class MotoAccount:
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         # Without the variables and files of this machine, moto finds no real credentials.
         self.process = subprocess.Popen(
-            [program, "-H", "127.0.0.1", "-p", self.host.split(":")[1]], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            env={"PATH": "/usr/bin:/bin", "HOME": self.folder, "AWS_EC2_METADATA_DISABLED": "true"})
+            [program, "-H", "127.0.0.1", "-p", self.host.split(":")[1]],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            env={"PATH": "/usr/bin:/bin", "HOME": self.folder, "AWS_EC2_METADATA_DISABLED": "true"},
+        )
         try:
             self.prepare()
         except BaseException:
@@ -66,7 +71,10 @@ class MotoAccount:
         self.call("CreatePolicy", PolicyName="read", PolicyDocument=allowing("iam:ListUsers"))
         self.admin, self.engine_key = self.administrator("admin"), self.administrator("engine")
         # From now on, moto checks each request.
-        self.opener.open(urllib.request.Request(self.url + "/moto-api/reset-auth", b"0", {"Content-Type": "text/plain"}), timeout=HANG_LIMIT).close()
+        self.opener.open(
+            urllib.request.Request(self.url + "/moto-api/reset-auth", b"0", {"Content-Type": "text/plain"}),
+            timeout=HANG_LIMIT,
+        ).close()
 
     def administrator(self, name):
         self.call("CreateUser", UserName=name)
@@ -83,11 +91,26 @@ class MotoAccount:
         if key.get("session_token"):
             headers["x-amz-security-token"] = key["session_token"]
         names, scope = ";".join(headers), f"{now[:8]}/us-east-1/{service}/aws4_request"
-        canonical = "\n".join(["POST", "/", "", *(f"{name}:{value}" for name, value in headers.items()), "", names, hashlib.sha256(body).hexdigest()])
+        canonical = "\n".join(
+            [
+                "POST",
+                "/",
+                "",
+                *(f"{name}:{value}" for name, value in headers.items()),
+                "",
+                names,
+                hashlib.sha256(body).hexdigest(),
+            ]
+        )
         signature = ("AWS4" + key["secret_key"]).encode()
-        for part in (*scope.split("/"), f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{hashlib.sha256(canonical.encode()).hexdigest()}"):
+        for part in (
+            *scope.split("/"),
+            f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{hashlib.sha256(canonical.encode()).hexdigest()}",
+        ):
             signature = hmac.digest(signature, part.encode(), "sha256")
-        headers["authorization"] = f"AWS4-HMAC-SHA256 Credential={key['access_key']}/{scope}, SignedHeaders={names}, Signature={signature.hex()}"
+        headers["authorization"] = (
+            f"AWS4-HMAC-SHA256 Credential={key['access_key']}/{scope}, SignedHeaders={names}, Signature={signature.hex()}"
+        )
         try:
             with self.opener.open(urllib.request.Request(self.url + "/", body, headers), timeout=HANG_LIMIT) as answer:
                 return ElementTree.fromstring(answer.read())

@@ -15,9 +15,13 @@ def other_checkout():
     arguments for `subprocess.run` with another umask, time zone and language."""
     memory = "/dev/shm"
     usable = os.access(memory, os.W_OK) and not os.statvfs(memory).f_flag & os.ST_NOEXEC
-    with tempfile.TemporaryDirectory(dir=memory if usable and shutil.disk_usage(memory).free > 1 << 30 else None) as folder:
+    with tempfile.TemporaryDirectory(
+        dir=memory if usable and shutil.disk_usage(memory).free > 1 << 30 else None
+    ) as folder:
         for name in ("Scripts", "Deploy"):
-            shutil.copytree(os.path.join(ROOT, name), os.path.join(folder, name), symlinks=True, copy_function=shutil.copy)
+            shutil.copytree(
+                os.path.join(ROOT, name), os.path.join(folder, name), symlinks=True, copy_function=shutil.copy
+            )
         shutil.copy(os.path.join(ROOT, "LICENSE"), folder)
         for parent, folders, files in os.walk(folder):
             for path in (os.path.join(parent, name) for name in folders + files):

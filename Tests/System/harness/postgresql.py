@@ -71,14 +71,36 @@ class Cluster:
         command, user = [os.path.join(self.bin, program), *arguments], self.user
         if user and self.bin.startswith(str(cache())):
             # Root's cache is closed to `postgres`. This keeps the right to read, also for access(2).
-            command, user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--securebits=+no_setuid_fixup",
-                             "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search", *command], {}
-        subprocess.run(command, check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder, **user)
+            command, user = (
+                [
+                    "setpriv",
+                    "--reuid=postgres",
+                    "--regid=postgres",
+                    "--clear-groups",
+                    "--securebits=+no_setuid_fixup",
+                    "--inh-caps=+dac_read_search",
+                    "--ambient-caps=+dac_read_search",
+                    *command,
+                ],
+                {},
+            )
+        subprocess.run(
+            command, check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder, **user
+        )
 
     def start(self):
-        self.run("pg_ctl", "-D", self.data, "-w", "-l", os.path.join(self.folder, "log"), "-o",
-                 f"-p {self.port} -c listen_addresses={self.addresses} -c fsync=off -c max_connections=120 "
-                 f"-c unix_socket_directories={self.folder}", "start")
+        self.run(
+            "pg_ctl",
+            "-D",
+            self.data,
+            "-w",
+            "-l",
+            os.path.join(self.folder, "log"),
+            "-o",
+            f"-p {self.port} -c listen_addresses={self.addresses} -c fsync=off -c max_connections=120 "
+            f"-c unix_socket_directories={self.folder}",
+            "start",
+        )
 
     def kill(self):
         """Ends it as a crash would: no connection is asked, nothing is written."""
@@ -97,20 +119,64 @@ class Cluster:
 
     def speak_tls(self):
         """From now on with a certificate for 127.0.0.1; the user `certified` must show one of its own."""
-        self.openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "ca.key", "-out", "ca.pem", "-days", "2",
-                "-subj", "/CN=Trial CA")
-        for name, subject, extra in (("server", "/CN=database", ["-addext", "subjectAltName=IP:127.0.0.1"]),
-                                     ("client", "/CN=certified", [])):
-            self.openssl("req", "-newkey", "rsa:2048", "-nodes", "-keyout", f"{name}.key", "-out", f"{name}.csr", "-subj", subject, *extra)
-            self.openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-out",
-                    f"{name}.pem", "-days", "2", "-copy_extensions", "copy")
+        self.openssl(
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-keyout",
+            "ca.key",
+            "-out",
+            "ca.pem",
+            "-days",
+            "2",
+            "-subj",
+            "/CN=Trial CA",
+        )
+        for name, subject, extra in (
+            ("server", "/CN=database", ["-addext", "subjectAltName=IP:127.0.0.1"]),
+            ("client", "/CN=certified", []),
+        ):
+            self.openssl(
+                "req",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-keyout",
+                f"{name}.key",
+                "-out",
+                f"{name}.csr",
+                "-subj",
+                subject,
+                *extra,
+            )
+            self.openssl(
+                "x509",
+                "-req",
+                "-in",
+                f"{name}.csr",
+                "-CA",
+                "ca.pem",
+                "-CAkey",
+                "ca.key",
+                "-CAcreateserial",
+                "-out",
+                f"{name}.pem",
+                "-days",
+                "2",
+                "-copy_extensions",
+                "copy",
+            )
         for name in ("ca.pem", "server.pem", "server.key"):
             os.chmod(os.path.join(self.folder, name), 0o600)
             if self.user:
                 shutil.chown(os.path.join(self.folder, name), "postgres")
         with open(os.path.join(self.data, "postgresql.conf"), "a") as file:
-            file.write(f"\nssl = on\nssl_ca_file = '{self.folder}/ca.pem'\nssl_cert_file = '{self.folder}/server.pem'\n"
-                       f"ssl_key_file = '{self.folder}/server.key'\n")
+            file.write(
+                f"\nssl = on\nssl_ca_file = '{self.folder}/ca.pem'\nssl_cert_file = '{self.folder}/server.pem'\n"
+                f"ssl_key_file = '{self.folder}/server.key'\n"
+            )
         path = os.path.join(self.data, "pg_hba.conf")
         with open(path) as file:
             rules = file.read()
@@ -119,7 +185,9 @@ class Cluster:
         self.restart()
 
     def openssl(self, *arguments):
-        return subprocess.run(["openssl", *arguments], check=True, capture_output=True, text=True, cwd=self.folder).stdout
+        return subprocess.run(
+            ["openssl", *arguments], check=True, capture_output=True, text=True, cwd=self.folder
+        ).stdout
 
     def pem(self, name):
         with open(os.path.join(self.folder, name)) as file:
@@ -128,11 +196,29 @@ class Cluster:
     def query(self, sql, user="root", password="rootpw", **settings):
         """The rows, as psql shows them; an exception where the server refuses. Settings are keywords of libpq."""
         done = subprocess.run(
-            [os.path.join(self.bin, "psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", "-d",
-             " ".join(f"{key}='{value}'" for key, value in {
-                 "host": "127.0.0.1", "port": self.port, "user": user, "dbname": "postgres", **settings}.items()),
-             "-c", sql], capture_output=True, text=True,
-            env={**os.environ, "PGPASSWORD": password, "PGCONNECT_TIMEOUT": "10"})
+            [
+                os.path.join(self.bin, "psql"),
+                "-XAtq",
+                "-v",
+                "ON_ERROR_STOP=1",
+                "-d",
+                " ".join(
+                    f"{key}='{value}'"
+                    for key, value in {
+                        "host": "127.0.0.1",
+                        "port": self.port,
+                        "user": user,
+                        "dbname": "postgres",
+                        **settings,
+                    }.items()
+                ),
+                "-c",
+                sql,
+            ],
+            capture_output=True,
+            text=True,
+            env={**os.environ, "PGPASSWORD": password, "PGCONNECT_TIMEOUT": "10"},
+        )
         if done.returncode != 0:
             raise RuntimeError(done.stderr.strip())
         return done.stdout.splitlines()
@@ -216,7 +302,9 @@ class Way:
                     if self.is_after:
                         held["until"] = threading.Event()
                         server.sendall(head + body)
-                        if head[:1] == b"P":  # A statement with parameters: what belongs to it comes in messages of its own.
+                        if (
+                            head[:1] == b"P"
+                        ):  # A statement with parameters: what belongs to it comes in messages of its own.
                             while True:
                                 more = client_data.read(5)
                                 rest = client_data.read(struct.unpack("!I", more[1:])[0] - 4)
@@ -228,7 +316,7 @@ class Way:
                     self.happened.set()
                     return
                 server.sendall(head + body)
-        except (OSError, EOFError):
+        except OSError, EOFError:
             pass
         finally:
             for end in (client, server):
@@ -265,7 +353,7 @@ class Way:
                         held["until"].set()
                     continue
                 client.sendall(first + length + body)
-        except (OSError, EOFError):
+        except OSError, EOFError:
             if held["until"] is not None:
                 held["until"].set()
             try:

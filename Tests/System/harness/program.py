@@ -82,10 +82,10 @@ class Connection:
         try:
             try:
                 self.socket.sendall(data)
-            except (BrokenPipeError, ConnectionResetError):
+            except BrokenPipeError, ConnectionResetError:
                 pass  # The answer may have been sent before the whole request was read.
             return self.answer(head_only)
-        except (OSError, Silence):
+        except OSError, Silence:
             self.close()
             raise
 
@@ -144,7 +144,7 @@ class Connection:
             while len(self.buffer) < size + 2:
                 self.fill()
             parts.append(self.buffer[:size])
-            self.buffer = self.buffer[size + 2:]
+            self.buffer = self.buffer[size + 2 :]
             if size == 0:
                 return b"".join(parts)
 
@@ -152,8 +152,22 @@ class Connection:
 class Program:
     """A server of its own in a folder of its own, in memory (`dev`) or durable."""
 
-    def __init__(self, binary, dev=False, audit=False, folder=None, extra="", listener="", key_id="trial", node="one", joins=None,
-                 tls=None, seal=None, storage="", environment=()):
+    def __init__(
+        self,
+        binary,
+        dev=False,
+        audit=False,
+        folder=None,
+        extra="",
+        listener="",
+        key_id="trial",
+        node="one",
+        joins=None,
+        tls=None,
+        seal=None,
+        storage="",
+        environment=(),
+    ):
         """`tls` is a ServerCertificate, and `seal` a stanza in place of the static seal. Both are for durable servers."""
         self.tls, self.seal, self.storage_settings = tls, seal, storage
         self.binary = os.path.abspath(binary)
@@ -211,8 +225,12 @@ disable_mlock = true
         """Starts the process; returns the seconds until it answered health as an active node."""
         arguments = [*self.prefix, self.binary, "server", *flags]
         if self.dev:
-            arguments += ["-dev", f"-dev-root-token-id={ROOT_TOKEN}", "-dev-no-store-token",
-                          f"-dev-listen-address=127.0.0.1:{self.port}"]
+            arguments += [
+                "-dev",
+                f"-dev-root-token-id={ROOT_TOKEN}",
+                "-dev-no-store-token",
+                f"-dev-listen-address=127.0.0.1:{self.port}",
+            ]
         else:
             arguments += ["-config=" + os.path.join(self.folder, "server.hcl")]
         began = time.monotonic()
@@ -229,7 +247,10 @@ disable_mlock = true
         if self.audit and not self.dev:
             self.audit = False
             answer = self.connection().request(
-                "PUT", "/v1/sys/audit/file", {"type": "file", "options": {"file_path": os.path.join(self.folder, "audit.log")}})
+                "PUT",
+                "/v1/sys/audit/file",
+                {"type": "file", "options": {"file_path": os.path.join(self.folder, "audit.log")}},
+            )
             if answer.status != 204:
                 raise AssertionError(f"audit: {answer}")
         return taken
@@ -240,8 +261,13 @@ disable_mlock = true
             with contextlib.closing(Connection(self.port, timeout=bound, tls=self.tls)) as connection:
                 return connection.request("GET", "/v1/sys/health").status in statuses
 
-        eventually(serves, lambda: f"the server serves:\n{self.log_tail()}", within=began + bound - time.monotonic(), every=0.005,
-                   tolerate=(OSError, Silence))
+        eventually(
+            serves,
+            lambda: f"the server serves:\n{self.log_tail()}",
+            within=began + bound - time.monotonic(),
+            every=0.005,
+            tolerate=(OSError, Silence),
+        )
         return time.monotonic() - began
 
     def connection(self, token=..., timeout=HANG_LIMIT):

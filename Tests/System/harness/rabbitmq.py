@@ -34,8 +34,13 @@ class Broker:
         # A group of its own, so that the script's children end with it.
         with open(os.path.join(self.folder, "log"), "ab") as log:
             self.process = subprocess.Popen(
-                ["bash", START, str(self.port), str(self.other_port)], cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log,
-                stderr=log, start_new_session=True)
+                ["bash", START, str(self.port), str(self.other_port)],
+                cwd=self.folder,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
 
         def serves():
             assert self.process.poll() is None, f"RabbitMQ ended with {self.process.returncode}"
@@ -49,7 +54,8 @@ class Broker:
 
     def get(self, path):
         request = urllib.request.Request(
-            f"{self.url}/api/{path}", headers={"Authorization": "Basic " + base64.b64encode(b"admin:admin-pw").decode()})
+            f"{self.url}/api/{path}", headers={"Authorization": "Basic " + base64.b64encode(b"admin:admin-pw").decode()}
+        )
         with urllib.request.urlopen(request, timeout=HANG_LIMIT) as answer:
             return json.load(answer)
 

@@ -14,8 +14,12 @@ class WebSocket(Connection):
     def subscribe(self, path):
         key = base64.b64encode(os.urandom(16)).decode()
         self.open()
-        self.socket.sendall((f"GET /v1/sys/events/subscribe/{path} HTTP/1.1\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\nUpgrade: websocket\r\n"
-                             f"Connection: Upgrade\r\nSec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n").encode())
+        self.socket.sendall(
+            (
+                f"GET /v1/sys/events/subscribe/{path} HTTP/1.1\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\nUpgrade: websocket\r\n"
+                f"Connection: Upgrade\r\nSec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n"
+            ).encode()
+        )
         while b"\r\n\r\n" not in self.buffer:
             self.fill()
         head, self.buffer = self.buffer.split(b"\r\n\r\n", 1)
@@ -34,14 +38,18 @@ class WebSocket(Connection):
         """(kind, payload) of the next frame."""
         first, length = self.take(2)
         if length == 126:
-            length, = struct.unpack(">H", self.take(2))
+            (length,) = struct.unpack(">H", self.take(2))
         elif length == 127:
-            length, = struct.unpack(">Q", self.take(8))
+            (length,) = struct.unpack(">Q", self.take(8))
         return first & 15, self.take(length)
 
     def send(self, kind, payload=b""):
         mask = os.urandom(4)
-        self.socket.sendall(bytes([0x80 | kind, 0x80 | len(payload)]) + mask + bytes(byte ^ mask[at % 4] for at, byte in enumerate(payload)))
+        self.socket.sendall(
+            bytes([0x80 | kind, 0x80 | len(payload)])
+            + mask
+            + bytes(byte ^ mask[at % 4] for at, byte in enumerate(payload))
+        )
 
 
 class Lines(Connection):
@@ -49,7 +57,9 @@ class Lines(Connection):
 
     def subscribe(self, path, namespace=""):
         self.open()
-        self.socket.sendall(f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
+        self.socket.sendall(
+            f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nHost: {self.host}\r\nX-Vault-Token: {self.token}\r\n\r\n".encode()
+        )
         while b"\r\n\r\n" not in self.buffer:
             self.fill()
         head, self.buffer = self.buffer.split(b"\r\n\r\n", 1)

@@ -14,8 +14,16 @@ from harness.waiting import HANG_LIMIT, eventually
 
 # Nothing but this machine can be reached, whatever the browser would like to look up or update.
 ARGUMENTS = [
-    "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--no-proxy-server",
-    "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-default-apps",
+    "--headless=new",
+    "--no-sandbox",
+    "--disable-gpu",
+    "--disable-dev-shm-usage",
+    "--no-first-run",
+    "--no-proxy-server",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    "--disable-default-apps",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1",
     # A tab behind another one would get a low priority, and hardly any time on a busy machine.
     "--disable-renderer-backgrounding",
@@ -25,7 +33,13 @@ ARGUMENTS = [
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
 
 # What the driver says if the browser replaces the document during a command.
-NAVIGATION = ("aborted by navigation", "execution context", "document unloaded", "navigated or closed", "frame detached")
+NAVIGATION = (
+    "aborted by navigation",
+    "execution context",
+    "document unloaded",
+    "navigated or closed",
+    "frame detached",
+)
 
 
 class Refused(AssertionError):
@@ -46,16 +60,30 @@ class Browser:
         self.port, self.session = free_port(), None
         # The shell saves downloads in its working directory.
         self.driver = subprocess.Popen(
-            ["chromedriver", f"--port={self.port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            cwd=self.folder, env={**os.environ, "TMPDIR": self.folder})
+            ["chromedriver", f"--port={self.port}"],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            cwd=self.folder,
+            env={**os.environ, "TMPDIR": self.folder},
+        )
         try:
             self.wait("chromedriver", self.is_ready)
             # The shell gets a first tab only if the driver makes the profile.
             profile = [] if shell else [f"--user-data-dir={self.folder}/profile"]
             options = {"binary": program, "args": [*ARGUMENTS, *profile]}
-            self.session = self.call("POST", "/session", {
-                "capabilities": {"alwaysMatch": {
-                    "browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}}})["sessionId"]
+            self.session = self.call(
+                "POST",
+                "/session",
+                {
+                    "capabilities": {
+                        "alwaysMatch": {
+                            "browserName": "chrome",
+                            "goog:chromeOptions": options,
+                            "goog:loggingPrefs": {"browser": "ALL"},
+                        }
+                    }
+                },
+            )["sessionId"]
         except BaseException:
             self.close()
             raise
@@ -110,7 +138,9 @@ class Browser:
 
     def await_text(self, text):
         __tracebackhide__ = True
-        self.wait(lambda: f"the browser does not show {text!r}, but {self.url}:\n{self.text}", lambda: text in self.text)
+        self.wait(
+            lambda: f"the browser does not show {text!r}, but {self.url}:\n{self.text}", lambda: text in self.text
+        )
 
     def find(self, selector):
         return self.call("POST", "/element", {"using": "css selector", "value": selector})[ELEMENT]
@@ -160,9 +190,16 @@ class Browser:
 
     def show_as(self, width, height=800, scheme="light", motion="no-preference"):
         """The size of the page in CSS pixels, and whether the person prefers light or dark colours, and less motion."""
-        self.command("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
-        self.command("Emulation.setEmulatedMedia", features=[
-            {"name": "prefers-color-scheme", "value": scheme}, {"name": "prefers-reduced-motion", "value": motion}])
+        self.command(
+            "Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False
+        )
+        self.command(
+            "Emulation.setEmulatedMedia",
+            features=[
+                {"name": "prefers-color-scheme", "value": scheme},
+                {"name": "prefers-reduced-motion", "value": motion},
+            ],
+        )
 
     def screenshot(self, file):
         with open(file, "wb") as opened:

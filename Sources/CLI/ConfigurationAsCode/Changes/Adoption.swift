@@ -17,14 +17,14 @@ struct Adoption {
     self.existing = existing
   }
 
-  /// The object that the change would overwrite, or would let the application use, although that has not made it.
-  func foreignObject(of change: Change) -> ConfigurationObject? {
+  /// The objects that the change would overwrite, or would let the application use, although that has not made them.
+  func foreignObjects(of change: Change) -> [ConfigurationObject] {
     let object = change.object
-    if Self.resourceKinds.contains(object.kind.name) { return isForeign(object) ? object : nil }
-    if isAdoption(change) { return object }
+    if Self.resourceKinds.contains(object.kind.name) { return isForeign(object) ? [object] : [] }
     // A key that is like the declared one needs no change of its own.
-    guard object.isReaderPolicy else { return nil }
-    return declared[object.app]?.first { Self.resourceKinds.contains($0.kind.name) && isForeign($0) }
+    let used = object.isReaderPolicy ? declared[object.app] ?? [] : []
+    return (isAdoption(change) ? [object] : [])
+      + used.filter { Self.resourceKinds.contains($0.kind.name) && isForeign($0) }
   }
 
   /// A role or key is the application's own once its policy names it.

@@ -20,11 +20,26 @@ package struct Change: Sendable {
   package var sendsSecrets = false
   /// Why the change cannot be made. Then nothing is changed at all.
   package var refusal: String?
+  /// Why the change is refused, if the application may not have made these.
+  var foreignObjects: [ConfigurationObject] = []
   /// For a mount or a database connection: the checksum of its plugin, if the files declare that.
   var program: String?
 
   /// Whether the object's `plugin_version` is known only after its plugin has been registered.
   var awaitsVersion: Bool { program != nil && object.fields["plugin_version"] == nil }
+
+  mutating func refuse(foreign objects: [ConfigurationObject]) {
+    foreignObjects = objects
+    refusal = objects.first.map {
+      "the application \"\(object.app)\" has not made \($0.path == object.path ? "this object" : $0.title). "
+        + "Allow this with -take-over=\(object.namespace)\(object.app)"
+    }
+  }
+
+  /// Ends a refusal if the objects turn out to be the application's own.
+  package mutating func accept(own isOwn: (ConfigurationObject) -> Bool) {
+    if !foreignObjects.isEmpty { refuse(foreign: foreignObjects.filter { !isOwn($0) }) }
+  }
 
   /// Whether this change has to wait, because an earlier one has failed.
   package func waits(for failed: Change) -> Bool {

@@ -79,17 +79,15 @@ package struct Comparison: Sendable {
       change.refusal =
         change.refusal
         ?? change.contradiction(mountType: object.ownerPath.flatMap { mountTypes[$0] }, among: engineTypes)
-      if change.refusal == nil, !adopting.contains(object.app), let foreign = adoption.foreignObject(of: change) {
-        change.refusal =
-          "the application \"\(object.app)\" has not made \(foreign.path == object.path ? "this object" : foreign.title). "
-          + "Allow this with -take-over=\(object.namespace)\(object.app)"
-      }
       changes.append(change)
     }
     changes += deletions(declared, server, plugins)
     return changes.map { change in
       var change = change
       change.refusal = change.refusal ?? plugins.refusal(change, after: changes)
+      if change.refusal == nil, change.action != .delete, !adopting.contains(change.object.app) {
+        change.refuse(foreign: adoption.foreignObjects(of: change))
+      }
       return change
     }
   }

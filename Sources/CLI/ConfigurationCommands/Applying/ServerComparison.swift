@@ -88,9 +88,11 @@ package struct ServerComparison {
   static let readingFailed = "Error reading the server's configuration"
 
   mutating func planRemoval(owner: Ownership?, _ call: Invocation, warn: (String) -> Void) {
-    removal = Removal(after: self, owner: owner, files: FileSelection(call), warn: warn)
+    let removal = Removal(after: self, owner: owner, files: FileSelection(call), warn: warn)
+    self.removal = removal
+    for index in changes.indices { changes[index].accept(own: removal.hasApplied) }
     let deleted = allChanges.filter { $0.action == .delete }.map(\.object)
-    let ended = declared.policiesOfRemovedApplications(among: deleted + (removal?.leftovers ?? []))
+    let ended = declared.policiesOfRemovedApplications(among: deleted + removal.leftovers)
     if ended.isEmpty { return }
     endedPolicies = ended
     compareGeneratedValues()

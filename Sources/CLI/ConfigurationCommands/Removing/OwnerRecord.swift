@@ -39,6 +39,8 @@ struct OwnerRecord {
 
   func declares(_ path: String) -> Bool { objects[path] != nil }
 
+  func application(of path: String) -> String? { applications[path]?.stringValue }
+
   /// What this record names, and a later one does not declare.
   func paths(missingIn later: OwnerRecord) -> [String] {
     StringSet(objects.members.map(\.name) + (removed ?? [])).subtracting(StringSet(later.objects.members.map(\.name)))

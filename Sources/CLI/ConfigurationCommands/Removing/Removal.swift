@@ -34,6 +34,13 @@ final class Removal {
     for warning in warnings { warn(warning) }
   }
 
+  /// Whether an earlier run of the owner has applied the object for the same application. That is still known after
+  /// somebody has deleted or replaced the application's policy.
+  func hasApplied(_ object: ConfigurationObject) -> Bool {
+    guard let application = earlier?.application(of: object.recordedPath) else { return false }
+    return application == record?.application(of: object.recordedPath)
+  }
+
   private func plan(_ owner: Ownership, _ files: FileSelection) {
     var next = OwnerRecord(comparison.declared, owner)
     // A watch without an owner deletes nothing, so it has nothing to remember.

@@ -63,7 +63,9 @@ class Person(webdriver.Browser):
         for origin in self.origins:
             self.command("Storage.clearDataForOrigin", origin=origin, storageTypes="cookies,local_storage")
         self.origins = ()
-        assert (len(self.windows()), self.command("Storage.getCookies")["cookies"]) == (1, []), "a tab or a cookie is left"
+        assert (len(self.windows()), self.command("Storage.getCookies")["cookies"]) == (1, []), (
+            "a tab or a cookie is left"
+        )
 
     def show_as(self, width, height=800, scheme="light"):
         """Without motion, so that nothing is seen or pressed on its way."""
@@ -82,8 +84,11 @@ class Person(webdriver.Browser):
 
     def follow(self, path):
         """Goes to another page like a link of the interface does, without loading the document again."""
-        self.run("""const link = Object.assign(document.createElement('a'), {href: arguments[0]});
-          document.body.append(link); link.click(); link.remove()""", path)
+        self.run(
+            """const link = Object.assign(document.createElement('a'), {href: arguments[0]});
+          document.body.append(link); link.click(); link.remove()""",
+            path,
+        )
 
     def log_in(self, token="root", to="/ui/"):
         """Begins a session with a token, as the page does for people who want to stay logged in until the tab is closed.
@@ -107,6 +112,7 @@ class Person(webdriver.Browser):
 
     def use(self, name, kinds, action):
         """Finds the element again if the page has replaced or covered it in the meantime."""
+
         def attempt():
             try:
                 action(self.element(name, kinds))
@@ -115,6 +121,7 @@ class Person(webdriver.Browser):
                 if not any(reason in str(error) for reason in TRANSIENT):
                     raise
                 return False
+
         self.wait(f"{name!r} cannot be used", attempt)
 
     def act(self, action, name, kinds=ELEMENTS, **fields):
@@ -134,15 +141,26 @@ class Person(webdriver.Browser):
 
     def paste(self, name, text):
         """Whether the page leaves it to the browser to put the text into the field."""
-        return self.run("""const clipboardData = new DataTransfer();
+        return self.run(
+            """const clipboardData = new DataTransfer();
           clipboardData.setData('text/plain', arguments[1]);
           return arguments[0].dispatchEvent(new ClipboardEvent('paste', {clipboardData, cancelable: true}))""",
-                        {webdriver.ELEMENT: self.element(name, FIELDS)}, text)
+            {webdriver.ELEMENT: self.element(name, FIELDS)},
+            text,
+        )
 
     def choose(self, name, option):
-        self.use(name, FIELDS, lambda element: self.run("""const [select, text] = arguments;
+        self.use(
+            name,
+            FIELDS,
+            lambda element: self.run(
+                """const [select, text] = arguments;
           select.value = [...select.options].find(option => option.text === text).value;
-          select.dispatchEvent(new Event('change', {bubbles: true}))""", {webdriver.ELEMENT: element}, option))
+          select.dispatchEvent(new Event('change', {bubbles: true}))""",
+                {webdriver.ELEMENT: element},
+                option,
+            ),
+        )
 
     def keys(self, text):
         """Presses keys wherever the focus is."""
@@ -195,7 +213,8 @@ class Person(webdriver.Browser):
         __tracebackhide__ = True
         self.wait(
             lambda: f"the page is busy or does not show {text!r}, but {self.url}:\n{self.text}",
-            lambda: self.run(SHOWS, text))
+            lambda: self.run(SHOWS, text),
+        )
 
     def await_gone(self, text):
         self.wait(f"the page is busy or still shows {text!r}", lambda: self.run(SHOWS, text) is False)
@@ -219,7 +238,9 @@ class Person(webdriver.Browser):
 
     def addresses(self):
         """Every address that the page has asked for."""
-        return self.run("return [location.href, document.title, ...performance.getEntriesByType('resource').map(entry => entry.name)]")
+        return self.run(
+            "return [location.href, document.title, ...performance.getEntriesByType('resource').map(entry => entry.name)]"
+        )
 
     def copied(self):
         """What the page copies; the browser has no clipboard without a window."""

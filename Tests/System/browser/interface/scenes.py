@@ -20,12 +20,16 @@ NAMES = (f"guest{number}" for number in itertools.count(1))
 
 def shared(site):
     """A link that works once."""
-    answer = site.root.request("POST", "sys/wrapping/wrap", {"username": "ann", "password": "pa55"}, [("X-Vault-Wrap-TTL", "1h")])
+    answer = site.root.request(
+        "POST", "sys/wrapping/wrap", {"username": "ann", "password": "pa55"}, [("X-Vault-Wrap-TTL", "1h")]
+    )
     return "/ui/open#" + answer["wrap_info"]["token"]
 
 
 def tracked(site):
-    site.root.write("sys/wrapping/shares", token=shared(site).partition("#")[2], description="secret/web/session for Ann")
+    site.root.write(
+        "sys/wrapping/shares", token=shared(site).partition("#")[2], description="secret/web/session for Ann"
+    )
     return "/ui/inventory/shares"
 
 
@@ -99,7 +103,9 @@ def owned(site):
 def kubernetes_role(site):
     if "kubernetes/" not in site.root.read("sys/auth"):
         site.root.write("sys/auth/kubernetes", type="kubernetes")
-    site.root.write("auth/kubernetes/role/shop", bound_service_account_names="*", bound_service_account_namespaces="shop")
+    site.root.write(
+        "auth/kubernetes/role/shop", bound_service_account_names="*", bound_service_account_namespaces="shop"
+    )
     return "/ui/access/logins/kubernetes/role/shop"
 
 
@@ -196,11 +202,13 @@ def typing(name, text, answer):
     def step(_, person):
         person.fill(name, text)
         person.await_text(answer)
+
     return step
 
 
 def failing(path, *names):
     """Presses something, or loads the page again, while requests for this path get no answer."""
+
     def step(_, person):
         with person.cut_off(path):
             for name in names:
@@ -208,6 +216,7 @@ def failing(path, *names):
             if not names:
                 person.open(person.url)
             person.await_quiet()
+
     return step
 
 
@@ -284,7 +293,15 @@ def first_start(site, person, look=lambda name: None):
 WITHOUT_LOGIN = [
     ("gallery", "/ui/", [gallery]),
     ("login", "/ui/", []),
-    ("login-failed", "/ui/", [typing("Username", "ann", "Password"), typing("Password", "pa55", "Password"), failing("auth/userpass/login/*", "Log in")]),
+    (
+        "login-failed",
+        "/ui/",
+        [
+            typing("Username", "ann", "Password"),
+            typing("Password", "pa55", "Password"),
+            failing("auth/userpass/login/*", "Log in"),
+        ],
+    ),
     ("open", shared, []),
     ("open-shown", shared, ["Show the secret"]),
     ("open-used", used, []),
@@ -322,7 +339,11 @@ WITH_DATA = [
     ("secret-deleted", deleted, []),
     ("secret-absent", "/ui/secrets/secret/nothing", []),
     ("secret-failed", SECRET, [failing("secret/data/*")]),
-    ("secret-action-failed", SECRET, [failing("secret/delete/*", "More actions", "Delete version 3", "Delete version 3")]),
+    (
+        "secret-action-failed",
+        SECRET,
+        [failing("secret/delete/*", "More actions", "Delete version 3", "Delete version 3")],
+    ),
     ("absent", "/ui/nothing", []),
     ("search", SECRET, [search]),
     ("search-nothing", SECRET, [search, typing("Search or paste a path", "nowhere", "Nothing found")]),
@@ -332,8 +353,11 @@ WITH_DATA = [
     ("access-policies", "/ui/access/policies", []),
     ("access-policy", "/ui/access/policies/team", []),
     ("access-policy-new", "/ui/access/policies?new", []),
-    ("access-policy-wrong", "/ui/access/policies/team",
-     [typing("Text of team", 'path "secret/data/team/*" {\n  capabilities = ["reed"]\n}', "invalid capability")]),
+    (
+        "access-policy-wrong",
+        "/ui/access/policies/team",
+        [typing("Text of team", 'path "secret/data/team/*" {\n  capabilities = ["reed"]\n}', "invalid capability")],
+    ),
     ("access-explain", "/ui/access/map?explain&policies=team&operation=delete&path=secret/data/team/database", []),
     ("access-policy-holders", "/ui/access/policies/team", ["Holders"]),
     ("access-policy-rule", "/ui/access/policies/team", ["Add a rule", typing("Path", "secret/data/web/*", "web/*")]),
@@ -370,8 +394,11 @@ WITH_DATA = [
     ("application-cluster", "/ui/access/applications", [kubernetes_cluster.visit_application, to_the_end]),
     ("application-remove", application, ["Remove access", "The policy app-billing"]),
     ("application-given", lambda site: applications(site) + "/kubernetes/web", ["Give access", granted]),
-    ("application-give", lambda site: applications(site) and SECRET,
-     ["Access", "Give access", lambda _, person: person.choose("Application", "billing (kubernetes/)")]),
+    (
+        "application-give",
+        lambda site: applications(site) and SECRET,
+        ["Access", "Give access", lambda _, person: person.choose("Application", "billing (kubernetes/)")],
+    ),
     ("people-roles", "/ui/access/people", ["Roles"]),
     ("access-group", group, []),
     ("access-group-edit", group, ["Edit"]),
@@ -391,14 +418,30 @@ WITH_DATA = [
     ("access-leases-folder", "/ui/inventory/leases?in=auth/userpass/login/lea/", []),
     ("guides", "/ui/setup/guides", []),
     ("guides-sso", "/ui/setup/guides/sso", ["More options", "Continue"]),
-    ("guides-postgresql", "/ui/setup/guides/postgresql",
-     [typing("Application", "shop", "Schema"), typing("Database", "sales", "Schema"), "Continue"]),
+    (
+        "guides-postgresql",
+        "/ui/setup/guides/postgresql",
+        [typing("Application", "shop", "Schema"), typing("Database", "sales", "Schema"), "Continue"],
+    ),
     ("guides-review", "/ui/setup/guides/ca", [typing("Domain", "acme.test", "Domain"), "Continue", "Continue"]),
-    ("guides-failed", "/ui/setup/guides/ca", [typing("Domain", "acme.test", "Domain"), typing("Name of the role", "new", "Domain"),
-                                              "Continue", "Continue", failing("pki/issue/*", "Create")]),
+    (
+        "guides-failed",
+        "/ui/setup/guides/ca",
+        [
+            typing("Domain", "acme.test", "Domain"),
+            typing("Name of the role", "new", "Domain"),
+            "Continue",
+            "Continue",
+            failing("pki/issue/*", "Create"),
+        ],
+    ),
     ("tools-transit", transit, []),
     ("tools-transit-key", lambda site: transit(site) + "/transit/releases", ["Data key", "Generate"]),
-    ("tools-console", "/ui/tools/console", [typing("Path", "sys/policies/acl/default", "{name}"), "Send", "Show Response"]),
+    (
+        "tools-console",
+        "/ui/tools/console",
+        [typing("Path", "sys/policies/acl/default", "{name}"), "Send", "Show Response"],
+    ),
     ("credentials", "/ui/credentials/", []),
     ("credentials-totp", "/ui/credentials/totp/github", ["Show code"]),
     ("credentials-ssh", "/ui/credentials/ssh/deploy", []),
@@ -423,7 +466,11 @@ WITH_DATA = [
     ("home-approver", held, [as_approver]),
     ("approvals", "/ui/approvals", []),
     ("namespaces", teams, ["Namespace: root"]),
-    ("people-appoint", teams, ["Actions for payments", "Appoint an administrator", lambda _, person: person.element("Appoint")]),
+    (
+        "people-appoint",
+        teams,
+        ["Actions for payments", "Appoint an administrator", lambda _, person: person.element("Appoint")],
+    ),
 ]
 
 WITH_DATABASE = [

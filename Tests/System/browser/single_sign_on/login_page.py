@@ -25,7 +25,8 @@ class Handler(MockHandler):
             return self.forward()
         form = dict(urllib.parse.parse_qsl(self.read_body().decode()))
         answer = Client(self.server.provider).answer(
-            "POST", f"auth/userpass/login/{form['username']}", {"password": form["password"]})
+            "POST", f"auth/userpass/login/{form['username']}", {"password": form["password"]}
+        )
         if answer.status != 200:
             return self.page(PAGE.format(problem="Wrong name or password"))
         user = Client(self.server.provider, answer.json["auth"]["client_token"])
@@ -33,7 +34,9 @@ class Handler(MockHandler):
         mode = query.pop("response_mode", "query")
         code = user.request("GET", "identity/oidc/provider/acme/authorize?" + urllib.parse.urlencode(query))
         if mode == "form_post":
-            fields = "".join(f'<input type="hidden" name="{name}" value="{html.escape(value)}">' for name, value in code.items())
+            fields = "".join(
+                f'<input type="hidden" name="{name}" value="{html.escape(value)}">' for name, value in code.items()
+            )
             return self.page(FORM.format(action=html.escape(query["redirect_uri"]), fields=fields))
         self.reply(303, headers={"Location": query["redirect_uri"] + "?" + urllib.parse.urlencode(code)})
 
@@ -77,8 +80,11 @@ class LoginPage:
         root.write("identity/oidc/provider/acme", issuer=address, allowed_client_ids=["*"], scopes_supported=["groups"])
         client = root.read("identity/oidc/client/coffer")
         self.configuration = {
-            "oidc_discovery_url": address + "/v1/identity/oidc/provider/acme", "oidc_client_id": client["client_id"],
-            "oidc_client_secret": client["client_secret"], "default_role": "staff"}
+            "oidc_discovery_url": address + "/v1/identity/oidc/provider/acme",
+            "oidc_client_id": client["client_id"],
+            "oidc_client_secret": client["client_secret"],
+            "default_role": "staff",
+        }
 
     def close(self):
         self.server.server_close()

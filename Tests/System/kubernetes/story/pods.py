@@ -26,7 +26,9 @@ class Pods:
 
     def create_account(self, application):
         """The application's namespace and ServiceAccount, and Coffer's authority, unless another chapter has created them."""
-        self.kubectl("apply -f -", input=f"""
+        self.kubectl(
+            "apply -f -",
+            input=f"""
 apiVersion: v1
 kind: Namespace
 metadata: {{name: {application}}}
@@ -38,7 +40,8 @@ metadata: {{name: {application}, namespace: {application}}}
 apiVersion: v1
 kind: Secret
 metadata: {{name: coffer-ca, namespace: {application}}}
-data: {{ca.crt: {self.authority}}}""")
+data: {{ca.crt: {self.authority}}}""",
+        )
 
     def start(self, application, pod, manifest):
         """Returns when the pod is ready. Other objects may come with it."""

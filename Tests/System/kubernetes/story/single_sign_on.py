@@ -53,16 +53,19 @@ class Provider:
 
     def require_second_factor(self):
         self.root.write(
-            "identity/mfa/login-enforcement/people", mfa_method_ids=[self.method],
-            auth_method_accessors=[self.accessor])
+            "identity/mfa/login-enforcement/people", mfa_method_ids=[self.method], auth_method_accessors=[self.accessor]
+        )
 
     def register(self, redirect_uri):
         """The variables for the auth method that uses this provider."""
         self.root.write("identity/oidc/key/company", allowed_client_ids=["*"], algorithm="RS256")
         self.root.write("identity/oidc/scope/groups", template='{"groups": {{identity.entity.groups.names}}}')
         self.root.write(
-            "identity/oidc/client/coffer", key="company", redirect_uris=[redirect_uri], assignments=["allow_all"])
-        self.root.write("identity/oidc/provider/company", issuer=self.url, allowed_client_ids=["*"], scopes_supported=["groups"])
+            "identity/oidc/client/coffer", key="company", redirect_uris=[redirect_uri], assignments=["allow_all"]
+        )
+        self.root.write(
+            "identity/oidc/provider/company", issuer=self.url, allowed_client_ids=["*"], scopes_supported=["groups"]
+        )
         client = self.root.read("identity/oidc/client/coffer")
         self.client = f"{client['client_id']}:{client['client_secret']}"
         return {"provider": f"{self.url}/v1/identity/oidc/provider/company", "client_id": client["client_id"]}
@@ -80,7 +83,11 @@ def login(team, provider, name):
     environment = {**os.environ, "HOME": str(team.folder), **team.environment}
     command = subprocess.Popen(
         [team.binary, "login", "-method=oidc", "-no-store", "-token-only", "skip_browser=true", f"port={free_port()}"],
-        env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        env=environment,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
     try:
         said = ""
         for line in command.stderr:

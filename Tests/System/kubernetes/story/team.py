@@ -36,11 +36,17 @@ class Team:
         self.binary, self.folder = binary, folder
         self.closing = contextlib.ExitStack()
         self.servers = []
-        self.tls = ServerCertificate(folder, ["127.0.0.1", Release.address], ["coffer.coffer.svc", "coffer-active.coffer.svc"])
+        self.tls = ServerCertificate(
+            folder, ["127.0.0.1", Release.address], ["coffer.coffer.svc", "coffer-active.coffer.svc"]
+        )
         self.pods = cluster and Pods(binary, cluster, self.tls.authority)
         self.installation = Release(self) if cluster else Machines(self)
         # What the server has been given.
-        self.files = [*CONFIGURATION.glob("applications/*"), CONFIGURATION / "machines.hcl", CONFIGURATION / "certificates.hcl"]
+        self.files = [
+            *CONFIGURATION.glob("applications/*"),
+            CONFIGURATION / "machines.hcl",
+            CONFIGURATION / "certificates.hcl",
+        ]
         self.variables, self.secrets = {}, {"POSTGRES_PASSWORD": "first"}
 
     @property
@@ -95,8 +101,13 @@ class Team:
         """The output of a command of Coffer. `secrets` are environment variables."""
         server = {**self.environment, "VAULT_TOKEN": self.administrator.token}
         done = subprocess.run(
-            [self.binary, *words], env={**os.environ, **server, **secrets, "HOME": self.folder}, cwd=CONFIGURATION,
-            capture_output=True, text=True, timeout=HANG_LIMIT)
+            [self.binary, *words],
+            env={**os.environ, **server, **secrets, "HOME": self.folder},
+            cwd=CONFIGURATION,
+            capture_output=True,
+            text=True,
+            timeout=HANG_LIMIT,
+        )
         assert done.returncode == status, f"{words}: status {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 

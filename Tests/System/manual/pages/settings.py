@@ -27,8 +27,20 @@ PAGES = {
 }
 
 # With these, no program asks for the credentials of a machine at AWS.
-OFFLINE_AWS = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "AKIAEXAMPLE", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
-SYSTEM_FOLDERS = ["etc/coffer/tls", "etc/systemd/system", "etc/ssh", "var/lib/coffer", "var/log/coffer", "usr/local/bin", "home/.ssh"]
+OFFLINE_AWS = {
+    "AWS_EC2_METADATA_DISABLED": "true",
+    "AWS_ACCESS_KEY_ID": "AKIAEXAMPLE",
+    "AWS_SECRET_ACCESS_KEY": "not-a-secret",
+}
+SYSTEM_FOLDERS = [
+    "etc/coffer/tls",
+    "etc/systemd/system",
+    "etc/ssh",
+    "var/lib/coffer",
+    "var/log/coffer",
+    "usr/local/bin",
+    "home/.ssh",
+]
 
 
 def file_block(page, path):
@@ -57,8 +69,15 @@ class Setting(contextlib.ExitStack):
             os.makedirs(self.path(name), mode=0o700)
         self.home, self.programs = self.path("home"), self.path("usr/local/bin")
         os.symlink(self.binary, os.path.join(self.programs, "coffer"))
-        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "COFFER_", "PG"))}
-        self.environment = {**inherited, "HOME": self.home, "LC_ALL": "C.UTF-8", "PATH": f"{self.programs}:{os.environ['PATH']}"}
+        inherited = {
+            name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "COFFER_", "PG"))
+        }
+        self.environment = {
+            **inherited,
+            "HOME": self.home,
+            "LC_ALL": "C.UTF-8",
+            "PATH": f"{self.programs}:{os.environ['PATH']}",
+        }
 
     def path(self, name):
         return os.path.join(self.folder, name)
@@ -125,7 +144,9 @@ class Development(Setting):
         return self.binary
 
     def run(self, *words):
-        done = subprocess.run(["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=HANG_LIMIT)
+        done = subprocess.run(
+            ["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=HANG_LIMIT
+        )
         assert done.returncode == 0, f"{words}: {done.stderr}"
         return done.stdout
 
@@ -172,8 +193,29 @@ esac
         self.watch("server.log")
         certificate, key = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key")
         subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=coffer.example.com",
-             "-addext", "subjectAltName=DNS:coffer.example.com,IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-days",
+                "2",
+                "-subj",
+                "/CN=coffer.example.com",
+                "-addext",
+                "subjectAltName=DNS:coffer.example.com,IP:127.0.0.1",
+                "-keyout",
+                key,
+                "-out",
+                certificate,
+            ],
+            check=True,
+            capture_output=True,
+        )
         os.chmod(key, 0o600)
         self.environment.update(VAULT_ADDR=f"https://127.0.0.1:{port}", VAULT_CACERT=certificate)
 
@@ -196,7 +238,9 @@ class Database(Development):
         self.cluster = Cluster()
         self.callback(self.cluster.remove)
         self.replaced = [("127.0.0.1:5432", f"127.0.0.1:{self.cluster.port}")]
-        self.environment.update(PGHOST="127.0.0.1", PGPORT=str(self.cluster.port), PGUSER="root", PGPASSWORD="rootpw", PGDATABASE="postgres")
+        self.environment.update(
+            PGHOST="127.0.0.1", PGPORT=str(self.cluster.port), PGUSER="root", PGPASSWORD="rootpw", PGDATABASE="postgres"
+        )
 
 
 class Directory(Development):
@@ -261,10 +305,20 @@ member: uid=eve,ou=people,dc=example,dc=com
         self.replaced = [("ldaps://ldap.example.com", f"ldap://127.0.0.1:{port}")]
         os.makedirs(self.path("directory"))
         self.put("slapd.conf", self.CONFIGURATION.replace("FOLDER", self.folder))
-        subprocess.run([find("slapadd"), "-f", self.path("slapd.conf")], input=self.ENTRIES, text=True, check=True, capture_output=True)
+        subprocess.run(
+            [find("slapadd"), "-f", self.path("slapd.conf")],
+            input=self.ENTRIES,
+            text=True,
+            check=True,
+            capture_output=True,
+        )
         # slapd reserves memory for each descriptor that it may open.
-        self.start(["bash", "-c", f"ulimit -n 1024; exec slapd -d 0 -h ldap://127.0.0.1:{port} -f {self.path('slapd.conf')}"])
-        eventually(lambda: socket.create_connection(("127.0.0.1", port)), "slapd listens", tolerate=ConnectionRefusedError).close()
+        self.start(
+            ["bash", "-c", f"ulimit -n 1024; exec slapd -d 0 -h ldap://127.0.0.1:{port} -f {self.path('slapd.conf')}"]
+        )
+        eventually(
+            lambda: socket.create_connection(("127.0.0.1", port)), "slapd listens", tolerate=ConnectionRefusedError
+        ).close()
 
 
 class Kubernetes(Development):
@@ -277,13 +331,21 @@ class Kubernetes(Development):
             self.cluster.kubectl("create", "namespace", namespace)
             self.cluster.kubectl("create", "serviceaccount", account, "-n", namespace)
         self.cluster.be_pod("coffer", "coffer")
-        self.replaced = [("https://kubernetes.default.svc", self.cluster.url), ("https://203.0.113.10:6443", self.cluster.url)]
+        self.replaced = [
+            ("https://kubernetes.default.svc", self.cluster.url),
+            ("https://203.0.113.10:6443", self.cluster.url),
+        ]
         self.environment.update(KUBECONFIG=self.cluster.path("kubeconfig"))
         return self.cluster.program_in_pod(self.binary)
 
     def allow_token_reviews(self):
-        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
-                             "--serviceaccount=coffer:coffer")
+        self.cluster.kubectl(
+            "create",
+            "clusterrolebinding",
+            "coffer-token-review",
+            "--clusterrole=system:auth-delegator",
+            "--serviceaccount=coffer:coffer",
+        )
 
 
 class SignedTokens(Development):
@@ -295,4 +357,5 @@ class SignedTokens(Development):
         self.callback(self.issuer.close)
         self.replaced = [("https://git.example.com", self.issuer.url), ("https://sso.example.com", self.issuer.url)]
         self.environment["TOKEN"] = self.issuer.token(
-            aud="https://vault.example.com", repository="acme/shop", ref="refs/heads/main", ref_protected="true")
+            aud="https://vault.example.com", repository="acme/shop", ref="refs/heads/main", ref_protected="true"
+        )

@@ -135,6 +135,31 @@ def test_a_transit_key_is_generated_once(admin):
     apply(admin, transit, app(key, "books"), status=1, says=["it has been deleted"])
 
 
+def test_an_owner_restores_a_deleted_policy_but_takes_no_foreign_key(admin):
+    transit, key = 'mount "transit" { type = "transit" }\n', 'transit_key "orders" {}\n'
+    apply(admin, transit, app(key))
+    admin.run("policy delete ledger")
+    admin.write("transit/keys/ledger-other")
+    apply(admin, transit, app(key + 'transit_key "other" {}'), status=1, says=['"ledger-other". Allow this'])
+    apply(admin, transit, app(key))
+    assert "ledger-orders" in admin.read("sys/policies/acl/ledger")["policy"]
+
+
+def test_a_destroyed_value_is_not_said_to_be_restorable(admin):
+    apply(admin, app(KEY))
+    admin.run("kv destroy -versions=1 secret/ledger/config")
+    apply(admin, app(KEY), status=1, says=["its newest version is destroyed"])
+
+
+def test_a_watch_finds_a_value_that_expires(admin):
+    apply(admin, app(KEY))
+    with Watch(admin, "-owner=apps") as watch:
+        watch.reaches(in_sync=1)
+        admin.write("secret/metadata/ledger/config", delete_version_after="4s")
+        admin.write(SECRET, data={"key": "another value"})
+        watch.reaches(in_sync=0)
+
+
 def test_another_path_gets_no_second_value_but_new_values_are_generated(admin):
     apply(admin, app('value "later" {}'))
     apply(admin, app(KEY), app(KEY, "other"))

@@ -2,6 +2,7 @@
 
 import os
 import re
+import statistics
 import subprocess
 import tempfile
 import time
@@ -11,7 +12,8 @@ from pathlib import Path
 
 from work import Command, Request, Site, Work
 
-MOST_REPEATS: int = 300
+BATCHES: int = 3
+MOST_REPEATS: int = 100
 
 
 @dataclass
@@ -21,13 +23,16 @@ class Cost:
 
 
 def cost(site: Site, work: Work | Callable[[], Work], seconds: float) -> Cost:
-    """Does the work once to fill the caches, and then as often as fits into the time, but at least three times."""
+    """Does the work once to fill the caches, and then as often as fits into the time.
+
+    The result is the median of some batches, because a server also works in the background on what came before.
+    """
     make = work if callable(work) else lambda: work
     begin = time.monotonic()
     of_all(site, [make()])
-    repeats = min(max(int(seconds / (time.monotonic() - begin)), 3), MOST_REPEATS)
-    total = of_all(site, [make() for _ in range(repeats)])
-    return Cost(total.seconds / repeats, total.megabytes)
+    repeats = min(max(int(seconds / BATCHES / (time.monotonic() - begin)), 1), MOST_REPEATS)
+    batches = [of_all(site, [make() for _ in range(repeats)]) for _ in range(BATCHES)]
+    return Cost(statistics.median(cost.seconds for cost in batches) / repeats, max(cost.megabytes for cost in batches))
 
 
 def of_all(site: Site, works: list[Work]) -> Cost:

@@ -1,37 +1,42 @@
-"""The seconds that the system's libraries need for work that is slow on purpose."""
+"""The seconds that the libraries alone need for work that is slow on purpose."""
 
 import ctypes
+import functools
+import os
+import re
+import subprocess
 import time
-from collections.abc import Callable
 
-
-def seconds(work: Callable[[], object], count: int) -> float:
-    work()
-    begin = time.process_time()
-    for _ in range(count):
-        work()
-    return (time.process_time() - begin) / count
+from harness.paths import ROOT
 
 
 def bcrypt() -> float:
-    crypt = ctypes.CDLL("libcrypt.so.1").crypt
-    return seconds(lambda: crypt(b"correct horse", b"$2a$10$" + b"a" * 21 + b"e"), 10)
+    crypt, count = ctypes.CDLL("libcrypt.so.1").crypt, 10
+    begin = time.process_time()
+    for _ in range(count):
+        crypt(b"correct horse", b"$2a$10$" + b"a" * 21 + b"e")
+    return (time.process_time() - begin) / count
 
 
-def new_rsa_key(bits: int) -> ctypes.c_void_p:
-    generate = ctypes.CDLL("libcrypto.so.3").EVP_PKEY_Q_keygen
-    generate.restype = ctypes.c_void_p
-    return ctypes.c_void_p(generate(None, None, b"RSA", ctypes.c_size_t(bits)))
+@functools.cache
+def openssl() -> str:
+    """That of the toolchain has the program's library. Other versions differ much in their speed."""
+    return subprocess.check_output([ROOT / "Scripts/toolchain", "which", "openssl"], text=True, timeout=600).strip()
+
+
+def seconds_of(*words: str, count: int = 50) -> float:
+    begin = os.times()
+    for _ in range(count):
+        subprocess.run([openssl(), *words], check=True, capture_output=True, timeout=60)
+    end = os.times()
+    return (end.children_user + end.children_system - begin.children_user - begin.children_system) / count
 
 
 def rsa_key(bits: int) -> float:
-    return seconds(lambda: new_rsa_key(bits), 50)
+    return seconds_of("genrsa", str(bits)) - seconds_of("rand", "1")
 
 
 def rsa_signature(bits: int) -> float:
-    library = ctypes.CDLL("libcrypto.so.3")
-    library.EVP_PKEY_CTX_new.restype = ctypes.c_void_p
-    context = ctypes.c_void_p(library.EVP_PKEY_CTX_new(new_rsa_key(bits), None))
-    signature, length = ctypes.create_string_buffer(bits // 8), ctypes.c_size_t(bits // 8)
-    library.EVP_PKEY_sign_init(context)
-    return seconds(lambda: library.EVP_PKEY_sign(context, signature, ctypes.byref(length), bytes(32), 32), 100)
+    command = [openssl(), "speed", "-mr", "-seconds", "1", f"rsa{bits}"]
+    output = subprocess.run(command, check=True, capture_output=True, text=True, timeout=60).stdout
+    return 1 / float(re.findall(r"^\+F2:\d+:\d+:([\d.]+)", output, re.MULTILINE)[0])

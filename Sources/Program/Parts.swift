@@ -66,10 +66,6 @@ enum Parts {
     Userpass.type,
   ]
 
-  /// For a restore drill: those that reach other systems only through the server's HTTP client, or not at all.
-  static let enginesForDrills =
-    engines.filter { ![Database.type.name, LDAP.type.name].contains($0.name) } + [LDAP.offlineType]
-
   static func auditDevices(
     http: any HTTPClient, files: AuditFileSettings, ofDevices: StringMap<AuditFileSettings> = [:]
   ) -> [AuditDeviceType] {

@@ -11,7 +11,7 @@ extension CommandTree {
         ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
         DoctorCommand(), OperatorCommand(), AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(),
         InjectorCommand(), VSOChartCommand(), SnapshotRestoreCommand(), SnapshotOpenCommand(), VerifySealKeyCommand(),
-        SnapshotRecoverCommand(), SnapshotListCommand(), PrintReferenceCommand(),
+        SnapshotRecoverCommand(), SnapshotListCommand(), PrintReferenceCommand(), UpgradeCheckCommand(),
       ])
   }
 }

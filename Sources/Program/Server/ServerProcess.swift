@@ -54,7 +54,7 @@ struct ServerProcess {
     let http = plan.settings.isDrill ? UnavailableHTTPClient() : self.http
     let control = ServerControl(log: log, logFile: logFile, reloadConfiguration: plan.reloadConfiguration)
     var composition = Composition(
-      engineTypes: plan.settings.isDrill ? Parts.enginesForDrills : Parts.engines,
+      engineTypes: Parts.engines,
       auditDeviceTypes: plan.settings.isDrill
         ? DiscardingAuditDevice.types
         : Parts.auditDevices(http: http, files: plan.auditFiles, ofDevices: plan.auditFilesOfDevices),

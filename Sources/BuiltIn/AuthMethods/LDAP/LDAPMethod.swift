@@ -7,19 +7,9 @@ internal import StorageAPI
 
 /// The auth method for logins with the name and password of a directory.
 package enum LDAP {
-  package static let type: EngineType = makeType(connects: true)
-  /// For the copy of a snapshot, whose settings can be read and checked, but which must reach no directory.
-  package static let offlineType: EngineType = makeType(connects: false)
-
-  private static func makeType(connects: Bool) -> EngineType {
-    EngineType(name: "ldap", mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: LDAPMethod.self) {
-      MountedEngine(
-        LDAPMethod(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
-          guard connects else { throw LDAPError(.usage, "a copy of a snapshot calls no other system") }
-          return try LDAPConnection.open(settings, access: access)
-        })
-    }
-  }
+  package static let type: EngineType = EngineType(
+    name: "ldap", mountClass: .auth, version: "v1.0.0+builtin.coffer", engine: LDAPMethod.self
+  ) { MountedEngine(LDAPMethod(context: $0, connect: $0.openDirectory)) }
 }
 
 /// One mount of the auth method.

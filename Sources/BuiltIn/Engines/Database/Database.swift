@@ -180,6 +180,7 @@ struct DatabaseMount: Engine {
 
   /// Opens the database without caching it. The caller closes it.
   func open(_ record: ConnectionRecord, brake: LoginBrake? = nil) throws(DatabaseError) -> any DatabasePlugin {
+    guard !context.isOffline else { throw DatabaseError(MountContext.offlineRefusal, isUnavailable: true) }
     guard let type = type(record), type.isExternal || record.pluginVersion.isEmpty else {
       let suffix = record.pluginVersion.isEmpty ? "" : ", version=\(record.pluginVersion)"
       // The leases of a migrated connection wait until its plugin is registered.

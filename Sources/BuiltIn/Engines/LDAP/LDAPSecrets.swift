@@ -11,12 +11,7 @@ internal import StorageAPI
 package enum LDAPSecrets {
   package static let type = EngineType(
     name: "ldap", mountClass: .secret, version: "v1.0.0+builtin.coffer", engine: LDAPMount.self
-  ) {
-    MountedEngine(
-      LDAPMount(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
-        try LDAPConnection.open(settings, access: access)
-      })
-  }
+  ) { MountedEngine(LDAPMount(context: $0, connect: $0.openDirectory)) }
 }
 
 /// A mount of the engine, for one directory.

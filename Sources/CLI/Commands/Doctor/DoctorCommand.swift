@@ -47,36 +47,16 @@ package struct DoctorCommand: Command {
       try call.client(), installedVersion: call.environment.version, now: call.environment.clock.now(),
       isQuick: call[quick]
     ).examine(mayBeBalanced: true)
-    let findings = DoctorFinding.byUrgency(
-      configuration(call, isRunning: server.isRunning) + server.findings + services(call))
-    let problems = findings.filter { $0.severity.rawValue <= DoctorFinding.Severity.warning.rawValue }
-    if output.isTable {
-      let shown = findings.filter { call[all] || $0.severity != .ok }
-      for finding in shown {
-        // Only the IDs of problems say something to the reader. The others are hashes.
-        let id = finding.id.flatMap { $0 == finding.check || finding.kind == nil ? nil : " [\($0)]" } ?? ""
-        let label = "[\(finding.acceptance == nil ? finding.severity.text : "accepted")]"
-        let colored = call.environment.coloredOutput(label, finding.severity.color)
-        output.line("\(colored) " + Table.printable("\(finding.check): \(finding.message)\(id)"))
-        if let note = finding.acceptance {
-          output.line(
-            "    " + PlainText.oneLine("by \(note["by"].cell) until \(note["until"].cell): \(note["reason"].cell)"))
-        } else if !finding.advice.isEmpty {
-          output.line("    → \(Table.printable(finding.advice))")
-        }
-        if finding.isAcceptable, let id = finding.id { output.line("    ID: \(Table.printable(id))") }
+    let findings = configuration(call, isRunning: server.isRunning) + server.findings + services(call)
+    let problems = findings.count { $0.severity.rawValue <= DoctorFinding.Severity.warning.rawValue }
+    let passed = findings.count { $0.severity == .ok }
+    let ending: String? =
+      switch problems {
+      case 0: call.environment.coloredOutput("No problem found (\(passed) checks).", .green)
+      case 1: nil
+      default: "\nBegin with the first one."
       }
-      let passed = findings.filter { $0.severity == .ok }.count
-      if problems.isEmpty {
-        output.line(call.environment.coloredOutput("No problem found (\(passed) checks).", .green))
-      }
-      if problems.count > 1 { output.line("\nBegin with the first one.") }
-    } else {
-      output.structured(["findings": .array(findings.map(\.json))])
-    }
-    if findings.contains(where: { $0.severity.rawValue <= DoctorFinding.Severity.failure.rawValue }) {
-      throw CommandFailure(status: 2)
-    }
+    try DoctorReport(findings, ending: ending).show(withPassed: call[all], output, call.environment)
   }
 
   // MARK: The configuration
@@ -89,40 +69,7 @@ package struct DoctorCommand: Command {
       }
       paths = [Self.defaultConfiguration]
     }
-    let result = diagnose(paths, call)
-    guard let checks = result.json?["children"]?.arrayValue else {
-      return [DoctorFinding(.failure, "configuration", result.error)]
-    }
-    let advice = "coffer operator diagnose -config=\(paths.joined(separator: " -config="))"
-    return checks.compactMap { check in
-      let name = check["name"].cell
-      let message = check["message"].cell
-      // A running server uses the address itself, and is asked about its seal and its audit devices.
-      if isRunning, check["cause"] == "address_in_use" || check["status"] == "skip" { return nil }
-      let severity: DoctorFinding.Severity =
-        switch check["status"]?.stringValue {
-        case "fail": isRunning ? .failure : .outage
-        case "warn": .warning
-        case "skip": .skipped
-        default: .ok
-        }
-      return DoctorFinding(severity, name, message, advice: severity == .ok || severity == .skipped ? "" : advice)
-    }
-  }
-
-  /// Runs `operator diagnose`, whose code is in a later layer, with that of the server.
-  private func diagnose(_ paths: [String], _ call: Invocation) -> (json: JSONValue?, error: String) {
-    var output: [UInt8] = []
-    var errors: [UInt8] = []
-    var environment = call.environment
-    environment.writeOutput = { output += $0 }
-    environment.writeErrorBytes = { errors += $0 }
-    environment.isOutputTerminal = false
-    environment.isErrorTerminal = false
-    _ = runCommand(
-      ["operator", "diagnose", "-format=json"] + paths.map { "-config=" + $0 }, of: call.tree,
-      programName: call.programName, environment: environment)
-    return (try? JSONParser.parse(output), String(decoding: errors, as: UTF8.self).trimmingWhitespace())
+    return ConfigurationChecks(paths: paths, call: call).findings(isRunning: isRunning)
   }
 
   // MARK: The cluster

@@ -39,7 +39,7 @@ struct DoctorFinding {
   }
 
   private(set) var severity: Severity
-  let check: String
+  private(set) var check: String
   let message: String
   /// A command or another step. Empty if there is nothing to do.
   let advice: String
@@ -106,6 +106,13 @@ struct DoctorFinding {
     var finding: DoctorFinding = self
     finding.id = "warning:" + Hex.encode(Array(HashFunction.sha256.digest(of: content.bytes).prefix(6)))
     finding.accept(with: acceptances.first { $0["id"]?.stringValue == finding.id })
+    return finding
+  }
+
+  /// - Parameter path: empty for the root.
+  func inNamespace(_ path: String) -> DoctorFinding {
+    var finding: DoctorFinding = self
+    if !path.isEmpty { finding.check = "\(check) in the namespace \(PlainText.oneLine(path))" }
     return finding
   }
 

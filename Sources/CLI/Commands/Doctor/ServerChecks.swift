@@ -40,20 +40,21 @@ struct ServerChecks {
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
     let namespaces = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
+    // The review of policies fills in the templates for each entity.
+    let rights = isQuick ? [] : RightsChecks(client: client).findings()
     let values = UnenteredValues.findings(client)
     if client.addressesTenant() {
       let server = DoctorFinding(
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
         advice: "coffer doctor -namespace=root")
-      let problems = check("engines", ListedProblems.namespacePath) { ListedProblems.findings(in: $0) }
-      return [findings, warnings, [server], problems, leases(), mounts(), policies(), tokenRoles(), values, namespaces]
-        .flatMap { $0 }
+      let problems = client.examine("engines", ListedProblems.namespacePath) { ListedProblems.findings(in: $0) }
+      return [findings, warnings, [server], problems, leases(), mounts(), rights, values, namespaces].flatMap { $0 }
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
     // Without the right to ask, the list has the results of the server's regular checks.
     if !isQuick { _ = try? client.put("sys/problems/check", [:]) }
     var acceptances: [JSONValue] = []
-    let listed = check("problems", ListedProblems.path) { list in
+    let listed = client.examine("problems", ListedProblems.path) { list in
       acceptances = list["accepted"]?.arrayValue ?? []
       return ListedProblems.findings(in: list)
         + (list["problems"] == [] ? [DoctorFinding(.ok, "problems", "the server lists none")] : [])
@@ -64,7 +65,7 @@ struct ServerChecks {
       finding.severity != .ok || !isUnread && !listed.contains { $0.check == finding.check }
     }
     return [
-      findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), keys(), rights(), values, namespaces,
+      findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), keys(), rights, values, namespaces,
     ]
     .flatMap { $0 }
     // The server cannot know which version is installed here, so it could not accept that warning.
@@ -110,7 +111,7 @@ struct ServerChecks {
   }
 
   private func auditDevices() -> [DoctorFinding] {
-    check("audit", "sys/audit") { devices in
+    client.examine("audit", "sys/audit") { devices in
       let paths = devices.names.filter { $0.hasSuffix("/") }
       guard paths.isEmpty else { return [DoctorFinding(.ok, "audit", paths.joined(separator: ", "))] }
       return [
@@ -123,7 +124,7 @@ struct ServerChecks {
 
   private func cluster() -> [DoctorFinding] {
     guard status["storage_type"] == "raft" else { return [] }
-    return check("cluster", "sys/storage/raft/autopilot/state") { state in
+    return client.examine("cluster", "sys/storage/raft/autopilot/state") { state in
       let servers = state["servers"]?.objectValue?.members ?? []
       // The list has their causes, but only after some seconds.
       let ill = servers.filter { $0.value["healthy"] != true && $0.value["problems"] == nil }.map(\.name)
@@ -144,7 +145,7 @@ struct ServerChecks {
 
   /// For tenants, whose leases are not in the list of problems.
   private func leases() -> [DoctorFinding] {
-    check("leases", "sys/leases/count", [("type", "irrevocable")]) { leases in
+    client.examine("leases", "sys/leases/count", [("type", "irrevocable")]) { leases in
       let count = leases["lease_count"]?.int64Value ?? 0
       if count == 0 { return [DoctorFinding(.ok, "leases", "all can be revoked")] }
       return [
@@ -152,54 +153,6 @@ struct ServerChecks {
           .failure, "leases", "\(count) leases cannot be revoked, so their secrets still work",
           advice: "coffer lease failures")
       ]
-    }
-  }
-
-  // MARK: Rights
-
-  private func rights() -> [DoctorFinding] { policies() + tokenRoles() }
-
-  /// The review fills in the templates for each entity.
-  private func policies() -> [DoctorFinding] {
-    isQuick ? [] : check("policies", "sys/policies/review", [], policies(in:))
-  }
-
-  private func policies(in review: JSONObject) -> [DoctorFinding] {
-    let findings = (review["findings"]?.arrayValue ?? []).map { rule in
-      let policy = PlainText.oneLine(rule["policy"].cell)
-      let message = PlainText.oneLine(
-        "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
-      if rule["kind"] == "ineffective_deny" || rule["kind"] == "ineffective_grant" {
-        return DoctorFinding(
-          rule["kind"] == "ineffective_deny" ? .failure : .warning, "policies", message,
-          advice: "correct the rule's path: " + advised.text("policy read", policy))
-      }
-      return rule["kind"] == "changed"
-        ? DoctorFinding(.info, "policies", message)
-        : DoctorFinding(
-          .warning, "policies", message,
-          advice: "the rule denies its path until you change it: " + advised.text("policy read", policy))
-    }
-    return findings.isEmpty ? [DoctorFinding(.ok, "policies", "all rules mean what they say")] : findings
-  }
-
-  /// In Vault and in stored data, such a role can be meant to give every other policy.
-  private func tokenRoles() -> [DoctorFinding] {
-    if isQuick { return [] }
-    let folder = "auth/token/roles"
-    let names: [String]
-    do throws(APIError) { names = try client.list(folder)?.data?["keys"]?.arrayValue?.map(\.cell) ?? [] } catch {
-      return [DoctorFinding(unread: folder, for: "token roles", error)]
-    }
-    return names.flatMap { name in
-      check("token roles", "\(folder)/\(name)") { role in
-        func has(_ list: String) -> Bool { [list, list + "_glob"].contains { role[$0]?.arrayValue?.isEmpty == false } }
-        guard has("disallowed_policies"), !has("allowed_policies") else { return [] }
-        let text =
-          "\(PlainText.oneLine(name)) allows no policies, so without sudo it gives only those that its user has"
-        let command = advised.text("write", "\(folder)/\(name)") + " allowed_policies=POLICY"
-        return [DoctorFinding(.info, "token roles", text, advice: "if it must give others: " + command)]
-      }
     }
   }
 
@@ -265,7 +218,7 @@ struct ServerChecks {
     }
   }
 
-  private func mounts() -> [DoctorFinding] { check("mounts", "sys/internal/ui/mounts", [], mounts(in:)) }
+  private func mounts() -> [DoctorFinding] { client.examine("mounts", "sys/internal/ui/mounts", [], mounts(in:)) }
 
   private func mounts(in mounts: JSONObject) -> [DoctorFinding] {
     var findings: [DoctorFinding] = []
@@ -319,17 +272,5 @@ struct ServerChecks {
     let checks = HealthCheck.all.filter { !isQuick || !Self.checksOfEachCertificate.contains($0.name) }
     let report = try? HealthReport(checks, of: mount, client, now: now)
     return DoctorFinding.ofAuthority(mount, report, advised: advised)
-  }
-
-  private func check(
-    _ name: String, _ path: String, _ query: [(name: String, value: String)] = [],
-    _ judge: (JSONObject) -> [DoctorFinding]
-  ) -> [DoctorFinding] {
-    do throws(APIError) {
-      guard let data = try client.read(path, query: query)?.data else {
-        return [DoctorFinding(.skipped, name, "the server has no \(path)")]
-      }
-      return judge(data)
-    } catch { return [DoctorFinding(unread: path, for: name, error)] }
   }
 }

@@ -8,19 +8,9 @@ struct VerbatimRoles {
   let client: APIClient
 
   func findings(in mount: String) -> [DoctorFinding] {
-    let folder = "\(mount)/roles"
-    let names: [String]
-    do throws(APIError) {
-      var restricting: [String] = []
-      for name in try client.list(folder)?.data?["keys"]?.arrayValue?.map(\.cell) ?? [] {
-        if try client.read("\(folder)/\(name)")?.data.map(Self.restricts) == true { restricting.append(name) }
-      }
-      names = restricting
-    } catch { return [DoctorFinding(unread: folder, for: mount, error)] }
-    if names.isEmpty { return [] }
-    let text = "the rules of these roles also hold in sign-verbatim/ROLE: " + names.joined(separator: ", ")
-    let advice = "a client that needs any certificate can use sign-verbatim without a role"
-    return [DoctorFinding(.info, mount, PlainText.oneLine(text), advice: advice)]
+    client.name(
+      in: "\(mount)/roles", as: .info, mount, "the rules of these roles also hold in sign-verbatim/ROLE",
+      advice: "a client that needs any certificate can use sign-verbatim without a role", where: Self.restricts)
   }
 
   private static func restricts(_ role: JSONObject) -> Bool {

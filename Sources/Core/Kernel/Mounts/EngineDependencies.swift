@@ -26,6 +26,7 @@ struct EngineDependencies: Sendable {
   var isPaused: @Sendable () -> Bool = { false }
   var delaysTimedWork: @Sendable () -> Bool = { false }
   var verifiesCredentials: Bool = false
+  var isOffline: Bool = false
   var pluginCalls: PluginCalls = PluginCalls()
   /// Called after a mount was added, changed, moved or removed.
   var mountsChanged: @Sendable () -> Void = {}

@@ -247,6 +247,7 @@ package final class MountTable: Sendable {
     context.isPaused = dependencies.isPaused
     context.delaysTimedWork = dependencies.delaysTimedWork
     context.verifiesCredentials = dependencies.verifiesCredentials
+    context.isOffline = dependencies.isOffline
     context.pluginCalls = dependencies.pluginCalls
     if type(entry.type, entry.mountClass)?.type.databasePlugins.isEmpty == false {
       context.databases = plugins?.databases(for: context)

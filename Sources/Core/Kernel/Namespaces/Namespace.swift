@@ -64,7 +64,8 @@ package final class Namespace: Sendable {
         lastRestore: { role.lastRestore },
         withholdsWork: { role.withholdsWork }, isPaused: { role.isPaused },
         delaysTimedWork: { role.delaysTimedWork },
-        verifiesCredentials: context.settings.verifiesCredentials, pluginCalls: context.pluginCalls,
+        verifiesCredentials: context.settings.verifiesCredentials, isOffline: context.settings.isDrill,
+        pluginCalls: context.pluginCalls,
         mountsChanged: { events.bus.recheckAll() }))
     try mounts.load()
     policies = PolicyStore(

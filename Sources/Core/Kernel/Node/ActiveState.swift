@@ -172,9 +172,10 @@ package final class ActiveState: Sendable {
       try tokens.revokeInitializationTokens()
     }
     try audit.load()
-    try audit.apply(auditDevices())
+    // A copy keeps the devices of its snapshot.
+    if !context.settings.isDrill { try audit.apply(auditDevices()) }
     let mounts = rootNamespace.mounts
-    for mount in mounts.all(.secret) + mounts.all(.auth) where !mount.hasEngine && !context.settings.isDrill {
+    for mount in mounts.all(.secret) + mounts.all(.auth) where !mount.hasEngine {
       context.log.error(
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])

@@ -45,7 +45,7 @@ package struct NodeSettings: Sendable {
   package var initializationRefusal = ""
   /// The configuration has a stanza `initialize`.
   package var initializesItself = false
-  /// The node is a copy in memory, without the engines that call other systems.
+  /// The node is a copy in memory, which calls no other system.
   package var isDrill: Bool = false
   /// False for the private copy of a snapshot, which has one client and must give it everything.
   package var enforcesQuotas: Bool = true

@@ -11,6 +11,7 @@ internal import Kernel
 internal import MemoryStore
 internal import Primitives
 internal import SecretMemory
+internal import ServerConfiguration
 internal import ServerLogging
 internal import ServerMetrics
 
@@ -25,7 +26,7 @@ struct SnapshotCopy {
     settings.isDrill = true
     settings.enforcesQuotas = false
     let composition = Composition(
-      engineTypes: Parts.enginesForDrills, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
+      engineTypes: Parts.engines, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
       store: MemoryStore(), backups: SnapshotScheduler.factory(), storageStatus: nil, cluster: nil, clock: .system,
       random: .system, log: .silent,
       metrics: MetricsRegistry(), http: UnavailableHTTPClient(), reload: { _ in })
@@ -88,6 +89,11 @@ struct SnapshotCopy {
     case .success(let status): return status
     case .failure(let error): throw CommandFailure(status: error.isNotFound ? 127 : 126, "\(error)")
     }
+  }
+
+  /// The copy's devices write nothing.
+  func declareAuditDevices(of configuration: ServerConfiguration) throws {
+    try node.lifecycle.declare(auditDevices: ConfiguredServer.auditDevices(configuration))
   }
 
   func close() { node.lifecycle.seal() }

@@ -25,7 +25,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
         $ coffer operator raft snapshot open -key-file=coffer-recovery.yaml s3://backups/coffer/
 
     COMMAND gets VAULT_ADDR and a root token in VAULT_TOKEN, both for this copy alone. Its changes are
-    lost at the end. The database and LDAP secrets engines are not available.
+    lost at the end.
 
         $ coffer operator raft snapshot open backup.snap -- coffer kv get secret/dns
     """

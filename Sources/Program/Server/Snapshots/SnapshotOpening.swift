@@ -10,8 +10,8 @@ internal import SystemEngine
 /// Finds the snapshot that a command's first argument names, and the keys that open it.
 struct SnapshotOpening {
   static let keyFile: Flag<String> = Flag("key-file", "The key of the static seal, or the manifest of its Secret.")
-  private static let config: Flag<[String]> = Flag(
-    "config", "Use the seals in this configuration of a server. Repeatable.")
+  static let config: Flag<[String]> = Flag(
+    "config", "The server's configuration, which has its seals. Repeatable.")
   static let flags: [any AnyFlag] = [
     keyFile, config, SnapshotTime.flag, SnapshotSource.region, SnapshotSource.endpoint,
   ]
@@ -20,8 +20,11 @@ struct SnapshotOpening {
   let source: SnapshotSource
   private let call: Invocation
 
-  init(_ call: Invocation) throws(CommandFailure) {
-    if call.isSet(Self.keyFile), call.isSet(Self.config) { throw .local("Use either -key-file or -config") }
+  /// - Parameter checksConfiguration: whether the command needs more of `-config` than its seals.
+  init(_ call: Invocation, checksConfiguration: Bool = false) throws(CommandFailure) {
+    if call.isSet(Self.keyFile), call.isSet(Self.config), !checksConfiguration {
+      throw .local("Use either -key-file or -config")
+    }
     let until = try SnapshotTime.of(SnapshotTime.flag, call)
     ProcessMemory.forbidDumps()
     self.call = call

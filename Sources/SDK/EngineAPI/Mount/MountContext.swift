@@ -76,6 +76,8 @@ package struct MountContext: Sendable {
   package var delaysTimedWork: @Sendable () -> Bool = { false }
   /// Whether the engine tries its stored credentials once a day, and its systems once an hour.
   package var verifiesCredentials: Bool = false
+  /// True in the copy of a snapshot, which must reach no other system. `http` already refuses all requests then.
+  package var isOffline: Bool = false
   /// For an engine with `databasePlugins`. Nil where no plugins run, such as below the root namespace.
   package var databases: (any ExternalDatabases)?
   package var pluginCalls: PluginCalls = PluginCalls()

@@ -42,13 +42,10 @@ def failures(doctor):
     return sorted(text.split(": ")[1] for text in texts)
 
 
-def test_doctor_names_each_in_the_opened_snapshot(binary, server, kept):
-    words = ["operator", "raft", "snapshot", "open", f"-key-file={kept}/seal.key", f"{kept}/contradictions.snap"]
-    doctor = CommandLine(server).run(*words, "--", binary, "doctor", "-format=json")
-    # An opened snapshot lacks the engines that would change passwords.
-    assert failures(doctor) == sorted(
-        subject(case) for case in STORED if not case.path.startswith(("database/", "ldap/"))
-    )
+def test_the_check_of_an_upgrade_names_each(server, kept):
+    words = ["operator", "check-upgrade", "-format=json", f"-key-file={kept}/seal.key", f"{kept}/contradictions.snap"]
+    check = CommandLine(server).run(*words)
+    assert check.returncode == 2 and failures(check) == sorted(map(subject, STORED))
 
 
 def test_each_can_be_repeated_and_is_a_failure_until_it_is_cured(root):

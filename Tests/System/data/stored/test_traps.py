@@ -29,9 +29,12 @@ def root(binary, servers, kept):
     return Client(node, node.root)
 
 
-def test_doctor_names_them_in_the_opened_snapshot(binary, server, kept):
-    words = ["operator", "raft", "snapshot", "open", f"-key-file={kept}/seal.key", f"{kept}/traps.snap"]
-    printed = CommandLine(server).run(*words, "--", binary, "doctor", "-format=json").stdout
+@pytest.mark.parametrize("is_doctor", [True, False])
+def test_doctor_in_the_opened_snapshot_and_the_check_of_an_upgrade_name_them(binary, server, kept, is_doctor):
+    source = [f"-key-file={kept}/seal.key", f"{kept}/traps.snap"]
+    doctor = ["raft", "snapshot", "open", *source, "--", binary, "doctor", "-format=json"]
+    words = doctor if is_doctor else ["check-upgrade", "-format=json", *source]
+    printed = CommandLine(server).run("operator", *words).stdout
     findings = [(each["result"], each["message"]) for each in json.loads(printed)["findings"]]
     for result, text in [
         ("failure", "auth/ldap/config/userfilter"),

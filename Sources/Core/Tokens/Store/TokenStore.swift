@@ -347,10 +347,9 @@ struct AccessorRecord {
   }
 
   init?(_ bytes: [UInt8]) {
-    let parts = bytes.split(separator: UInt8(ascii: "\n"))
+    let parts = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     guard parts.count == 2 else { return nil }
-    key = String(decoding: parts[0], as: UTF8.self)
-    accessor = String(decoding: parts[1], as: UTF8.self)
+    self.init(key: String(parts[0]), accessor: String(parts[1]))
   }
 
   var bytes: [UInt8] { Array("\(key)\n\(accessor)".utf8) }

@@ -23,7 +23,7 @@ extension IdentityEngine {
     Route(
       "entity/id/", fields: [detailed.description], summary: "The ids of all entities", [.list: { try listByID($1) }]),
     Route(
-      "entity/id/{id}", fields: Fields.entity, summary: "An entity by its id",
+      "entity/id/{id}", traits: .pureReads, fields: Fields.entity, summary: "An entity by its id",
       otherPaths: { try IdentityPaths.entity($1) },
       [
         .read: { try read($1, entity(byID: $1)) },
@@ -31,7 +31,8 @@ extension IdentityEngine {
       ]),
     Route("entity/name/", summary: "The names of all entities", [.list: { try listByName($1) }]),
     Route(
-      "entity/name/{name...}", names: .lowercased, fields: Fields.entity, summary: "An entity by its name",
+      "entity/name/{name...}", names: .lowercased, traits: .pureReads, fields: Fields.entity,
+      summary: "An entity by its name",
       otherPaths: { try IdentityPaths.entity($1) },
       [
         .read: { try read($1, entity(byName: $1)) }, .update: { try write($1) },

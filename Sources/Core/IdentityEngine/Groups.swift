@@ -24,14 +24,16 @@ extension IdentityEngine {
       [.update: { try writeGroup($1, named: nil) }]),
     Route("group/id/", summary: "The ids of all groups", [.list: { try listGroups($1) }]),
     Route(
-      "group/id/{id}", fields: Fields.group, summary: "A group by its id", otherPaths: { try IdentityPaths.group($1) },
+      "group/id/{id}", traits: .pureReads, fields: Fields.group, summary: "A group by its id",
+      otherPaths: { try IdentityPaths.group($1) },
       [
         .read: { try readGroup($1, group(byID: $1)) },
         .update: { try writeGroup($1, named: nil) }, .delete: { try deleteGroup($1, group(byID: $1)) },
       ]),
     Route("group/name/", summary: "The names of all groups", [.list: { try listGroupNames($1) }]),
     Route(
-      "group/name/{name...}", names: .lowercased, fields: Fields.group, summary: "A group by its name",
+      "group/name/{name...}", names: .lowercased, traits: .pureReads, fields: Fields.group,
+      summary: "A group by its name",
       otherPaths: { try IdentityPaths.group($1) },
       [
         .read: { try readGroup($1, group(byName: $1)) }, .update: { try writeGroup($1, named: $1.capture("name")) },

@@ -25,7 +25,7 @@ struct TOTPEngine: Engine {
   static let routes: [Route<TOTPEngine>] = [
     Route("keys/", summary: "List the keys").listing(\.keys, paged: true),
     Route(
-      "keys/{name:any}", traits: .changesData, fields: [name] + KeyRequest.fields,
+      "keys/{name:any}", traits: [.changesData, .pureReads], fields: [name] + KeyRequest.fields,
       summary: "Create, read and delete a key",
       help: """
         `generate` creates a key and returns it once, as a URL and as a QR code for authenticator apps. Otherwise, \
@@ -39,7 +39,7 @@ struct TOTPEngine: Engine {
         .delete: { engine, call in try engine.delete(call) },
       ]),
     Route(
-      "code/{name:any}", traits: .changesData, fields: [name, code.description],
+      "code/{name:any}", traits: [.changesData, .pureReads], fields: [name, code.description],
       summary: "Generate the current password, or verify a password",
       help: "A read returns the current password. A write verifies a password, which is accepted only once.",
       [

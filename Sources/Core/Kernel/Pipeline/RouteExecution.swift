@@ -19,9 +19,8 @@ extension MountedEngine.BoundRoute {
       }
       return reply
     }
-    let isNonBlocking =
-      traits.contains(.nonBlocking) && !call.operation.listsNames && call.nameFilter == nil
-      && !isLong
+    let isQuick = traits.contains(.nonBlocking) || call.operation == .read && traits.contains(.pureReads)
+    let isNonBlocking = isQuick && !call.operation.listsNames && call.nameFilter == nil && !isLong
     return isNonBlocking ? try run(call) : try Blocking.run { try run(call).applyingFilter(of: call, on: self) }
   }
 }

@@ -28,7 +28,7 @@ extension SystemEngine {
       [.update: { try enableDevice($1) }, .delete: { try disableDevice($1) }]
     ).refusing(contradictionsOf: AuditDeviceSettings.self),
     Route(
-      "audit-hash/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop, .keepsConfiguration],
+      "audit-hash/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop, .keepsConfiguration, .pureUpdates],
       fields: [Fields.path.description, Fields.input.description],
       summary: "The hash of a text in the entries of a device", [.update: { try hash($1) }]),
     Route(

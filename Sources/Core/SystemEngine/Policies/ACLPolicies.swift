@@ -19,7 +19,8 @@ extension SystemEngine {
       "policy/", traits: [.dataAtTop], summary: "List the policies", otherPaths: { _, _ in ["policies/acl"] },
       [.read: { try names($1, isLegacyPath: true) }, .list: { try names($1, isLegacyPath: true) }]),
     Route(
-      "policy/{name...}", names: [.lowercased, .trimmed], otherNames: ["policies/acl/{name...}"], traits: .dataAtTop,
+      "policy/{name...}", names: [.lowercased, .trimmed], otherNames: ["policies/acl/{name...}"],
+      traits: [.dataAtTop, .pureReads],
       fields: [Fields.name.description, Fields.policy.description, Fields.rules.description],
       summary: "Read, write and delete a policy",
       [
@@ -27,10 +28,10 @@ extension SystemEngine {
         .delete: { try delete($1) },
       ]),
     Route(
-      "policies/acl/", summary: "List the policies", otherPaths: { _, _ in ["policy"] },
+      "policies/acl/", traits: .pureReads, summary: "List the policies", otherPaths: { _, _ in ["policy"] },
       [.list: { try names($1, isLegacyPath: false) }]),
     Route(
-      "policies/acl/{name...}", names: [.lowercased, .trimmed], otherNames: ["policy/{name...}"],
+      "policies/acl/{name...}", names: [.lowercased, .trimmed], otherNames: ["policy/{name...}"], traits: .pureReads,
       fields: [Fields.name.description, Fields.policy.description], summary: "Read, write and delete a policy",
       [
         .read: { try read($1, field: "policy") }, .update: { try write($1, acceptsRules: false) },

@@ -28,10 +28,11 @@ extension SystemEngine {
       "tools/random/{source}/{urlbytes}", traits: .keepsConfiguration, fields: random, summary: "Random bytes",
       [.update: { try randomBytes($1) }]),
     Route(
-      "tools/hash/", traits: .keepsConfiguration, fields: hash, summary: "A digest of the input",
+      "tools/hash/", traits: [.keepsConfiguration, .pureUpdates], fields: hash, summary: "A digest of the input",
       [.update: { try digest($1) }]),
     Route(
-      "tools/hash/{urlalgorithm}", traits: .keepsConfiguration, fields: hash, summary: "A digest of the input",
+      "tools/hash/{urlalgorithm}", traits: [.keepsConfiguration, .pureUpdates], fields: hash,
+      summary: "A digest of the input",
       [.update: { try digest($1) }]),
   ]
 

@@ -19,6 +19,7 @@ extension Route {
   package func listing<R>(_ collection: @escaping @Sendable (E) -> StoredCollection<R>, paged: Bool = false) -> Route {
     var route: Route = self
     if paged { route.fields += ListPage.fields }
+    if !hasOwnReads { route.traits.insert(.pureReads) }
     route.handlers[.list] = { @Sendable engine, call in
       guard paged else { return .keys(try collection(engine).names(after: nil, limit: .max)) }
       return .keys(try ListPage(call).names(from: { try collection(engine).names(after: $0, limit: $1) })).filtered()
@@ -51,6 +52,8 @@ extension Route {
     return route.reporting(contradictions: { engine, _ in try record(engine).get()?.contradictions ?? [] })
   }
 
+  private var hasOwnReads: Bool { [.read, .list, .scan].contains { handlers[$0] != nil } }
+
   private func adding<R>(
     _ operations: Set<Operation>, _ mode: WriteMode, _ check: WriteCheck<R>?,
     place: @escaping @Sendable (E, Call) -> StoredRecord<R>
@@ -69,6 +72,7 @@ extension Route {
     assert(check == nil || handlers[.update] == nil, "the route's own handler would skip the check")
     var route: Route = self
     route.fields += R.fields
+    if !hasOwnReads { route.traits.insert(.pureReads) }
     if mode == .whole { route.traits.insert(.replacesObject) }
     route.handlers.merge(defaults.filter { operations.contains($0.key) }) { own, _ in own }
     if operations.contains(.create), exists == nil { route.exists = { try place($0, $1).exists() } }

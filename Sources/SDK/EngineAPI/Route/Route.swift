@@ -106,7 +106,8 @@ package struct RouteTraits: OptionSet, Sendable {
   /// Fields that the route does not declare can belong to a plugin, so only the handler can tell a misspelt one.
   package static let pluginFields: RouteTraits = RouteTraits(rawValue: 1 << 48)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
-  package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
+  /// The handler of reads is `nonBlocking`, even if the others are not.
+  package static let pureReads: RouteTraits = RouteTraits(rawValue: 1 << 15)
   /// Updates change nothing either; they only compute a response.
   package static let pureUpdates: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 16)]
 

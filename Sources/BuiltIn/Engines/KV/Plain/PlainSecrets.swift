@@ -20,7 +20,7 @@ struct PlainSecrets: Engine {
 
   static let routes: [Route<PlainSecrets>] = [
     Route(
-      "{path...?}", traits: [.freeFields, .pureReads, .reportsChanges, .changesSecret, .storesBody],
+      "{path...?}", traits: [.freeFields, .nonBlocking, .pureReads, .reportsChanges, .changesSecret, .storesBody],
       fields: [Field.string("path", "The key of the secret.").description],
       summary: "Read, write, list and delete secrets",
       help: """

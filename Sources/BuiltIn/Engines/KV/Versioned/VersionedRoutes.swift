@@ -70,7 +70,7 @@ extension VersionedSecrets {
       ]),
     Route("data", traits: [.hidden, .freeFields], summary: "The folder of all secrets", rootHandlers),
     Route(
-      "data/{path...}", traits: [.pureReads, .reportsChanges, .changesSecret, .storesBody],
+      "data/{path...}", traits: [.nonBlocking, .pureReads, .reportsChanges, .changesSecret, .storesBody],
       fields: [
         Fields.path.description, Fields.data.description, Fields.options.description, Fields.version.description,
         Fields.history.description,
@@ -120,7 +120,7 @@ extension VersionedSecrets {
       "metadata", traits: [.hidden, .freeFields, .pureReads], fields: listFields, summary: "The folder of all secrets",
       rootHandlers.merging([.list: listHandler, .scan: listHandler]) { $1 }),
     Route(
-      "metadata/{path...?}", names: .withoutTrailingSlashes, traits: [.pureReads, .changesSecret],
+      "metadata/{path...?}", names: .withoutTrailingSlashes, traits: [.nonBlocking, .pureReads, .changesSecret],
       fields: [
         Fields.path.description, Fields.maxVersions.description, Fields.casRequired.description,
         Fields.deleteVersionAfter.description, Fields.customMetadata.description,

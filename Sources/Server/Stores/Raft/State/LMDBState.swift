@@ -452,12 +452,6 @@ private final class LMDBReading: StateReading, @unchecked Sendable {
     try state.noting { () throws(StoreError) in try keys.firstKey(from: start, cursor: try currentCursor()) }
   }
 
-  func keys(from start: [UInt8], withPrefix prefix: [UInt8], limit: Int) throws(StoreError) -> [[UInt8]] {
-    try state.noting { () throws(StoreError) in
-      try self.keys.keys(from: start, withPrefix: prefix, limit: limit, cursor: try currentCursor())
-    }
-  }
-
   func entries(from start: [UInt8]) throws(StoreError) -> [StateEntry] {
     try state.noting { () throws(StoreError) in try keys.entries(from: start, cursor: try currentCursor()) }
   }

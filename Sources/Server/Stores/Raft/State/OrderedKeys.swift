@@ -8,12 +8,6 @@ struct OrderedKeys {
   private let prefix: [UInt8]
   /// For each layer, and then for the state below them.
   private var heads: [Head]
-  /// The next keys of the state, which were read in one step.
-  private var following: ArraySlice<[UInt8]> = []
-  /// It grows while the caller takes one key after the other, and is reset when the caller skips keys.
-  private var step: Int = 1
-
-  private static let largestStep: Int = 256
 
   private enum Head {
     case unknown
@@ -60,7 +54,7 @@ struct OrderedKeys {
   }
 
   /// The first entry of one layer, or of the state below all layers, that no newer layer has deleted by its prefix.
-  private mutating func search(_ level: Int, from start: [UInt8]) throws(StoreError) -> Entry? {
+  private func search(_ level: Int, from start: [UInt8]) throws(StoreError) -> Entry? {
     let layers = view.layers
     var position = start
     while true {
@@ -68,7 +62,7 @@ struct OrderedKeys {
       if level < layers.count {
         candidate = layers[level].entries.first(from: position).map { ($0.key, $0.value != nil) }
       } else {
-        candidate = try keyOfState(from: position).map { ($0, true) }
+        candidate = try view.state.firstKey(from: position).map { ($0, true) }
       }
       guard let candidate, KeyOrder.isPrefix(prefix, of: candidate.key) else { return nil }
       var deletedPrefix: [UInt8]?
@@ -79,15 +73,5 @@ struct OrderedKeys {
       guard let next = KeyRange.end(ofPrefix: deletedPrefix) else { return nil }
       position = next
     }
-  }
-
-  private mutating func keyOfState(from start: [UInt8]) throws(StoreError) -> [UInt8]? {
-    let passed = following.prefix { KeyOrder.isBefore($0, start) }.count
-    following.removeFirst(passed)
-    if following.isEmpty {
-      step = passed == 1 ? min(step * 2, Self.largestStep) : 1
-      following = try view.state.keys(from: start, withPrefix: prefix, limit: step)[...]
-    }
-    return following.first
   }
 }

@@ -69,50 +69,24 @@ struct SlicedKeys {
     return keyPart.dropLast() + rest
   }
 
-  /// The keys at or after `start`, as far as they have the prefix: at least the first, and at most `limit`.
-  func keys(
-    from start: [UInt8], withPrefix prefix: [UInt8], limit: Int, cursor: OpaquePointer
-  ) throws(StoreError) -> [[UInt8]] {
-    var keys: [[UInt8]] = []
-    if limit > 1 {
-      try walk(from: start, cursor: cursor) { record, _ in
-        keys.append(Array(record.dropFirst()))
-        return keys.count < limit && KeyOrder.isPrefix(prefix, of: keys[keys.count - 1])
-      }
-    }
-    if keys.isEmpty, let first = try firstKey(from: start, cursor: cursor) { keys = [first] }
-    if let last = keys.last, !KeyOrder.isPrefix(prefix, of: last) { keys.removeLast() }
-    return keys
-  }
-
   private static let entriesBytes = 64 << 10
 
   /// The entries at or after `start` until there are 64 KiB of them, or until a long key.
   func entries(from start: [UInt8], cursor: OpaquePointer) throws(StoreError) -> [StateEntry] {
+    guard start.count <= sliceBytes else { return [] }
     var entries: [StateEntry] = []
     var size = 0
-    try walk(from: start, cursor: cursor) { (record, content) throws(StoreError) in
+    let from = record(Self.root, start[...])
+    guard try find(from, cursor) != nil else { return [] }
+    var next = try move(cursor, MDB_SET_RANGE, from)
+    while size < Self.entriesBytes, let (record, content) = next, record.first == 0, record.count <= 1 + sliceBytes {
       guard let index = content.field(UInt64.self, at: 0) else { throw Self.truncated(record) }
       entries.append((Array(record.dropFirst()), StoredValue(bytes: Array(content.dropFirst(8)), index: index)))
       size += record.count + content.count
-      return size < Self.entriesBytes
-    }
-    return entries
-  }
-
-  /// Visits the records at or after `start` while `visit` returns true, and until a long key.
-  private func walk(
-    from start: [UInt8], cursor: OpaquePointer, _ visit: (_ record: Bytes, _ content: Bytes) throws(StoreError) -> Bool
-  ) throws(StoreError) {
-    guard start.count <= sliceBytes else { return }
-    let from = record(Self.root, start[...])
-    guard try find(from, cursor) != nil else { return }
-    var next = try move(cursor, MDB_SET_RANGE, from)
-    while let (record, content) = next, record.first == 0, record.count <= 1 + sliceBytes {
       next = try move(cursor, MDB_NEXT)
       try Self.checkOrder(record, next?.key)
-      guard try visit(record, content) else { return }
     }
+    return entries
   }
 
   /// Writes a value and creates the missing layers. `newLayer` returns their numbers.

@@ -36,8 +36,6 @@ protocol StateReading {
   func value(_ key: [UInt8]) throws(StoreError) -> StoredValue?
   /// The first key at or after `start`.
   func firstKey(from start: [UInt8]) throws(StoreError) -> [UInt8]?
-  /// The keys at or after `start`, as far as they have the prefix: at least the first, and at most `limit`.
-  func keys(from start: [UInt8], withPrefix prefix: [UInt8], limit: Int) throws(StoreError) -> [[UInt8]]
   /// The entries that follow `start`, as many as can be read at once. There can be more after them, also if there are
   /// none here.
   func entries(from start: [UInt8]) throws(StoreError) -> [StateEntry]
@@ -47,11 +45,6 @@ protocol StateReading {
 }
 
 extension StateReading {
-  func keys(from start: [UInt8], withPrefix prefix: [UInt8], limit: Int) throws(StoreError) -> [[UInt8]] {
-    guard let key = try firstKey(from: start), KeyOrder.isPrefix(prefix, of: key) else { return [] }
-    return [key]
-  }
-
   func verify(atMost limit: TimeSpan?) throws(StoreError) -> Bool { true }
 }
 

@@ -13,7 +13,7 @@ extension PKIMount {
     Route(
       "certs/", traits: .pureReads, summary: "The serial numbers of stored certificates",
       [
-        .list: { engine, _ in .keys(try engine.storedSerials(limit: .max).map { $0.replacing("-", with: ":") }) }
+        .list: { engine, _ in .keys(try engine.storedSerials(limit: .max).map(PKIMount.shownSerial)) }
       ]),
     issuerRead("cert/ca", "The default issuer's certificate") { engine, _ in
       .data(PKIMount.members(try engine.authorities().issuer("default").certificate))

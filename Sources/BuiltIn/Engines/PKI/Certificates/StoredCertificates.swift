@@ -25,6 +25,11 @@ extension PKIMount {
     try storage.put(Self.certificateKey(issued.serialNumber), issued.der)
   }
 
+  /// The serial number in a storage key, as responses have it. Lists convert thousands, so this only swaps bytes.
+  static func shownSerial(_ stored: String) -> String {
+    String(decoding: Array(stored.utf8).map { $0 == UInt8(ascii: "-") ? UInt8(ascii: ":") : $0 }, as: UTF8.self)
+  }
+
   /// Some certificates in the order of their storage keys.
   /// - Parameter after: the last serial number of the previous call, as it was returned.
   func storedSerials(after: String? = nil, limit: Int) throws -> [String] {

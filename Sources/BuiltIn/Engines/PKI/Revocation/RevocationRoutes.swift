@@ -40,7 +40,7 @@ extension PKIMount {
       "certs/revoked/", traits: .pureReads, summary: "The serial numbers of revoked certificates",
       [
         .list: { engine, _ in
-          .keys(try engine.storage.list(PKIMount.revokedFolder).map { $0.replacing("-", with: ":") })
+          .keys(try engine.storage.list(PKIMount.revokedFolder).map(PKIMount.shownSerial))
         }
       ]),
   ]

@@ -44,7 +44,7 @@ extension PKIMount {
         "order_id": .string(id), "identifiers": .strings(order.identifiers.map(\.name)),
         "status": .string(order.status(try authorizations(of: order, account), at: now).rawValue),
         "order_expiry": .string(order.expires.rfc3339),
-        "cert_serial_number": .string((order.certificate ?? "").replacing("-", with: ":")),
+        "cert_serial_number": .string(PKIMount.shownSerial(order.certificate ?? "")),
         "cert_expiry": .string(order.certificateExpires?.rfc3339 ?? ""),
       ])
     }

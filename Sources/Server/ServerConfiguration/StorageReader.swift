@@ -155,7 +155,12 @@ struct StorageReader {
         ["max_transaction_size", "max_mount_and_namespace_table_entry_size", "max_batch_entries", "max_batch_size"]
       ),
     ],
-    unsupported: [("the way back from an upgrade is the snapshot from before it, so remove this", ["protocol_version"])]
+    unsupported: [
+      (
+        "it would keep this node out of its cluster: remove it, and restart the node before you upgrade",
+        ["protocol_version"]
+      )
+    ]
   )
 
   static let joinKeys = keySupport(

@@ -7,12 +7,12 @@ struct ConfigurationChecks {
   let paths: [String]
   let call: Invocation
 
-  func findings(isRunning: Bool) -> [DoctorFinding] {
+  /// - Parameter advice: for each warning and failure.
+  func findings(isRunning: Bool, advice: String) -> [DoctorFinding] {
     let result = diagnose()
     guard let checks = result.json?["children"]?.arrayValue else {
       return [DoctorFinding(.failure, "configuration", result.error)]
     }
-    let advice = "coffer operator diagnose -config=\(paths.joined(separator: " -config="))"
     return checks.compactMap { check in
       let name = check["name"].cell
       let message = check["message"].cell

@@ -69,7 +69,8 @@ package struct DoctorCommand: Command {
       }
       paths = [Self.defaultConfiguration]
     }
-    return ConfigurationChecks(paths: paths, call: call).findings(isRunning: isRunning)
+    let advice = "coffer operator diagnose -config=\(paths.joined(separator: " -config="))"
+    return ConfigurationChecks(paths: paths, call: call).findings(isRunning: isRunning, advice: advice)
   }
 
   // MARK: The cluster

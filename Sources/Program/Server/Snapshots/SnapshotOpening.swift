@@ -20,11 +20,8 @@ struct SnapshotOpening {
   let source: SnapshotSource
   private let call: Invocation
 
-  /// - Parameter checksConfiguration: whether the command needs more of `-config` than its seals.
-  init(_ call: Invocation, checksConfiguration: Bool = false) throws(CommandFailure) {
-    if call.isSet(Self.keyFile), call.isSet(Self.config), !checksConfiguration {
-      throw .local("Use either -key-file or -config")
-    }
+  init(_ call: Invocation) throws(CommandFailure) {
+    if call.isSet(Self.keyFile), call.isSet(Self.config) { throw .local("Use either -key-file or -config") }
     let until = try SnapshotTime.of(SnapshotTime.flag, call)
     ProcessMemory.forbidDumps()
     self.call = call
@@ -86,9 +83,9 @@ struct SnapshotOpening {
     }
     let head = try head()
     if head.threshold == 0 {
-      guard head.sealTypes.contains("static") else {
+      guard head.sealTypes.contains("static"), !call.isSet(Self.config) else {
         throw CommandFailure.local(
-          "It is sealed by \(head.sealTypes.joined(separator: ", ")): name that seal with -config")
+          "It is sealed by \(head.sealTypes.joined(separator: ", ")): name a file that has this seal with -config")
       }
       return keys(try SealKeyFile(key: SecretBytes(copying: try ask("Seal key").utf8)))
     }

@@ -30,19 +30,21 @@ struct UpgradeCheckCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
-    let opening = try SnapshotOpening(call, checksConfiguration: true)
+    let opening = try SnapshotOpening(call)
     let paths = call[SnapshotOpening.config]
     var check = UpgradeCheck(call, paths: paths)
     do throws(CommandFailure) {
       try opening.reporting {
-        let copy = try SnapshotCopy(try opening.choose { call.warn("Passed over \($0)") }.snapshot)
+        let choice = try opening.choose { call.warn("Passed over \($0)") }
+        call.warn(choice.description)
+        let copy = try SnapshotCopy(choice.snapshot)
         defer { copy.close() }
-        check.examine(try copy.client(call.environment)) {
-          // The check has already reported a file that cannot be read.
-          let reader = ConfigurationReader(environment: call.environment.variables)
-          guard !paths.isEmpty, let configuration = try? reader.read(paths: paths) else { return }
-          try copy.declareAuditDevices(of: configuration)
+        let client = try copy.client(call.environment)
+        if !paths.isEmpty {
+          let configuration = try ConfigurationReader(environment: call.environment.variables).read(paths: paths)
+          check.compareAuditDevices(of: client) { try copy.declareAuditDevices(of: configuration) }
         }
+        check.examine(client)
       }
     } catch { check.noteUnopenedSnapshot(error.message) }
     try check.report(to: output)

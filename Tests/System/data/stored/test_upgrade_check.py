@@ -25,10 +25,10 @@ def saved(root):
     return path
 
 
-def check(root, snapshot, *flags):
+def check(root, snapshot, **options):
     """The exit status, and a line for each finding. The server goes on running."""
-    words = ["operator", "check-upgrade", "-format=json", f"-config={root.server.folder}/server.hcl", *flags, snapshot]
-    done = CommandLine(root.server).run(*words, VAULT_TOKEN="")
+    words = ["operator", "check-upgrade", "-format=json", f"-config={root.server.folder}/server.hcl", snapshot]
+    done = CommandLine(root.server).run(*words, VAULT_TOKEN="", **options)
     findings = json.loads(done.stdout)["findings"]
     assert all(each["advice"] or each["check"] == "snapshot" for each in findings), findings
     return done.returncode, [f"{each['result']} {each['check']}: {each['message']}" for each in findings]
@@ -76,34 +76,37 @@ def test_each_changed_feature_is_named_in_its_namespace(root):
     ]
 
 
-def test_an_edited_audit_stanza_is_named_and_no_log_is_written(servers, tmp_path):
-    def stanzas(*files):
-        blocks = (
-            f'audit "file" "{n}" {{ options {{ file_path = "{tmp_path}/{file}" }} }}' for n, file in enumerate(files)
-        )
-        node.configure(extra="\n".join(blocks))
+def test_edited_audit_stanzas_are_named_and_no_log_is_written(servers, tmp_path):
+    def stanzas(**files):
+        block = 'audit "file" "{}" {{ options {{ file_path = "{}" }} }}'
+        node.configure(extra="\n".join(block.format(name, tmp_path / file) for name, file in files.items()))
 
     node = servers.prepare()
-    stanzas("kept.log", "old.log")
+    stanzas(kept="kept.log", edited="old.log", removed="removed.log")
     node.start()
     root = Client(node, node.root)
     snapshot = saved(root)
-    stanzas("kept.log", "new.log")
-    assert check(root, snapshot) == (0, ["warning audit: the stanza of 1/ was edited, and the edit takes effect"])
-    assert not (tmp_path / "new.log").exists()
+    stanzas(kept="kept.log", edited="new.log", added="added.log")
+    changes = ["enables the device added/", "changes the device edited/", "disables the device removed/"]
+    assert check(root, snapshot) == (0, [f"warning audit: the new server {text}, as its file says" for text in changes])
+    assert not (tmp_path / "new.log").exists() and not (tmp_path / "added.log").exists()
 
 
-def test_a_file_that_stops_the_server_is_a_failure_and_hides_no_step(root):
-    root.write("auth/token/roles/bare", token_no_default_policy=True)
+def test_a_file_that_stops_the_server_is_a_failure(root):
     snapshot = saved(root)
-    root.server.configure(extra='max_lease_tll = "1h"')
-    for flags, other in (
-        ([], "failure snapshot: it was not checked"),
-        ([f"-key-file={root.server.folder}/seal.key"], "bare"),
-    ):
-        status, (first, second) = check(root, snapshot, *flags)
-        assert status == 2 and first.startswith("failure configuration") and "max_lease_ttl" in first
-        assert other in second
+    root.server.storage_settings = "protocol_version = 6"
+    root.server.configure()
+    status, (first, second) = check(root, snapshot)
+    assert status == 2 and first.startswith("failure configuration") and "restart the node before" in first
+    assert second.startswith("failure snapshot: it was not checked")
+
+
+def test_a_file_without_the_seal_of_the_snapshot_is_a_failure(root):
+    snapshot, key = saved(root), Path(root.server.folder, "seal.key").read_text()
+    root.server.seal = " "
+    root.server.configure()
+    status, [line] = check(root, snapshot, input=key + "\n")
+    assert status == 2 and "sealed by static" in line
 
 
 def test_a_snapshot_that_does_not_open_is_a_failure(root):

@@ -16,14 +16,13 @@ package struct UpgradeCheck {
     findings =
       paths.isEmpty
       ? [DoctorFinding(.skipped, "configuration", "name the server's file with -config; a chart checks its own")]
-      : ConfigurationChecks(paths: paths, call: call).findings(isRunning: true)
+      : ConfigurationChecks(paths: paths, call: call)
+        .findings(isRunning: true, advice: "correct it and repeat this check, because an error can hide others")
   }
 
-  /// - Parameters:
-  ///   - copy: has a root token for the copy of a snapshot.
-  ///   - applyStanzas: gives the copy the audit devices of the server's files.
-  package mutating func examine(_ copy: APIClient, applyStanzas: () throws -> Void) {
-    findings += ChangedFeatures(client: copy).ofServer() + auditDevices(copy, applyStanzas)
+  /// - Parameter copy: has a root token for the copy of a snapshot.
+  package mutating func examine(_ copy: APIClient) {
+    findings += ChangedFeatures(client: copy).ofServer()
     var walk = NamespaceWalk(from: "")
     while let path = walk.next() {
       let client = copy.entering(path).withUntrustedPaths
@@ -51,6 +50,27 @@ package struct UpgradeCheck {
     }
   }
 
+  /// - Parameter applyStanzas: gives the copy the audit devices of the server's files.
+  package mutating func compareAuditDevices(of copy: APIClient, applyStanzas: () throws -> Void) {
+    findings += copy.examine("audit", "sys/audit") { stored in
+      var refusal: [DoctorFinding] = []
+      do { try applyStanzas() } catch {
+        let text = PlainText.oneLine("a stanza cannot take effect: \(error)")
+        refusal = [DoctorFinding(.failure, "audit", text, advice: "correct it before the upgrade")]
+      }
+      return refusal
+        + copy.examine("audit", "sys/audit") { declared in
+          StringSet(stored.names + declared.names).sorted().filter { stored[$0] != declared[$0] }.map { path in
+            let change = stored[path] == nil ? "enables" : declared[path] == nil ? "disables" : "changes"
+            return DoctorFinding(
+              .warning, "audit", PlainText.oneLine("the new server \(change) the device \(path), as its file says"),
+              advice: "compare the stanzas of each node with \"coffer audit list -detailed\". "
+                + "Their files and receivers were not tried")
+          }
+        }
+    }
+  }
+
   package mutating func noteUnopenedSnapshot(_ reason: String) {
     findings.append(DoctorFinding(.failure, "snapshot", PlainText.oneLine("it was not checked: \(reason)")))
   }
@@ -58,7 +78,8 @@ package struct UpgradeCheck {
   package func report(to output: Output) throws(CommandFailure) {
     let changes = findings.filter { $0.severity != .ok }
     let rest = "The changelog has the steps for what stored data cannot show, such as the flags of scripts."
-    let ending = changes.isEmpty ? "Nothing changes for this data and this file. " + rest : "\n" + rest
+    let isUnchanged = changes.allSatisfy { $0.severity == .skipped }
+    let ending = (changes.isEmpty ? "" : "\n") + (isUnchanged ? "Nothing changes in what was checked. " : "") + rest
     try DoctorReport(changes, ending: ending).show(withPassed: false, output, call.environment)
   }
 
@@ -66,24 +87,6 @@ package struct UpgradeCheck {
   private func restrictions(in list: JSONObject) -> [DoctorFinding] {
     ListedProblems.findings(in: list).filter {
       [.restrictionIneffective, .checkFailed].contains($0.kind.flatMap(ProblemKind.init))
-    }
-  }
-
-  private func auditDevices(_ copy: APIClient, _ applyStanzas: () throws -> Void) -> [DoctorFinding] {
-    copy.examine("audit", "sys/audit") { stored in
-      var findings: [DoctorFinding] = []
-      do { try applyStanzas() } catch {
-        let text = PlainText.oneLine("a stanza cannot take effect: \(error)")
-        findings.append(DoctorFinding(.failure, "audit", text, advice: "correct it before the upgrade"))
-      }
-      return findings
-        + copy.examine("audit", "sys/audit") { declared in
-          declared.members.filter { device in stored[device.name].map { $0 != device.value } == true }.map {
-            DoctorFinding(
-              .warning, "audit", PlainText.oneLine("the stanza of \($0.name) was edited, and the edit takes effect"),
-              advice: "compare the stanza on each node with: coffer audit list -detailed")
-          }
-        }
     }
   }
 }

@@ -17,20 +17,29 @@ extension ClusterNode: RequestForwarder {
   private static let crowd: Int = 32
 
   package func forward(_ resolved: ResolvedRequest) -> HTTPResponse? {
+    let response = askLeader { leader, links -> HTTPResponse? in
+      switch send(resolved, to: leader, links) {
+      case .response(let response): response
+      case .unknown: .error(503, "the connection to the leader broke: the request may have been processed or not")
+      case .repeatable: nil
+      }
+    }
+    return response ?? (node?.state == nil ? .leaderNotFound : nil)
+  }
+
+  /// Repeats `attempt` until it has a result. A node that has just joined may not know the leader's address yet.
+  /// - Returns: nil after `leaderTimeout`, or if this node has become the leader itself.
+  func askLeader<R>(_ attempt: (_ leader: Consensus.Member, Links) -> R?) -> R? {
     let end = Deadline(after: Self.leaderTimeout)
-    while let status = store.clusterStatus, let links = connected {
-      if node?.state != nil { return nil }
-      if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
-        switch send(resolved, to: leader, links) {
-        case .response(let response): return response
-        case .unknown:
-          return .error(503, "the connection to the leader broke: the request may have been processed or not")
-        case .repeatable: break
-        }
+    while let status = store.clusterStatus, let links = connected, node?.state == nil {
+      if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id,
+        let result = attempt(leader, links)
+      {
+        return result
       }
       guard !end.hasPassed, awaitChange(from: status) else { break }
     }
-    return .leaderNotFound
+    return nil
   }
 
   package func canRelayStream() -> Bool {

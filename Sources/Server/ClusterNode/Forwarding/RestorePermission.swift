@@ -13,14 +13,14 @@ extension ClusterNode {
   private static let permissionTimeout: TimeSpan = .seconds(5)
 
   package func leaderPermits(_ restore: RestoreRequest) -> Bool {
-    guard let status = awaitLeader(), let links = connected, let leader = status.configuration[status.leader ?? 0],
-      leader.id != links.identity.id
-    else { return false }
-    var request = PeerNetwork.request("POST", Self.restorePermissionPath, to: leader, links.identity)
-    request.body = JSONText(JSONValue.strings([restore.token, restore.path, restore.clientAddress])).bytes
-    request.limits.total = Self.permissionTimeout
-    // Anybody can cause this call, so it must not take all workers while the leader is slow.
-    return Blocking.callOut { (try? http.send(request))?.status == 204 } ?? false
+    askLeader { leader, links -> Bool? in
+      var request = PeerNetwork.request("POST", Self.restorePermissionPath, to: leader, links.identity)
+      request.body = JSONText(JSONValue.strings([restore.token, restore.path, restore.clientAddress])).bytes
+      request.limits.total = Self.permissionTimeout
+      // Anybody can cause this call, so it must not take all workers while the leader is slow.
+      guard let response = Blocking.callOut({ try? http.send(request) }) else { return false }
+      return response.map { $0.status == 204 }
+    } ?? false
   }
 
   func respondToRestorePermission(_ body: [UInt8]) -> HTTPResponse {

@@ -2,7 +2,8 @@ import Primitives
 
 /// The version of what the nodes tell each other.
 enum ProtocolVersion {
-  /// It differs from `oldest` only in that a node counts the uses of secrets (`UseRecorder`).
+  /// Unlike with `oldest`, a node counts the uses of secrets (`UseRecorder`), and a leader tells a standby whether a
+  /// client may restore (`leaderPermits`).
   static let own = 8
   /// Nodes with a lower version are refused.
   ///

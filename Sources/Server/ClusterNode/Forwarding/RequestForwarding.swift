@@ -44,15 +44,8 @@ extension ClusterNode: RequestForwarder {
 
   package func canRelayStream() -> Bool {
     // Like other requests, a stream waits for a leader, for example on a node that has just joined.
-    _ = awaitLeader()
+    _ = askLeader { _, _ in true }
     return relayedStreams.hasRoom
-  }
-
-  /// Returns the status once it names a leader, or after `leaderTimeout`.
-  func awaitLeader() -> ClusterStatus? {
-    let end = Deadline(after: Self.leaderTimeout)
-    while let status = store.clusterStatus, status.leader == nil, !end.hasPassed, awaitChange(from: status) {}
-    return store.clusterStatus
   }
 
   /// Waits a moment for another status. Returns false if too many requests wait, because they must not keep the node

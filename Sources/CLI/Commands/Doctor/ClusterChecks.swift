@@ -56,7 +56,7 @@ struct ClusterChecks {
       $0.hasAgent && $0.state != .ready && !$0.cause.isEmpty
     }
     if pods.isEmpty { return [] }
-    let names = pods.prefix(10).map(\.name.description).joined(separator: ", ") + (pods.count > 10 ? ", …" : "")
+    let names = DoctorFinding.list(pods.map(\.name.description), atMost: 10)
     return [
       DoctorFinding(
         .warning, "agents", "the agents of these pods are missing or fail: " + names, advice: "coffer kubernetes status"

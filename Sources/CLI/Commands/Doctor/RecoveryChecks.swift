@@ -57,7 +57,7 @@ struct RecoveryChecks {
     for (mount, connection, users) in candidates {
       let orphans = users.filter { leased.insert($0).inserted }.map(PlainText.oneLine)
       if orphans.isEmpty { continue }
-      let shown = orphans.prefix(20).joined(separator: ", ") + (orphans.count > 20 ? ", …" : "")
+      let shown = DoctorFinding.list(orphans)
       findings.append(
         DoctorFinding(
           .warning, mount, "these users of \(connection) have no lease, so nothing deletes them: \(shown)",

@@ -103,11 +103,10 @@ struct ChangedFeatures {
   private func straySecrets(in mount: String) -> [DoctorFinding] {
     ["data", "metadata"].flatMap { folder in
       client.examineNames(mount, in: "\(mount)/metadata/\(folder)") { names in
-        let shown = names.prefix(20).joined(separator: ", ") + (names.count > 20 ? ", …" : "")
         let text = "these secrets are in a folder named \(folder), where applications may never have found them: "
         return [
           DoctorFinding(
-            .warning, mount, PlainText.oneLine(text + shown),
+            .warning, mount, PlainText.oneLine(text + DoctorFinding.list(names)),
             advice: "move them, and remove \(folder)/ from the paths of kv commands and imports")
         ]
       }

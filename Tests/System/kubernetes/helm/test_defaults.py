@@ -210,7 +210,9 @@ def test_an_upgrade_from_the_chart_that_was_plain_by_default_changes_no_pod(
 ):
     def state():
         words = "-n coffer get statefulsets,deployments,services -o=jsonpath={.items[*].spec}"
-        return helm.cluster.kubectl(*words.split()), installed_files(helm)
+        specs = helm.cluster.kubectl(*words.split())
+        # The preset's policy has gained `scan`, so the pod that applies it is replaced.
+        return re.sub(r'"checksum/files":"\w+"', "", specs), installed_files(helm)
 
     image = "--set=server.image.tag=same"
     install(image, *flags(*settings), chart=earlier_chart)

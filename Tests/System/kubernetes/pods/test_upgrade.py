@@ -140,13 +140,18 @@ class Shop:
         assert restarts() == self.changes
 
 
-def test_no_workload_restarts_for_an_upgrade_of_the_preset(binary, cluster, earlier_chart, tmp_path, request):
+# A parameter gives each case a cluster of its own.
+@pytest.mark.parametrize(
+    ("cluster", "preset"), [("tls", {"tls": True}), ("plain", {})], indirect=["cluster"], scope="module"
+)
+def test_no_workload_restarts_for_an_upgrade_of_the_preset(binary, cluster, preset, earlier_chart, tmp_path, request):
     database = Cluster()
     request.addfinalizer(database.remove)
     request.addfinalizer(lambda: print(cluster.describe("coffer", "shop")))  # pytest shows this if the test fails.
     database.admit_pods(cluster.node)
     cluster.use_disposable_volumes(6)
     coffer = Installation(binary, cluster, "localhost/coffer:earlier", tmp_path)
+    coffer.values["preset"] = {"enabled": True, **preset}
     coffer.declare(["shop"], database)
     cluster.kubectl("create", "namespace", "coffer")
     coffer.deploy(json.dumps(secret("postgres", {"PASSWORD": "rootpw"})))
@@ -159,4 +164,6 @@ def test_no_workload_restarts_for_an_upgrade_of_the_preset(binary, cluster, earl
     shop.release("current", "upgrade", "coffer", CHART)
     shop.change_key()
     assert (shop.login(), shop.agents_pod()) == (login, pod)
+    scheme = coffer.kubectl("get statefulset/coffer -o=jsonpath={..readinessProbe.httpGet.scheme}")
+    assert scheme == ("HTTPS" if preset else "HTTP")
     assert database.query("select 1", user=login["username"], password=login["password"]) == ["1"]

@@ -46,10 +46,7 @@ package struct ProblemMessage: Sendable {
 
   private var names: String {
     let subjects = changes.map(\.problem.subject).filter { !$0.isEmpty }
-    if subjects.isEmpty { return "" }
-    let rest = subjects.count - Self.maxNames
-    return " " + subjects.prefix(Self.maxNames).map(Self.quoted).joined(separator: ", ")
-      + (rest > 0 ? " and \(rest) more" : "")
+    return subjects.isEmpty ? "" : " " + subjects.map(Self.quoted).listed(atMost: Self.maxNames)
   }
 
   /// Users choose these names. So a name cannot end its quotes, begin a line, or become a link with a text of its own.

@@ -27,7 +27,7 @@ enum WriteHints {
     let kept = StringSet(value.names)
     let names = (try? JSONText(trusted: Array(stored)).parsed())?.objectValue?.names.filter { !kept.contains($0) } ?? []
     if names.isEmpty { return nil }
-    return list(names.map { "\"\(String(decoding: $0.utf8.prefix(maxNameBytes), as: UTF8.self))\"" })
+    return names.map { "\"\(String(decoding: $0.utf8.prefix(maxNameBytes), as: UTF8.self))\"" }.listed(atMost: maxItems)
   }
 
   /// The warnings about versions that a request has named, but cannot change.
@@ -38,13 +38,8 @@ enum WriteHints {
     let absent = distinct.filter { metadata[$0] == nil }
     let destroyed = distinct.filter { restores && metadata[$0]?.destroyed == true }
     return [(absent, "do not exist"), (destroyed, "are destroyed")].filter { !$0.0.isEmpty }.map { numbers, state in
-      "these versions \(state), so they were not changed: \(list(numbers.map(String.init))). "
+      "these versions \(state), so they were not changed: \(numbers.map(String.init).listed(atMost: maxItems)). "
         + "\"kv metadata get\" lists all versions."
     }
-  }
-
-  private static func list(_ items: [String]) -> String {
-    items.prefix(maxItems).joined(separator: ", ")
-      + (items.count > maxItems ? " and \(items.count - maxItems) more" : "")
   }
 }

@@ -56,7 +56,7 @@ struct ClusterChecks {
       $0.hasAgent && $0.state != .ready && !$0.cause.isEmpty
     }
     if pods.isEmpty { return [] }
-    let names = DoctorFinding.list(pods.map(\.name.description), atMost: 10)
+    let names = pods.map(\.name.description).listed(atMost: 10)
     return [
       DoctorFinding(
         .warning, "agents", "the agents of these pods are missing or fail: " + names, advice: "coffer kubernetes status"

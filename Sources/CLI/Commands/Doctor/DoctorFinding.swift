@@ -64,11 +64,6 @@ struct DoctorFinding {
     self.advice = advice
   }
 
-  /// The first names, for a message.
-  static func list(_ names: [String], atMost limit: Int = 20) -> String {
-    names.prefix(limit).joined(separator: ", ") + (names.count > limit ? ", …" : "")
-  }
-
   /// Only a missing right may leave a check out.
   init(unread path: String, for check: String, _ error: APIError) {
     if error.status == 403 {

@@ -57,7 +57,7 @@ struct RecoveryChecks {
     for (mount, connection, users) in candidates {
       let orphans = users.filter { leased.insert($0).inserted }.map(PlainText.oneLine)
       if orphans.isEmpty { continue }
-      let shown = DoctorFinding.list(orphans)
+      let shown = orphans.listed()
       findings.append(
         DoctorFinding(
           .warning, mount, "these users of \(connection) have no lease, so nothing deletes them: \(shown)",

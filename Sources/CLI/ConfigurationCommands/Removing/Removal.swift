@@ -189,8 +189,6 @@ final class Removal {
   }
 
   static func list(_ names: [String]) -> String {
-    let shown = 30
-    let rest = names.count > shown ? ", and \(names.count - shown) more" : ""
-    return PlainText.oneLine(names.prefix(shown).joined(separator: ", ")) + rest
+    PlainText.oneLine(names.listed(atMost: 30))
   }
 }

@@ -32,7 +32,6 @@ struct FileAttempts {
   /// Names the first few files, and gives the reason of the first. Nil if there is no failure.
   static func summary(of failures: [Failure]) -> String? {
     guard let first = failures.first else { return nil }
-    let more = failures.count > 5 ? " and \(failures.count - 5) more" : ""
-    return "\(first.reason) (\(failures.prefix(5).map(\.name).joined(separator: ", "))\(more))"
+    return "\(first.reason) (\(failures.map(\.name).listed(atMost: 5)))"
   }
 }

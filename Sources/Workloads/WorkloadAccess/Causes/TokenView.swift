@@ -60,7 +60,7 @@ package struct TokenView: Sendable {
         + "write \"\(corrected)\" in the policy"
     }
     let others = allowed.map(\.pattern).filter { $0.hasPrefix(mount.path) }
-    let instead = others.isEmpty ? "" : " (it may \(capability) \(Self.listed(others)))"
+    let instead = others.isEmpty ? "" : " (it may \(capability) \(others.listed(atMost: Self.maxNames)))"
     // The policy of an application is generated, so an edit of it would not last.
     let block =
       mount.kvVersion == 2 && capability == "read" && rest.first == "data"
@@ -73,11 +73,7 @@ package struct TokenView: Sendable {
 
   private var usableMounts: String {
     let paths = (mounts ?? []).map(\.path).filter { !Self.builtInMounts.contains($0) }
-    return paths.isEmpty ? "" : " (the role sees \(Self.listed(paths)))"
-  }
-
-  private static func listed(_ names: [String]) -> String {
-    names.prefix(maxNames).joined(separator: ", ") + (names.count > maxNames ? ", …" : "")
+    return paths.isEmpty ? "" : " (the role sees \(paths.listed(atMost: Self.maxNames)))"
   }
 }
 

@@ -106,7 +106,7 @@ struct ChangedFeatures {
         let text = "these secrets are in a folder named \(folder), where applications may never have found them: "
         return [
           DoctorFinding(
-            .warning, mount, PlainText.oneLine(text + DoctorFinding.list(names)),
+            .warning, mount, PlainText.oneLine(text + names.listed()),
             advice: "move them, and remove \(folder)/ from the paths of kv commands and imports")
         ]
       }

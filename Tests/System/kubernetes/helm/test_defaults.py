@@ -210,12 +210,16 @@ def test_an_upgrade_from_the_chart_that_was_plain_by_default_changes_no_pod(
 ):
     def state():
         words = "-n coffer get statefulsets,deployments,services -o=jsonpath={.items[*].spec}"
-        specs = helm.cluster.kubectl(*words.split())
-        # The preset's policy has gained `scan`, so the pod that applies it is replaced.
-        return re.sub(r'"checksum/files":"\w+"', "", specs), installed_files(helm)
+        return helm.cluster.kubectl(*words.split()), installed_files(helm)
 
     image = "--set=server.image.tag=same"
     install(image, *flags(*settings), chart=earlier_chart)
-    before = state()
+    specs, files = state()
     helm.run("upgrade", "coffer", CHART, *([reuse] if reuse else [image, *flags(*settings)]))
-    assert state() == before
+    after = state()
+    if PRESET in settings:
+        # The preset's policy has gained `scan`, so the pod that applies it is replaced.
+        [old], [new] = (re.findall(r'"checksum/files":"\w+"', text) for text in (specs, after[0]))
+        assert new != old
+        specs = specs.replace(old, new)
+    assert after == (specs, files)

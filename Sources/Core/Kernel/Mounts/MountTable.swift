@@ -253,7 +253,7 @@ package final class MountTable: Sendable {
       context.databases = plugins?.databases(for: context)
     }
     context.leaseData = { [store = dependencies.store] folder in
-      try LeaseStore.data(below: current.withLock { $0.requestPath } + folder, in: namespace, of: store)
+      try LeaseStore.data(below: current.withLock { $0.requestPath } + folder, of: store)
     }
     return context
   }

@@ -16,13 +16,14 @@ internal import Tokens
 /// | `irrevocable/<name>` | the ID of a lease that could not be revoked |
 enum LeasePaths {
   static let root = "sys/lease/"
+  static let ids = root + "id/"
   static let due = HourlyIndex(prefix: root + "due/")
   static let owners = root + "holder/"
   static let revokedOwners = root + "ended/"
   static let retrying = root + "retrying/"
   static let irrevocable = root + "irrevocable/"
 
-  static func leases(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "id/" }
+  static func leases(in namespace: NamespaceID) -> String { namespace.storagePrefix + ids }
   static func lease(_ id: String) -> String { leases(in: NamespaceID(suffixOf: id)) + id }
   static func owner(_ owner: String) -> String { owners + owner + "/" }
 }

@@ -29,7 +29,7 @@ def database():
 
 @pytest.fixture(scope="module")
 def coffer(module_servers):
-    return module_servers.start(extra=RAW)
+    return module_servers.start(extra=RAW + '\nnamespace_allowed_networks = ["127.0.0.1/32"]')
 
 
 class Mount(API):
@@ -103,6 +103,22 @@ def test_it_only_revokes_and_is_erased_after_the_last_lease(servers, database, t
     mount.server.start()
     mount.end(last)
     mount.await_erasure()
+
+
+def test_a_mount_in_a_namespace_knows_its_leases(coffer, database):
+    api = API(coffer)
+    api.write("sys/namespaces/team")
+    api.write("team/sys/mounts/db", type="database")
+    database.query("create role team login superuser password 'first'")
+    api.write("team/db/config/main", **connection(database.port, username="team", password="first"))
+    api.write("team/db/roles/app", db_name="main", creation_statements=CREATE)
+    issued = api.ask("GET", "team/db/creds/app").json
+    user = issued["data"]["username"]
+    assert api.read("team/db/users/main")["leased"] == [user]
+    assert api.read("team/db/config/main/dependents")["leases"] == 1
+    assert "still has 1 lease" in api.ask("DELETE", "team/db/config/main").headers["x-coffer-warning"]
+    api.write("team/sys/leases/revoke", lease_id=issued["lease_id"], sync=True)
+    assert user not in database.users()
 
 
 def test_without_leases_it_is_erased_at_once(mount):

@@ -304,7 +304,7 @@ export const identity = {
     add: 'New token',
     /** @param {string} name */
     fromRole: (name) => `New token with the role ${name}`,
-    policiesHelp: 'Unless it is an orphan, it also gets the policies of your entity and groups.',
+    policiesHelp: 'The token gets no other policy of your entity and groups.',
     rolePoliciesHelp: 'Without any, the token gets the role’s allowed policies, or yours if the role lists none.',
     orphanHelp: 'The token stays valid when yours expires or you log out.',
     issued: 'The new token',

@@ -227,6 +227,13 @@ def test_a_user_with_few_rights_is_never_refused_and_learns_what_a_token_inherit
         person.follow("/ui/access/" + page)
         person.await_quiet()
         person.await_text("do not allow this list")
-    submit(person, "New token", {"Policies": "default"})
+    person.press("New token")
+    person.await_text("gets no other policy of your entity and groups")
+    person.fill("Policies", "default")
+    person.confirm("Create")
+    person.await_text("It is a child of your token")
+    assert "maker" not in person.text
+    person.press("Close")
+    submit(person, "New token", {"Policies": "maker"})
     person.await_text("it also has these policies: maker")
     assert site.root.answer("LIST", "sys/policies/explain").status == 404

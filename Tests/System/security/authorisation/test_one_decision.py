@@ -64,8 +64,13 @@ class Installation:
         ann, bob, pod = (self.clients[name].entity for name in ("ann", "bob", "pod"))
         for namespace, members, prefixes in (("", [ann, pod], ["", "", "shop/"]), ("shop/", [ann, bob], [""])):
             for name in NAMES:
-                text = "".join(random_rule(dice.choice(prefixes)) for _ in range(3))
-                self.root.write(f"{namespace}sys/policies/acl/{name}", policy=text)
+                while True:
+                    text = "".join(random_rule(dice.choice(prefixes)) for _ in range(3))
+                    answer = self.root.answer("POST", f"{namespace}sys/policies/acl/{name}", {"policy": text})
+                    if answer.status in (200, 204):
+                        break
+                    # A deny that misses all folders of the engine is refused.
+                    assert answer.status == 400 and b"protects nothing" in answer.body, answer
             groups = namespace + "identity/group/name/"
             self.root.write(groups + "inner", policies=dice.sample(NAMES, 1), member_entity_ids=members)
             inner = self.root.read(groups + "inner")["id"]

@@ -8,6 +8,7 @@ import select
 import signal
 import socket
 import subprocess
+from concurrent import futures
 
 import pytest
 
@@ -113,7 +114,10 @@ class TestProcess:
         puppet = own_site.puppet(own_site.start(f'plugin_readable_paths = ["{file}"]')).enable()
         file.with_suffix(".new").write_text("renewed")
         file.with_suffix(".new").rename(file)
-        assert puppet.write("attempt", way="read", path=str(file))["outcome"] == ""
+        # None may pass while another one prepares the reload.
+        with futures.ThreadPoolExecutor(8) as pool:
+            outcomes = pool.map(lambda _: puppet.write("attempt", way="read", path=str(file))["outcome"], range(8))
+        assert set(outcomes) == {""}
 
     @pytest.mark.parametrize("way", ["write", *TRUNCATIONS])
     def test_it_cannot_change_a_path_of_the_setting(self, confined, way):

@@ -69,7 +69,12 @@ final class PluginSupervisor: Sendable {
 
   /// Replaces the process once its calls have ended, and waits for the new one.
   func reload() throws(PluginFailure) {
-    let awaited = try beginReload()
+    // A running process is kept if its replacement cannot be started.
+    try check()
+    let awaited = change { machine in
+      machine.reload(waitingUntil: WallClock.monotonicTime() + calls.limit)
+      return machine.begunStarts + 1
+    }
     let result = state.wait(atMost: .seconds(calls.limit.seconds + fullStartWait.seconds)) {
       state -> Result<Void, PluginFailure>? in
       if state.machine.isClosed { return .failure(Self.closed) }
@@ -79,25 +84,25 @@ final class PluginSupervisor: Sendable {
     try (result ?? .failure(PluginFailure("it is still starting"))).get()
   }
 
-  /// A running process is kept if its replacement cannot be started.
-  /// - Returns: the number of the start that will follow.
-  private func beginReload() throws(PluginFailure) -> Int {
-    try check()
-    return change { machine in
-      machine.reload(waitingUntil: WallClock.monotonicTime() + calls.limit)
-      return machine.begunStarts + 1
-    }
-  }
-
   /// Only a new process can read a file that has replaced one of those that the sandbox allows.
   private func reloadAfterReplacedFile(isThorough: Bool) {
     guard let path = state.withLock({ $0.connection })?.replacedPath(isThorough: isThorough),
-      state.withLock({ $0.machine.claimRefresh(now: WallClock.monotonicTime()) })
+      state.withLock({ $0.machine.mayRefresh(now: WallClock.monotonicTime()) })
     else { return }
     do throws(PluginFailure) {
-      _ = try beginReload()
-      log.write(.info, "reloading a plugin, because a file that it may read was replaced", ["file": path])
+      // This takes long, so it comes before the claim. Otherwise other calls would reach the old process meanwhile.
+      try check()
+      let isFirst = change { machine in
+        let now = WallClock.monotonicTime()
+        guard machine.claimRefresh(now: now) else { return false }
+        machine.reload(waitingUntil: now + calls.limit)
+        return true
+      }
+      if isFirst {
+        log.write(.info, "reloading a plugin, because a file that it may read was replaced", ["file": path])
+      }
     } catch {
+      guard state.withLock({ $0.machine.claimRefresh(now: WallClock.monotonicTime()) }) else { return }
       log.write(
         .warn, "a plugin cannot read a replaced file, and cannot be reloaded",
         ["file": path, "error": error.description])

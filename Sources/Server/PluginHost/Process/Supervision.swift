@@ -117,8 +117,11 @@ struct Supervision: Sendable {
   mutating func reload(waitingUntil end: Timestamp) { reloadAt = reloadAt ?? end }
 
   /// Whether a replaced file may cause a reload now.
+  func mayRefresh(now: Timestamp) -> Bool { takesCalls && nextRefresh <= now }
+
+  /// Like `mayRefresh`, but only the first caller gets true.
   mutating func claimRefresh(now: Timestamp) -> Bool {
-    guard takesCalls, nextRefresh <= now else { return false }
+    guard mayRefresh(now: now) else { return false }
     nextRefresh = now + Self.refreshPause
     return true
   }
